@@ -219,6 +219,22 @@ test('an event whose fate a restore has lost is named, and waits for a person th
   expect([await production.audit(), effects().includes('pay small')]).toEqual([SOUND, true]);
 });
 
+test.each([{}, { full: true }])(
+  'a step that was skipped after the backup is not run by its retry: %j',
+  async (flags) => {
+    const dumps = await backUp();
+    production.outside.failing.add('audit skipped');
+    await production.claim('skipped', 50);
+    await production.call('claims', 'POST /sagas/audit/skipped/skip', { step: 'audit', reason: 'done at the desk' });
+    await production.settle();
+    production.outside.failing.clear();
+    await production.restore(dumps.bank);
+    await production.recover(flags);
+    await production.rest(HOUR_MS);
+    expect([await production.audit(), effects()]).toEqual([SOUND, ['audit later', 'pay later', 'pay skipped']]);
+  },
+);
+
 test('a copy of a dead letter that the operator has kept can still be redriven', async () => {
   production.outside.failing.add('pay dead');
   await production.claim('dead', 50);

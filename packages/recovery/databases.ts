@@ -7,6 +7,7 @@ import type { DatabaseReport, RecoveryReport } from './report.ts';
 import { Run } from './run.ts';
 import { doubtAwaited } from './sagas/awaited-commands.ts';
 import { Reconciliation } from './sagas/reconciliation.ts';
+import { redoWithdrawals } from './sagas/withdrawn-commands.ts';
 
 /** While services are running, a message younger than this may still be in flight, and does not count as lost. */
 export const IN_FLIGHT_MS = 5_000;
@@ -60,6 +61,7 @@ async function recoverOnce(options: RecoveryOptions, startedAt: number): Promise
   // Sagas are not repaired while a database has lost events that the log lacks too (`held`): a newer backup may turn
   // up, with the sagas that seem lost now.
   if (complete && !all.some(({ isHeld }) => isHeld)) {
+    if (!run.dryRun) await redoWithdrawals(run, listRestored(run, databases));
     await sagas.repair();
     await doubtAwaited(run);
     await review(run, mayRun ? startedAt - IN_FLIGHT_MS : startedAt);
@@ -68,6 +70,18 @@ async function recoverOnce(options: RecoveryOptions, startedAt: number): Promise
   }
   const reports = [...databases].map(([name, database]) => database.report(sagas.droppedCommands(name)));
   return { ...toReport(run, reports), complete };
+}
+
+/** Returns the earliest time to which each held database may have gone back. A full recovery doubts all of them wholly. */
+function listRestored(run: Run, databases: Map<string, DatabaseRecovery>): Map<string, number> {
+  const held = [...databases].filter(([name]) => run.has('held', name));
+  return new Map(
+    held.map(([name, { begunAt, since = 0 }]) => {
+      const start = run.startOf(name);
+      // A service that lacked no event has served on, so its newest event says nothing of its backup.
+      return [name, start ? Math.max(start.at, begunAt === undefined ? 0 : since) : 0];
+    }),
+  );
 }
 
 function isBesideServices({ isAlone, dryRun, scope }: RecoveryOptions): boolean {

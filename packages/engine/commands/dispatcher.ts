@@ -22,12 +22,12 @@ import { Withdrawals } from './withdrawals.ts';
 export class CommandDispatcher {
   /** The calls that the service's workers run in this process. */
   readonly calls: WorkerCalls;
+  readonly withdrawals: Withdrawals;
   readonly #context: PartContext;
   readonly #parts: DispatchContext;
   readonly #early: EarlyBegins;
   readonly #slots: Slots;
   readonly #recovery: ReceiptRecovery;
-  readonly #withdrawals: Withdrawals;
   readonly #executors = new Map<string, { command: CommandType; executor: Executor }>();
 
   constructor(context: PartContext) {
@@ -39,7 +39,7 @@ export class CommandDispatcher {
     this.#early = new EarlyBegins(parts);
     this.#slots = new Slots(context.use(commandSettings).PREFETCH);
     this.#recovery = new ReceiptRecovery(parts);
-    this.#withdrawals = new Withdrawals(context, this.#executors);
+    this.withdrawals = new Withdrawals(context, this.#executors);
   }
 
   /**
@@ -56,7 +56,7 @@ export class CommandDispatcher {
         this.#context,
         commands,
         async (command, { lineage, inbox }, envelope) => {
-          await this.#withdrawals.recordCarriedBy(envelope);
+          await this.withdrawals.recordCarriedBy(envelope);
           await handleCommand(
             service,
             toDelivered(service, { command, executor, lineage }, envelope),
@@ -64,7 +64,7 @@ export class CommandDispatcher {
             inbox.consumer,
           );
         },
-        { record: (withdrawal) => this.#withdrawals.record(withdrawal) },
+        { record: (withdrawal) => this.withdrawals.record(withdrawal) },
       );
       // A shared commit has room for one inbox row, which is its first step's.
       const sharing = commands.filter(({ definition }) => !replacesHandler(service.handlings.get(definition.type)));

@@ -7,14 +7,16 @@ import type { Executors } from './executor.ts';
 import { ReceiptStore } from './receipt-store.ts';
 import { recordWithdrawal } from './receipt.ts';
 
+type Context = Pick<PartContext, 'store'> & { runtime: Pick<PartContext['runtime'], 'clock' | 'random'> };
+
 /** Records in the receipts that an operator has ended a command's step, so that no copy of the command begins any more. */
 export class Withdrawals {
-  readonly #context: PartContext;
+  readonly #context: Context;
   readonly #receipts: ReceiptStore;
   readonly #executors: Executors;
 
   /** @param executors those of the dispatcher. A hand-written handler has none. */
-  constructor(context: PartContext, executors: Executors = new Map()) {
+  constructor(context: Context, executors: Executors = new Map()) {
     this.#context = context;
     this.#receipts = new ReceiptStore(context, 'copy');
     this.#executors = executors;

@@ -59,7 +59,7 @@ export function insurer(outside: Outside, { minimum, isInline, payer = 'bank' }:
       run: (given) => (outside.act(`pay ${given.claimId}${where === bank ? '' : ' at the branch'}`), where.Paid(given)),
     });
   const audit = worker(bank.Audit, {
-    retries,
+    retries: { attempts: 3, wait: '5m' },
     run: (given) => (outside.act(`audit ${given.claimId}`), bank.Audited(given)),
   });
   const totals = view('totals', {

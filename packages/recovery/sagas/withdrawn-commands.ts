@@ -1,0 +1,60 @@
+import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
+import { dispatcherPart, type CommandDispatcher } from '@tradewind/engine/commands/dispatcher.ts';
+import { Withdrawals } from '@tradewind/engine/commands/withdrawals.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { absent, underway } from '@tradewind/sagas/domain/state.ts';
+import { endedByHand } from '@tradewind/sagas/domain/events.ts';
+import { SKEW_MS } from '../log/by-time.ts';
+import type { Run, StoringService } from '../run.ts';
+import { attempt } from './attempt.ts';
+import { listKinds, RECOVERY, type SagaKind } from './kind.ts';
+
+/** A notice that takes a command back may wait in its queue for this long. */
+const NOTICE_LAG_MS = 5_000;
+
+/**
+ * Withdraws again the commands whose steps an operator has ended since a participant's backup. The participant has lost
+ * that with its receipts, and a copy of the command may still wait for its retry.
+ * @param restored the time to which each participant's database went back
+ */
+export async function redoWithdrawals(run: Run, restored: Map<string, number>): Promise<void> {
+  for (const kind of listKinds(run)) {
+    const times = [...kind.definition.steps.keys()].map((step) =>
+      restored.get(kind.commandStep(step)?.send.service ?? ''),
+    );
+    const since = Math.min(...times.map((time) => time ?? Infinity));
+    if (since === Infinity) continue;
+    // `events` allows for clocks that are a minute apart, which would make each recovery read that much more.
+    for await (const page of run.events(kind.service.name, since + SKEW_MS - NOTICE_LAG_MS))
+      for (const envelope of page.filter(({ data }) => asRecord(data)['byHand'])) {
+        const id = kind.idIn(envelope.subject);
+        if (id !== undefined) await attempt(kind, id, () => redo(run, kind, { id, envelope }, restored));
+      }
+  }
+}
+
+async function redo(
+  run: Run,
+  kind: SagaKind,
+  { id, envelope }: { id: string; envelope: Envelope },
+  restored: Map<string, number>,
+): Promise<void> {
+  const { journal, parts } = kind;
+  const { events } = await kind.load(id);
+  const earlier = events.slice(0, Number(envelope.streamversion) - 1);
+  const saga = underway(earlier.reduce((state, each) => journal.evolve(state, journal.decode(each)), absent));
+  const event = kind.journalEvent(events[earlier.length] ?? envelope);
+  const participant = event && run.storeOf(kind.commandStep(endedByHand(event)?.step ?? '')?.send.service ?? '');
+  if (!saga || !event || !participant || !restored.has(participant.name)) return;
+  const writer = new EventWriter(parts.context, id, { correlationid: id, causationid: RECOVERY });
+  for (const notice of parts.commands.withdrawalsFor(id, saga, [event], writer))
+    await withdrawalsOf(run, participant).record(notice.envelope.data as Withdrawal);
+}
+
+/** A service whose commands all go to hand-written handlers has no dispatcher. */
+function withdrawalsOf({ options: { runtime } }: Run, { parts, store }: StoringService): Withdrawals {
+  const dispatcher = parts.get(dispatcherPart)?.value as CommandDispatcher | undefined;
+  return dispatcher?.withdrawals ?? new Withdrawals({ store, runtime });
+}
