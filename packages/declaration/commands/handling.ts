@@ -1,6 +1,5 @@
-import type { Contract } from '@tradewind/messages/contract.ts';
+import type { CommandType, Contract } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import type { Part } from '../part.ts';
 
 /** Says which part handles a command. Receipts and records store it, so that a move of the command shows. */
 export interface Handling {
@@ -8,6 +7,13 @@ export interface Handling {
   part: string;
   /** The part that had the command before, and whose steps this one can undo. */
   replaces?: string | undefined;
+}
+
+/** The fields of a `Part` that show which commands it handles, and how. */
+interface HandlingPart {
+  readonly handling?: Handling;
+  readonly uses?: readonly { kind: string }[];
+  needs?(contract: Contract): { handles?: readonly CommandType[] };
 }
 
 export const BY_HANDLER: Handling = { part: 'handler' };
@@ -38,7 +44,7 @@ export function handlingsOf({
   parts,
 }: {
   contract: Contract;
-  parts: readonly Part[];
+  parts: readonly HandlingPart[];
 }): Map<string, Handling> {
   return new Map(
     parts.flatMap((part) => {

@@ -2,6 +2,7 @@ import type { UndoAttributes } from '@tradewind/declaration/commands/engine-even
 import type { Execution } from '@tradewind/declaration/commands/execution.ts';
 import { replacesHandler, type Handling } from '@tradewind/declaration/commands/handling.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import type { AppendEffects } from '@tradewind/event-store/port.ts';
 import { Decoder, parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { Lineage, Envelope } from '@tradewind/messages/envelope.ts';
@@ -12,7 +13,8 @@ import { LimitedCall } from '../workers/limited-call.ts';
 import type { Executor, Executors } from './executor.ts';
 import { toWire, type ReceiptStore, type StoredReceipt } from './receipt-store.ts';
 import type { Compensation } from './receipt.ts';
-import { inboxRowOf, type InboxRow } from './takeover.ts';
+
+export type InboxRow = NonNullable<AppendEffects['inbox']>;
 
 /** A command on its way through handle-command.ts. */
 export interface Delivered {
@@ -104,6 +106,11 @@ export function blameBegun({ command }: Delivered, error: unknown): unknown {
   if (outcome.type === 'done' || (error instanceof OutcomeError && !('cause' in error))) return error;
   const reason = `${outcome.reason} (from ${command.type}, which must end before it is undone)`;
   return new OutcomeError({ ...outcome, reason }, { cause: error instanceof OutcomeError ? error.cause : error });
+}
+
+/** Returns the inbox row that a handler writes for a command, which has this wire type. */
+export function inboxRowOf({ executors }: DispatchContext, type: string, messageId: string): InboxRow {
+  return { consumer: executors.get(type)?.command.queue ?? '', messageId };
 }
 
 /** Adds what follows from the command's part. */

@@ -2,11 +2,12 @@ import type { UndidAttribute } from '@tradewind/declaration/commands/engine-even
 import { replacesHandler, type Handling } from '@tradewind/declaration/commands/handling.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import type { DoubtfulCommand, EventCause, Implied } from '@tradewind/declaration/recovery.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import type { DispatchContext } from './delivered.ts';
+import { kebabCase } from '@tradewind/messages/names.ts';
+import { inboxRowOf, type DispatchContext, type InboxRow } from './delivered.ts';
 import { toWire, receiptLevels } from './receipt-store.ts';
 import { recordEvent, type Receipt } from './receipt.ts';
-import { inboxRowOf, type InboxRow } from './takeover.ts';
 
 /** Rebuilds the receipts that a restore of the service's database has lost. */
 export class ReceiptRecovery {
@@ -25,7 +26,7 @@ export class ReceiptRecovery {
     const undone = undoes && this.#parts.executors.has(undoes.type) ? undoes.id : event.undid;
     const compensation = undone === undefined ? undefined : { id: commandId, unless: [] };
     const named = !compensation && writer.handling && { by: writer.handling };
-    const data = (before: unknown) => ({ ...named, ...recordEvent(before ?? {}, toWire(event), compensation) });
+    const data = (before: unknown) => recordEvent({ ...named, ...asRecord(before) }, toWire(event), compensation);
     return { inbox, levels: [{ name: receiptLevels.nameOf(undone ?? commandId), data }] };
   }
 
@@ -57,6 +58,16 @@ export class ReceiptRecovery {
     const owns = ({ kind, storedAs: name }: Part) =>
       (kind === 'aggregate' && stream.startsWith(`${name}-`)) ||
       (['worker', 'webhook', 'source'].includes(kind) && stream.startsWith(`${name}:`));
-    return stream.startsWith('answers:') ? {} : this.#parts.context.parts.find(owns);
+    return stream.startsWith('answers:')
+      ? {}
+      : (this.#parts.context.parts.find(owns) ?? this.#findFormerWorker(stream));
+  }
+
+  /** A worker's streams are named after its command, which a later release may have given to an aggregate. */
+  #findFormerWorker(stream: string): { handling: Handling } | undefined {
+    const commands = [...this.#parts.executors.values()].map(({ command }) => command.formerly ?? command.type);
+    return commands.some((name) => stream.startsWith(`${kebabCase(name)}:`))
+      ? { handling: { part: 'worker' } }
+      : undefined;
   }
 }

@@ -1,23 +1,16 @@
 import { BY_HANDLER, replacesHandler, type Handling } from '@tradewind/declaration/commands/handling.ts';
-import { storeErrors, type AppendEffects } from '@tradewind/event-store/port.ts';
+import { storeErrors } from '@tradewind/event-store/port.ts';
 import { AggregateExecutor } from '../aggregates/executor.ts';
-import type { Delivered, DispatchContext } from './delivered.ts';
+import { inboxRowOf, type Delivered, type DispatchContext, type InboxRow } from './delivered.ts';
 import type { StoredReceipt } from './receipt-store.ts';
 import { OVERTAKEN, type Receipt, type RecordedAnswer } from './receipt.ts';
 
 // A hand-written handler leaves inbox rows and events, but no receipts. This file reads those traces for a part with
 // `replaces: 'handler'`. Such a part writes inbox rows too, so a handler beside it or after it repeats nothing.
 
-export type InboxRow = NonNullable<AppendEffects['inbox']>;
-
 /** Stands for a handler whose step has left nothing that a declared part could undo. Only a handler can undo it. */
 const UNTRACED: Handling = { part: 'hand-written handler', replaces: BY_HANDLER.part };
 const ACCEPTED: RecordedAnswer = { outcome: 'accepted' };
-
-/** Returns the inbox row that a handler writes for a command, which has this wire type. */
-export function inboxRowOf({ executors }: DispatchContext, type: string, messageId: string): InboxRow {
-  return { consumer: executors.get(type)?.command.queue ?? '', messageId };
-}
 
 /**
  * Whether a handler has taken this message, so that its events were the answer. It also notes if the inbox row exists, since

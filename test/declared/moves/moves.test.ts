@@ -292,18 +292,27 @@ describe('an undo that has reached a part which never saw its step', () => {
   });
 });
 
-test('a recovery gives an event of the aggregate its inbox rows, and names the aggregate in the receipt', async () => {
-  await bed.run(heir);
-  await bed.place('o1');
-  await bed.settle();
-  const [event, commandId] = [bed.stored('stock')[0]!, 'sales.order:hold:0:o1'];
+test('a recovery rebuilds the inbox rows of a part that replaces a handler, and receipts that name the part of their step', async () => {
+  for (const [orderId, release] of Object.entries({ o1: KINDS.worker, o2: heir })) {
+    await bed.run(release);
+    await bed.place(orderId);
+    await bed.settle();
+  }
   const runtime = { clock: bed.clock, random: bed.random, metrics: new Registry(), logger: pino({ level: 'silent' }) };
   const hooks = createParts(heir.declared, bed.ports, runtime, readSettings(heir.declared, {}));
-  const [implied] = hooks.flatMap(({ recovery }) => recovery?.implied?.(event, { commandId }) ?? []);
-  expect(implied?.inbox).toContainEqual({ consumer: 'stock.hold', messageId: commandId });
-  expect(implied?.levels?.[0]?.data?.(undefined)).toEqual(
-    bed.memory.of('stock').store.levels.get(`receipt:${commandId}`)?.data,
-  );
+  expect(bed.happened('stock')).toEqual(['held', 'held']);
+  for (const event of bed.stored('stock')) {
+    const commandId = event.causationid;
+    const [implied] = hooks.flatMap(({ recovery }) => recovery?.implied?.(event, { commandId }) ?? []);
+    expect(implied?.inbox).toContainEqual({ consumer: 'stock.hold', messageId: commandId });
+    expect(implied?.levels?.[0]?.data?.(undefined)).toEqual(
+      bed.memory.of('stock').store.levels.get(`receipt:${commandId}`)?.data,
+    );
+  }
+  for (const orderId of ['o1', 'o2']) await bed.cancel(orderId);
+  await bed.settle();
+  await bed.skipUndo('o1');
+  expect(await bed.audit()).toEqual({ broken: [], inFlight: 0, cancelled: 2 });
 });
 
 test('a part that replaces a handler leaves the inbox rows by which a handler of 0.7.0 repeats nothing', async () => {
