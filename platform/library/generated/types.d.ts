@@ -3599,14 +3599,23 @@ declare module 'tradewind/internal/declaration/commands/execution.ts' {
 }
 
 declare module 'tradewind/internal/declaration/commands/handling.ts' {
-  import type { Contract } from 'tradewind/messages/contract.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { CommandType, Contract } from 'tradewind/messages/contract.ts';
   /** Says which part handles a command. Receipts and records store it, so that a move of the command shows. */
   export interface Handling {
     /** `aggregate NAME`, `worker`, `program` or `handler`. All workers of a service count as one part, and so do its handlers. */
     part: string;
     /** The part that had the command before, and whose steps this one can undo. */
     replaces?: string | undefined;
+  }
+  /** The fields of a `Part` that show which commands it handles, and how. */
+  interface HandlingPart {
+    readonly handling?: Handling;
+    readonly uses?: readonly {
+      kind: string;
+    }[];
+    needs?(contract: Contract): {
+      handles?: readonly CommandType[];
+    };
   }
   export const BY_HANDLER: Handling;
   /**
@@ -3620,8 +3629,9 @@ declare module 'tradewind/internal/declaration/commands/handling.ts' {
   /** Returns the handling of each command of a service by its wire type. A hand-written executor has none. */
   export function handlingsOf({ contract, parts, }: {
     contract: Contract;
-    parts: readonly Part[];
+    parts: readonly HandlingPart[];
   }): Map<string, Handling>;
+  export {};
 }
 
 declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
@@ -4735,6 +4745,7 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
   import type { Execution } from 'tradewind/internal/declaration/commands/execution.ts';
   import { type Handling } from 'tradewind/internal/declaration/commands/handling.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { AppendEffects } from 'tradewind/event-store/port.ts';
   import { type WireMessage } from 'tradewind/messages/codec.ts';
   import type { Named } from 'tradewind/messages/contract.ts';
   import type { Lineage, Envelope } from 'tradewind/messages/envelope.ts';
@@ -4744,7 +4755,7 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
   import type { Executor, Executors } from 'tradewind/internal/engine/commands/executor.ts';
   import { type ReceiptStore, type StoredReceipt } from 'tradewind/internal/engine/commands/receipt-store.ts';
   import type { Compensation } from 'tradewind/internal/engine/commands/receipt.ts';
-  import { type InboxRow } from 'tradewind/internal/engine/commands/takeover.ts';
+  export type InboxRow = NonNullable<AppendEffects['inbox']>;
   /** A command on its way through handle-command.ts. */
   export interface Delivered {
     command: Named;
@@ -4794,6 +4805,8 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
   export function begunCommandOf(service: DispatchContext, { receiptId, lineage, time }: Delivered, wire: WireMessage): Delivered;
   /** Names a begun command in its error, which would otherwise be shown as the error of the compensation. */
   export function blameBegun({ command }: Delivered, error: unknown): unknown;
+  /** Returns the inbox row that a handler writes for a command, which has this wire type. */
+  export function inboxRowOf({ executors }: DispatchContext, type: string, messageId: string): InboxRow;
 }
 
 declare module 'tradewind/internal/engine/commands/dispatcher.ts' {
@@ -4804,11 +4817,13 @@ declare module 'tradewind/internal/engine/commands/dispatcher.ts' {
   import type { Consumer } from 'tradewind/tasks/port.ts';
   import { WorkerCalls } from 'tradewind/internal/engine/workers/calls.ts';
   import type { Executor } from 'tradewind/internal/engine/commands/executor.ts';
+  import { Withdrawals } from 'tradewind/internal/engine/commands/withdrawals.ts';
   /** Consumes the queues of a service's aggregates and workers, and sends each command on its way through handle-command.ts. */
   export class CommandDispatcher {
     #private;
     /** The calls that the service's workers run in this process. */
     readonly calls: WorkerCalls;
+    readonly withdrawals: Withdrawals;
     constructor(context: PartContext);
     /**
      * Registers the executor of these commands.
@@ -4984,26 +4999,25 @@ declare module 'tradewind/internal/engine/commands/receipt.ts' {
   export function recordEvent(receipt: Receipt, event: WireMessage, compensation?: Compensation): Receipt;
 }
 
-declare module 'tradewind/internal/engine/commands/takeover.ts' {
-  import { type AppendEffects } from 'tradewind/event-store/port.ts';
-  import type { Delivered, DispatchContext } from 'tradewind/internal/engine/commands/delivered.ts';
-  import type { StoredReceipt } from 'tradewind/internal/engine/commands/receipt-store.ts';
-  export type InboxRow = NonNullable<AppendEffects['inbox']>;
-  /** Returns the inbox row that a handler writes for a command, which has this wire type. */
-  export function inboxRowOf({ executors }: DispatchContext, type: string, messageId: string): InboxRow;
-  /**
-   * Whether a handler has taken this message, so that its events were the answer. It also notes if the inbox row exists, since
-   * the commit that answers a repeated message must not write that again.
-   */
-  export function isTakenByHandler(service: DispatchContext, delivered: Delivered, { receipt }: StoredReceipt): Promise<boolean>;
-  /** Turns the error of a commit that has met its inbox row into a conflict, after which receipt and inbox are read. */
-  export function conflictIfHandled(error: unknown): never;
-  /**
-   * Completes the receipt that a compensation has found by what a handler has done for its step. A step without any trace gets
-   * its inbox row, so that no handler does it after its compensation.
-   * @throws CodedError `stream-conflict` · `already-handled` if the step is done meanwhile
-   */
-  export function traceStep(service: DispatchContext, delivered: Delivered, stored: StoredReceipt): Promise<StoredReceipt>;
+declare module 'tradewind/internal/engine/commands/withdrawals.ts' {
+  import type { UndoAttributes } from 'tradewind/declaration/commands/engine-events.ts';
+  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Executors } from 'tradewind/internal/engine/commands/executor.ts';
+  type Context = Pick<PartContext, 'store'> & {
+    runtime: Pick<PartContext['runtime'], 'clock' | 'random'>;
+  };
+  /** Records in the receipts that an operator has ended a command's step, so that no copy of the command begins any more. */
+  export class Withdrawals {
+    #private;
+    /** @param executors those of the dispatcher. A hand-written handler has none. */
+    constructor(context: Context, executors?: Executors);
+    record({ commandId, commandType, effect, undoes }: Withdrawal): Promise<void>;
+    /** A compensation has a queue of its own, and may overtake the notice about its command. So it repeats that notice. */
+    recordCarriedBy({ undoes, undoestype, undoeseffect: effect }: Envelope & UndoAttributes): Promise<void>;
+  }
+  export {};
 }
 
 declare module 'tradewind/internal/engine/create-service.ts' {
