@@ -16,6 +16,7 @@ const renderShop = () =>
     WITH_BACKUPS,
     SEALED,
     '--set=global.postgres.ownClusters={order-history},postgres.backups.generations.database=3',
+    '--set-json=postgres.backups.baseBackups={"database.1":"20300101T020000","database.2":"20300131T020000"}',
   );
 const namesOf = (manifests: Manifest[], kind: string) =>
   manifests.flatMap((each) => (each.kind === kind ? each.metadata.name : []));
@@ -48,8 +49,9 @@ describeWith('helm', () => {
     );
   });
 
-  test('a cluster starts from the generation before the one that it archives to', () => {
+  test('a cluster starts from the generation before the one that it archives to, and from the base backup that is named for it', () => {
     expect(findManifest(renderShop(), 'Cluster', 'database').spec).toMatchObject({
+      bootstrap: { recovery: { recoveryTarget: { backupID: '20300131T020000' } } },
       externalClusters: [{ plugin: { parameters: { serverName: 'database.2' } } }],
       plugins: [{ parameters: { serverName: 'database.3' } }],
     });
@@ -71,12 +73,13 @@ describeWith('helm', () => {
     ['global.postgres.host=mine', 'nothing would be backed up'],
     ['global.postgres.ownClusters={order}', 'this release has no database order'],
     ['postgres.backups.generations.databases=2', 'this release has no cluster databases, but database'],
+    ['postgres.backups.baseBackups.database=20300131T020000', 'write CLUSTER.GENERATION'],
   ])('%s is refused', (value, cause) => {
     expect(runHelm('template', [], WITH_BACKUPS, '--set', value).complaint).toContain(cause);
   });
 
   describeWith('promtool', () => {
-    test('alerts fire for a lost standby, an archive that fails or hangs, and an old backup', () => {
+    test('alerts fire for a lost standby, an archive that fails or hangs, and a backup that has failed or is old', () => {
       const own = alertsOf(readRules(WITH_BACKUPS)).filter(({ labels }) => labels['cnpg_io_cluster']);
       const of = '{namespace="tradewind", cnpg_io_cluster="database"}';
       const series = {
@@ -85,13 +88,19 @@ describeWith('helm', () => {
         [`cnpg_pg_stat_archiver_last_failed_time${of}`]: '-1x60 200x500',
         [`cnpg_pg_replication_in_recovery${of}`]: '0x500',
         [`cnpg_collector_pg_wal_archive_status${of.replace('}', ', value="ready"}')}`]: '1x100 9x10 0x500',
-        [`barman_cloud_cloudnative_pg_io_last_available_backup_timestamp${of}`]: '1x500',
+        [`barman_cloud_cloudnative_pg_io_last_available_backup_timestamp${of}`]: '2x500',
+        [`barman_cloud_cloudnative_pg_io_last_failed_backup_timestamp${of}`]: '0x120 1x30 0x400',
+        [`cnpg_collector_last_failed_backup_timestamp${of}`]: '1x180 3x30 1x400',
       };
       const firing = {
         '1h': [],
         '3h': ['TradewindPostgresDegraded warning'],
         '5h': ['TradewindArchiveFailing critical'],
         '7h': ['TradewindArchiveFailing critical'],
+        // The plugin's last backup is not older than this failure.
+        '9h': ['TradewindBackupFailed warning'],
+        '11h': [],
+        '13h': ['TradewindBackupFailed warning'],
         '25h': [],
         '27h': ['TradewindBackupOld warning'],
       };

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (2e84059b). Put your changes into a file of values.
+# Written by `tradewind generate` (0f96dedc). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -304,6 +304,8 @@ postgres:
       erasedWithinDays: 7
     # -- The generation of each cluster's backups, by its name; default: 1. A cluster that does not exist is restored from the generation before (docs/operate/backups.md).
     generations: {}
+    # -- The base backup from which the next generation starts, by folder, such as `{ database.1: 20300131T020000 }`; default: the last one, even if it failed in its last upload.
+    baseBackups: {}
     # -- Fields that are merged over the `configuration` of each ObjectStore, such as `endpointCA`.
     configuration: {}
     # -- The `instanceSidecarConfiguration` of each ObjectStore.

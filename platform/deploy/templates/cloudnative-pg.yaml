@@ -28,6 +28,8 @@
       erasedWithinDays: 7
     # -- The generation of each cluster's backups, by its name; default: 1. A cluster that does not exist is restored from the generation before (docs/operate/backups.md).
     generations: {}
+    # -- The base backup from which the next generation starts, by folder, such as `{ database.1: 20300131T020000 }`; default: the last one, even if it failed in its last upload.
+    baseBackups: {}
     # -- Fields that are merged over the `configuration` of each ObjectStore, such as `endpointCA`.
     configuration: {}
     # -- The `instanceSidecarConfiguration` of each ObjectStore.

@@ -16,6 +16,15 @@
   for: 1h
   labels: { severity: warning, cnpg_io_cluster: {{ $name }} }
   annotations: { summary: "The PostgreSQL cluster {{ $name }} has no base backup of the last 26 hours" }
+# The plugin's time of the last backup also counts one that failed in its last upload. Its time of the last failure stays until
+# `tradewind backup` has deleted the remains. Only the operator learns of a backup whose pod was killed.
+- alert: TradewindBackupFailed
+  expr: >-
+    max(barman_cloud_cloudnative_pg_io_last_failed_backup_timestamp{{ $of }}) > 0
+    or max(cnpg_collector_last_failed_backup_timestamp{{ $of }}) > max(barman_cloud_cloudnative_pg_io_last_available_backup_timestamp{{ $of }})
+  for: 15m
+  labels: { severity: warning, cnpg_io_cluster: {{ $name }} }
+  annotations: { summary: "A base backup of the PostgreSQL cluster {{ $name }} has failed, and retention never deletes its remains" }
 # A bucket that hangs causes no failure, so the files that wait on the primary count too.
 - alert: TradewindArchiveFailing
   expr: >-

@@ -37,6 +37,9 @@
 {{- if not (has . $own) }}{{ fail (printf "postgres.%s: this release has no cluster %s, but %s" $value . (join ", " $own | default "none")) }}{{ end }}
 {{- end }}
 {{- end }}
+{{- range keys ($backups.baseBackups | default dict) }}
+{{- if not (has (regexFind `^.+\.[0-9]+$` . | splitList "." | first) $own) }}{{ fail (printf "postgres.backups.baseBackups: %s is no folder of a cluster of this release; write CLUSTER.GENERATION, such as database.1" .) }}{{ end }}
+{{- end }}
 {{- if and $backups.generations (not $backups.bucket) }}{{ fail "postgres.backups.generations needs postgres.backups.bucket" }}{{ end }}
 {{- range $name, $cluster := last . }}{{ if ne $name "personal-keys" }}{{ include "platform.checkKeepDays" (list $scope $name $cluster) }}{{ end }}{{ end }}
 {{- end }}

@@ -66,7 +66,13 @@ bootstrap:
   initdb: { database: {{ $first }}, owner: {{ $first }}, dataChecksums: true, localeCollate: en_US.utf8, localeCType: en_US.utf8 }
 {{- else }}
 bootstrap:
-  recovery: { source: former, database: {{ $first }}, owner: {{ $first }} }
+  recovery:
+    source: former
+    database: {{ $first }}
+    owner: {{ $first }}
+    {{- with get ($postgres.backups.baseBackups | default dict) (printf "%s.%d" $name (sub $generation 1)) }}
+    recoveryTarget: { backupID: {{ quote . }} }
+    {{- end }}
 externalClusters:
   - name: former
     plugin: {{ include "platform.archive" (list $name (sub $generation 1)) }}
