@@ -108,7 +108,10 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     ...(processes ? [formatProcessReports(processes, now)] : []),
     ...describePartners({ stoodInFor: summary.stoodInFor }),
     describeGaps(summary, false).join('\n'),
-    ...(services ? [formatVerdict(summary, now)] : []),
+    // PostgreSQL's troubles are also told while the gateway does not answer, as after the loss of a cluster.
+    services
+      ? formatVerdict(summary, now)
+      : (postgres ?? []).flatMap((each) => listPostgresTroubles(each, now)).join('\n'),
   ]
     .filter(Boolean)
     .join('\n\n');

@@ -1,6 +1,8 @@
 import path from 'node:path';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { startFirstBackups } from '@tradewind/kubernetes/postgres/back-up.ts';
+import { checkGeneration } from '@tradewind/kubernetes/postgres/generation.ts';
+import { readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
 import { describeMissing, findMissing, readReleases } from '@tradewind/kubernetes/releases.ts';
 import { warnOfNoBackups } from './cluster/cloudnative-pg.ts';
 import { ensureKindCluster } from './cluster/kind.ts';
@@ -106,12 +108,16 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   };
 }
 
-/** Warns of a PostgreSQL without backups, and sees to the first one after a bucket was named. */
+/** Warns of a PostgreSQL without backups or that was not restored whole, and sees to the first backup after a bucket was named. */
 async function checkBackups({ system }: Project, valueAt: ValueReader, settings: DeploySettings): Promise<void> {
   const { cluster, waits, timeoutMs, say, interrupted } = settings;
   const warning = warnOfNoBackups(valueAt, { isPart: system.partOf !== undefined });
   if (warning) say(warning);
   if (!waits || !valueAt('postgres', 'backups', 'bucket')) return;
+  for (const each of await readClusters(cluster).catch(() => [])) {
+    const fault = await checkGeneration(cluster, each);
+    if (fault) say(`Warning: the PostgreSQL cluster ${each.name} ${fault}`);
+  }
   const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(interrupted ? [interrupted()] : [])]);
   await startFirstBackups(cluster, { signal, say, show: () => undefined }).catch((error: Error) => {
     const cause = signal.aborted ? 'its cluster is not ready' : error.message;

@@ -1,4 +1,5 @@
 import { scenes as onOwnPod } from '../own-system/scenes.ts';
+import { failBackup, stopReplay } from './bucket-faults.ts';
 import { deletePrimary, drainPrimary, killPrimary } from './failover.ts';
 import { addRelease, sealNames, serve } from './forms.ts';
 import { moveFromPod, moveToOwnCluster } from './moves.ts';
@@ -17,6 +18,8 @@ export const scenes: typeof onOwnPod = {
   'own-release': addRelease,
   'names-sealed': sealNames,
   rehearsed: rehearse,
+  'backup-failed': failBackup,
+  'replay-stopped': stopReplay,
   'volumes-lost': loseVolumes,
   'own-cluster': moveToOwnCluster,
   serve,

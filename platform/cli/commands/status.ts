@@ -1,7 +1,7 @@
 import { partnersOf, type Partners } from '@tradewind/declaration/system/partners.ts';
 import type { Grace } from '@tradewind/engine/retention/grace.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import { readPrimaryHealth } from '@tradewind/kubernetes/postgres/health.ts';
+import { readHealth } from '@tradewind/kubernetes/postgres/health.ts';
 import { readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
 import { readReleases } from '@tradewind/kubernetes/releases.ts';
 import type { Log } from '@tradewind/log/port.ts';
@@ -143,7 +143,7 @@ async function readSummaryInCluster(cluster: Cluster, context: CommandContext): 
 async function readPostgres(cluster: Cluster): Promise<PlatformSummary> {
   const clusters = await readClusters(cluster).catch(() => []);
   const postgres = await Promise.all(
-    clusters.map(async (each) => summarizePostgres(each, await readPrimaryHealth(cluster, each))),
+    clusters.map(async (each) => summarizePostgres(each, await readHealth(cluster, each))),
   );
   return postgres.length > 0 ? { postgres } : {};
 }

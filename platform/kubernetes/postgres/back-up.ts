@@ -1,10 +1,13 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { kubectl, kubectlJson, type Cluster } from '../kubectl.ts';
 import { flushArchive } from './archive.ts';
-import { API, CLUSTERS, PLUGIN, readClusters, type ClusterResource } from './resources.ts';
+import { deleteFailedBackups } from './bucket/clean.ts';
+import { endHungBackups, type Place } from './bucket/folder.ts';
+import { API, CLUSTERS, PLUGIN, readClusters, SIDECAR, type ClusterResource } from './resources.ts';
 import { primaryOf } from './server.ts';
 import { showUntilDone, type Work } from './work.ts';
 
-const SIDECAR = 'plugin-barman-cloud';
+const HANG_CHECK_EVERY_S = 30;
 const FAILED = /fail|invalid/i;
 
 interface Backup {
@@ -12,17 +15,33 @@ interface Backup {
   status?: { phase?: string; error?: string };
 }
 
-/** Takes a base backup of each cluster that has a bucket. @returns the names of the clusters @throws Error in one line */
-export async function backUpClusters(cluster: Cluster, work: Work): Promise<string[]> {
-  const clusters = (await readClusters(cluster)).filter(({ archive }) => archive);
+export interface BackedUp {
+  clusters: string[];
+  /** The failed base backups that were deleted, as `FOLDER/base/ID`. */
+  deleted: string[];
+}
+
+/** Takes a base backup of each cluster that has a bucket, and then deletes its failed ones. @throws Error in one line */
+export async function backUpClusters(cluster: Cluster, work: Work): Promise<BackedUp> {
+  const clusters = (await readClusters(cluster)).flatMap(({ archive, ...each }) =>
+    archive ? { ...each, archive } : [],
+  );
   if (clusters.length === 0)
     throw new Error(`no PostgreSQL in the namespace ${cluster.namespace} has a bucket: see docs/operate/backups.md`);
-  for (const { name } of clusters) {
+  const deleted: string[] = [];
+  for (const { name, archive } of clusters) {
     // A base backup is of no use without its WAL, and would wait for a failing archive without end.
     await flushArchive(primaryOf(cluster, clusters, name), work);
-    await backUp(cluster, name, work);
+    const place = { name, folder: archive.parameters };
+    await backUp(cluster, place, work);
+    const ids = await deleteFailedBackups(cluster, place, work).catch((error: unknown) => {
+      work.signal.throwIfAborted();
+      work.say(`Warning: the bucket of ${name} was not cleaned of failed base backups: ${errorMessage(error)}.`);
+      return [];
+    });
+    deleted.push(...ids.map((id) => `${archive.parameters.serverName}/base/${id}`));
   }
-  return clusters.map(({ name }) => name);
+  return { clusters: clusters.map(({ name }) => name), deleted };
 }
 
 /**
@@ -63,9 +82,17 @@ function startBackup(cluster: Cluster, name: string): Promise<string> {
   return kubectl(cluster, ['create', '--filename', '-', '--output', 'name'], JSON.stringify(manifest));
 }
 
-async function backUp(cluster: Cluster, name: string, work: Work): Promise<void> {
+async function backUp(cluster: Cluster, place: Place, work: Work): Promise<void> {
+  const { name } = place;
+  let checked = performance.now();
   const backup = await startBackup(cluster, name);
   await showUntilDone(work, async () => {
+    if (performance.now() - checked > HANG_CHECK_EVERY_S * 1_000) {
+      const patience = { seconds: HANG_CHECK_EVERY_S, signal: work.signal };
+      for (const cause of await endHungBackups(cluster, place, patience).catch(() => []))
+        work.say(`Barman was ended, since it hung after a backup of ${name} had failed: ${cause}`);
+      checked = performance.now();
+    }
     const { status: { phase = 'pending', error = phase } = {} } = await kubectlJson<Backup>(cluster, ['get', backup]);
     if (FAILED.test(phase)) throw new Error(`the backup of the cluster ${name} has failed: ${error}`);
     return phase === 'completed' ? undefined : `The backup of ${name} is ${phase}`;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { planRestore, scratchOf, type RestoreRequest } from './plan.ts';
+import { foldersOf, planRestore, scratchOf, type RestoreRequest } from './plan.ts';
 import { PLUGIN, type Database, type PostgresCluster } from './resources.ts';
 
 const parameters = { barmanObjectName: 'database', serverName: 'database.2' };
@@ -59,7 +59,7 @@ test.each<[string, Partial<RestoreRequest>, Partial<PostgresCluster>]>([
 ])('a restore is refused: %s', (cause, request, state) => expect(() => plan(request, state)).toThrow(cause));
 
 test("a scratch cluster reads its original's archive and cannot write to it, and waits for no standby", () => {
-  const { spec } = scratchOf(shared, to);
+  const { spec } = scratchOf(shared, { folder: parameters, to });
   expect(spec).not.toHaveProperty('plugins');
   expect(spec.postgresql).toEqual({ parameters: { max_connections: '500' } });
   expect(spec.externalClusters).toEqual([
@@ -68,18 +68,24 @@ test("a scratch cluster reads its original's archive and cannot write to it, and
 });
 
 test("a scratch cluster can have higher limits than its original's", () => {
-  const { spec } = scratchOf(shared, to, { max_connections: '800' });
+  const { spec } = scratchOf(shared, { folder: parameters, to }, { max_connections: '800' });
   expect(spec.postgresql.parameters).toEqual({ max_connections: '800' });
 });
 
-test('a time before the first backup of a restored cluster is taken from its former generation', () => {
-  const former = { name: 'former', plugin: { parameters: { ...parameters, serverName: 'database.1' } } };
-  const clusters = [{ ...shared, spec: { ...shared.spec, externalClusters: [former] } }];
-  const folders = [new Date('2030-01-01T00:00Z'), to].flatMap((time) =>
-    planRestore(
-      { clusters, databases },
-      { services: ['rooms'], recoveredBy: 'recover', to: time, isRehearsal: false },
-    ).map(({ source }) => scratchOf(source, time).spec.externalClusters[0]?.plugin.parameters?.serverName),
+test('a scratch cluster starts from the base backup that was chosen, with or without a time', () => {
+  const targets = [to, undefined].map(
+    (time) =>
+      scratchOf(shared, { folder: parameters, baseBackup: 'b', to: time }).spec.bootstrap.recovery.recoveryTarget,
   );
-  expect(folders).toEqual(['database.1', 'database.2']);
+  expect(targets).toEqual([{ backupID: 'b', targetTime: to.toISOString() }, { backupID: 'b' }]);
+});
+
+test.each([
+  ['a time before its first backup', new Date('2030-01-01T00:00Z'), ['database.1']],
+  ['a later time, before which its own backups may all have failed', to, ['database.2', 'database.1']],
+  ['the end of its archive', undefined, ['database.2']],
+])('the folders of a restored cluster for %s', (_, time, folders) => {
+  const former = { name: 'former', plugin: { parameters: { ...parameters, serverName: 'database.1' } } };
+  const restored = { ...shared, spec: { ...shared.spec, externalClusters: [former] } };
+  expect(foldersOf(restored, time).map(({ serverName }) => serverName)).toEqual(folders);
 });

@@ -1,4 +1,4 @@
-import { API, PLUGIN, type Database, type PostgresCluster } from './resources.ts';
+import { API, formerFolderOf, PLUGIN, type Database, type Folder, type PostgresCluster } from './resources.ts';
 
 /** The name by which the store of personal keys is chosen, as if it were a service. */
 const KEYS = 'personal-keys';
@@ -30,6 +30,15 @@ export interface RestoreStep {
   databases: Database[];
 }
 
+/** Where a scratch cluster starts. Only the folder is known if the bucket could not be listed. */
+export interface Origin {
+  folder: Folder;
+  /** The id of a completed base backup. */
+  baseBackup?: string;
+  /** The folder's last WAL file before the scratch cluster was made. */
+  lastWal?: string | undefined;
+}
+
 /** Decides which clusters to restore, and which of their databases to take. @throws Error in one line */
 export function planRestore(
   { clusters, databases }: { clusters: PostgresCluster[]; databases: Database[] },
@@ -43,7 +52,9 @@ export function planRestore(
     const source = clusters.find((each) => each.name === name);
     if (!source)
       throw new Error(`the cluster ${name} is gone: docs/operate/backups.md says how a deployment restores it`);
-    return { source: { ...source, archive: chooseArchive(source, request.to) }, databases: own };
+    // A time that no folder reaches is refused before any cluster is restored.
+    foldersOf(source, request.to);
+    return { source, databases: own };
   });
 }
 
@@ -69,14 +80,19 @@ export function earliestTarget(firstBackup: string): Date {
   return new Date(Date.parse(firstBackup) + 1_000);
 }
 
-/** A cluster that was itself restored from the bucket has its earlier times in the former generation's folder. */
-function chooseArchive({ name, archive, spec }: PostgresCluster, to: Date | undefined): PostgresCluster['archive'] {
+/**
+ * Lists the folders that may have a base backup for a time, the newest first. A cluster that was itself restored from the bucket
+ * has its earlier times in the former generation's folder.
+ * @throws Error in one line
+ */
+export function foldersOf(source: PostgresCluster, to: Date | undefined): Folder[] {
+  const { name, archive } = source;
   if (!archive) throw new Error(`the cluster ${name} has no backups: set postgres.backups.bucket`);
   if (!archive.firstBackup) throw new Error(`the cluster ${name} has no base backup yet: run \`tradewind backup\``);
   const earliest = earliestTarget(archive.firstBackup);
-  if (!to || to >= earliest) return archive;
-  const former = spec.externalClusters?.find((each) => each.name === 'former')?.plugin;
-  if (former) return { parameters: former.parameters };
+  const former = to && formerFolderOf(source);
+  if (!to || to >= earliest) return [archive.parameters, ...(former ? [former] : [])];
+  if (former) return [former];
   throw new Error(`the backups of the cluster ${name} go back to ${earliest.toISOString()}: choose a later time`);
 }
 
@@ -88,21 +104,23 @@ export function listToRecover(steps: RestoreStep[]): string[] {
   return [...new Set(inLog.map(({ service }) => service))];
 }
 
-/** Builds a Cluster of one instance that starts from another's backups. The chart's NetworkPolicy knows its name. */
+/** The chart's NetworkPolicy knows this name. */
+export function scratchNameOf(cluster: string): string {
+  return `scratch-${cluster}`;
+}
+
+/** Builds a Cluster of one instance that starts from another's backups. */
 export function scratchOf(
-  { name, spec, archive }: PostgresCluster,
-  to: Date | undefined,
+  { name, spec }: PostgresCluster,
+  { folder, baseBackup, to }: Origin & { to: Date | undefined },
   limits: Record<string, string> = {},
 ) {
-  const recovery = {
-    source: name,
-    database: 'tradewind_unused',
-    ...(to && { recoveryTarget: { targetTime: to.toISOString() } }),
-  };
+  const recoveryTarget = { ...(baseBackup && { backupID: baseBackup }), ...(to && { targetTime: to.toISOString() }) };
+  const recovery = { source: name, database: 'tradewind_unused', ...((baseBackup ?? to) && { recoveryTarget }) };
   return {
     apiVersion: API,
     kind: 'Cluster',
-    metadata: { name: `scratch-${name}` },
+    metadata: { name: scratchNameOf(name) },
     spec: {
       ...Object.fromEntries(Object.entries(spec).filter(([field]) => !NOT_FOR_SCRATCH.includes(field))),
       instances: 1,
@@ -113,7 +131,7 @@ export function scratchOf(
         parameters: { ...spec.postgresql?.parameters, ...limits },
       },
       bootstrap: { recovery },
-      externalClusters: [{ name, plugin: { name: PLUGIN, parameters: archive?.parameters } }],
+      externalClusters: [{ name, plugin: { name: PLUGIN, parameters: folder } }],
     },
   };
 }

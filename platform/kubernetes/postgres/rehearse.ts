@@ -3,9 +3,10 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Cluster } from '../kubectl.ts';
 import { flushArchive } from './archive.ts';
 import { readContents } from './contents.ts';
-import type { RestoreStep } from './plan.ts';
+import { findEarlyEnd, Unrestorable } from './origin.ts';
+import type { Origin, RestoreStep } from './plan.ts';
 import type { RestoredDatabase } from './restore.ts';
-import { Unrestorable, withScratch } from './scratch.ts';
+import { withScratch } from './scratch.ts';
 import { primaryOf, untilEnded, type Server } from './server.ts';
 import type { Work } from './work.ts';
 
@@ -36,7 +37,9 @@ export async function rehearseRestore(
     };
     if (source.ready > 0)
       await flushArchive(primaryOf(cluster, [source], source.name), work).catch(noteFault(source.name));
-    await withScratch(cluster, { source, to }, work, async (scratch) => {
+    await withScratch(cluster, { source, to }, work, async (scratch, origin) => {
+      // With a time, PostgreSQL itself fails if the replay stops before it.
+      if (!to) await checkEnd(scratch, origin).catch(noteFault(source.name));
       for (const { name } of databases) await check(scratch, name).catch(noteFault(name));
     }).catch((error: unknown) => {
       if (!(error instanceof Unrestorable)) throw error;
@@ -44,6 +47,13 @@ export async function rehearseRestore(
     });
   }
   return found;
+}
+
+async function checkEnd(scratch: Server, { lastWal }: Origin): Promise<void> {
+  const fault = lastWal
+    ? await findEarlyEnd(scratch, lastWal)
+    : 'the bucket could not be listed, so the replay may have stopped before the end of the archive';
+  if (fault) throw new Error(fault);
 }
 
 /** Reads every row, which verifies its page's checksum, and looks for the row in each B-tree. */

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { describeWithImage } from '../../../test/describe-with.ts';
 import { poll } from '../../../test/wait-until.ts';
 import { readContents } from './contents.ts';
-import { stageCopy, swapInCopy } from './replace.ts';
+import { carrySequences, listLeftDatabases, skipNumbersInCopy, stageCopy, swapInCopy } from './replace.ts';
 import { runSql, type Server } from './server.ts';
 
 const IMAGE = 'postgres:17';
@@ -88,6 +88,39 @@ describeWithImage(IMAGE, () => {
     await expect(swapInCopy(admin, 'kept', now)).rejects.toThrow('does not exist');
     await addEvent('kept', '3');
     expect(await readContents(admin, 'kept')).toMatchObject({ events: 3 });
+  }, 60_000);
+
+  test("the sequences of the user's tables go on where they were, and the others go back", async () => {
+    const database = 'numbered';
+    const names = ['tables.invoices', `tables."it's"`, 'tables.restarted', 'tables.dropped', 'positions'];
+    const draw = (list: string[]) =>
+      runSql(owner, list.map((name) => `select nextval($$${name}$$);`).join(''), { database });
+    await runSql(admin, 'create database numbered owner "user";');
+    const create = names.map((name) => `create sequence ${name};`).join('');
+    await runSql(owner, `create schema tables; ${create} alter sequence tables.restarted restart 500;`, { database });
+    await stageCopy({ from: admin, to: admin }, { name: database, owner: 'user' }, work);
+    await draw(names);
+    await runSql(owner, `select setval('tables.invoices', 70); drop sequence tables.dropped;`, { database });
+    await skipNumbersInCopy(admin, database, 10n);
+    await carrySequences(admin, database);
+    await swapInCopy(admin, database, now);
+    expect((await draw(names)).split('\n')).toEqual(['71', '11', '510', '11', '1']);
+  }, 60_000);
+
+  test('the sequences of a database that was dropped are named', async () => {
+    await runSql(admin, 'create database gone;');
+    await runSql(admin, 'create table invoices (number serial);', { database: 'gone' });
+    await stageCopy({ from: admin, to: admin }, { name: 'gone', owner: 'user' }, work);
+    await runSql(admin, 'drop database gone;');
+    expect(await carrySequences(admin, 'gone')).toEqual(['public.invoices_number_seq']);
+  }, 60_000);
+
+  test('an unfinished copy and a replaced database are listed as left', async () => {
+    const listLeft = async () => (await listLeftDatabases(admin)).filter((name) => name.startsWith('left'));
+    await stage('left');
+    expect(await listLeft()).toEqual(['left.incoming']);
+    await swapInCopy(admin, 'left', now);
+    expect(await listLeft()).toEqual(['left_replaced_20300131140500']);
   }, 60_000);
 
   test('a dump that fails is no copy', async () => {

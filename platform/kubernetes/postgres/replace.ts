@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { planCarry, planSkip, readSequences, setSequences } from './sequences.ts';
 import { runSql, untilEnded, type Server } from './server.ts';
 import type { Work } from './work.ts';
 
@@ -8,6 +9,7 @@ const DROP_COPY = `drop database if exists :"copy" with (force);`;
 const CLOSE = `
   alter database :"name" connection limit 0;
   select count(pg_terminate_backend(pid)) as ended from pg_stat_activity where datname = :'name' \\gset`;
+const LEFT = `select datname from pg_database where datname ~ '^[a-z0-9_-]+(_replaced_[0-9]{14}|[.]incoming)$' order by 1;`;
 const REOPEN = `select format('alter database %I connection limit -1', datname) from pg_database where datname = :'name' \\gexec`;
 /**
  * Both databases are renamed in one transaction, so the service finds either the former one or the whole copy. The kept one
@@ -64,6 +66,38 @@ export async function swapInCopy(server: Server, name: string, now: Date): Promi
     await reopenDatabase(server, name);
     throw error;
   }
+}
+
+/** Makes each sequence of the user's tables in the staged copy skip numbers. @throws Error in one line */
+export async function skipNumbersInCopy(server: Server, name: string, count: bigint): Promise<void> {
+  await setSequences(server, copyOf(name), planSkip(await readSequences(server, copyOf(name)), count));
+}
+
+/**
+ * Closes a database before its swap, and lets the sequences of the user's tables in the copy go on where its own are. Otherwise the
+ * steps that a recovery repeats would give numbers out again.
+ * @returns the sequences whose last number the database no longer has.
+ */
+export async function carrySequences(server: Server, name: string): Promise<string[]> {
+  const restored = await readSequences(server, copyOf(name));
+  if (restored.length === 0) return [];
+  try {
+    // The database may be dropped, or too damaged to read.
+    const present = await closeDatabase(server, name)
+      .then(() => readSequences(server, name))
+      .catch(() => []);
+    const { values, unknown } = planCarry(restored, present);
+    await setSequences(server, copyOf(name), values);
+    return unknown;
+  } catch (error) {
+    await reopenDatabase(server, name);
+    throw error;
+  }
+}
+
+/** Lists the databases that a swap has kept, and the copies that no swap has taken. */
+export async function listLeftDatabases(server: Server, signal?: AbortSignal): Promise<string[]> {
+  return (await runSql(server, LEFT, {}, signal)).split('\n').filter(Boolean);
 }
 
 /** Ends all sessions of a database, and refuses new ones. */

@@ -4,7 +4,9 @@ export const API = 'postgresql.cnpg.io/v1';
 export const PLUGIN = 'barman-cloud.cloudnative-pg.io';
 export const CLUSTERS = 'clusters.postgresql.cnpg.io';
 export const DATABASES = 'databases.postgresql.cnpg.io';
-const OBJECT_STORES = 'objectstores.barmancloud.cnpg.io';
+export const OBJECT_STORES = 'objectstores.barmancloud.cnpg.io';
+/** The plugin's container in each pod. */
+export const SIDECAR = 'plugin-barman-cloud';
 
 /** The fields of CloudNativePG's kinds that this folder reads. */
 export interface ClusterResource {
@@ -13,7 +15,8 @@ export interface ClusterResource {
     instances: number;
     postgresql?: { parameters?: Record<string, string>; [field: string]: unknown };
     plugins?: { name: string; parameters: { barmanObjectName: string; serverName?: string } }[];
-    externalClusters?: { name: string; plugin?: Pick<Archive, 'parameters'> }[];
+    externalClusters?: { name: string; plugin?: { parameters: Folder } }[];
+    bootstrap?: { recovery?: { recoveryTarget?: { backupID?: string } } };
   };
   status?: {
     phase?: string;
@@ -32,7 +35,10 @@ interface DatabaseResource {
 interface ObjectStoreResource {
   metadata: { name: string };
   status?: {
-    serverRecoveryWindow?: Record<string, { firstRecoverabilityPoint?: string; lastSuccessfulBackupTime?: string }>;
+    serverRecoveryWindow?: Record<
+      string,
+      { firstRecoverabilityPoint?: string; lastSuccessfulBackupTime?: string; lastFailedBackupTime?: string }
+    >;
   };
 }
 
@@ -47,11 +53,19 @@ export interface PostgresCluster {
   archive: Archive | undefined;
 }
 
-interface Archive {
-  parameters: { barmanObjectName: string; serverName: string };
-  /** The end of the oldest base backup, rounded down to a second. */
+/** The folder of one generation in a bucket, in the plugin's terms. */
+export interface Folder {
+  barmanObjectName: string;
+  serverName: string;
+}
+
+export interface Archive {
+  parameters: Folder;
+  /** The end of the oldest base backup, rounded down to a second. The plugin also counts those that failed in their last upload. */
   firstBackup?: string | undefined;
   lastBackup?: string | undefined;
+  /** When a base backup has last failed, unless `tradewind backup` has cleaned the bucket since. */
+  failedAt?: string | undefined;
   /** Why the last WAL file could not be archived. */
   archiveFailure?: string | undefined;
   /** Why the last base backup has failed. */
@@ -97,9 +111,15 @@ function archiveOf({ metadata, spec, status }: ClusterResource, stores: ObjectSt
     parameters,
     firstBackup: window.firstRecoverabilityPoint,
     lastBackup: window.lastSuccessfulBackupTime,
+    failedAt: window.lastFailedBackupTime,
     archiveFailure: conditions.find((each) => each.type === 'ContinuousArchiving' && each.status === 'False')?.message,
     backupFailure: conditions.find((each) => each.reason === 'LastBackupFailed')?.message,
   };
+}
+
+/** Returns the folder from which a deployment has restored a cluster, if one has. */
+export function formerFolderOf({ spec }: PostgresCluster): Folder | undefined {
+  return spec.externalClusters?.find(({ name }) => name === 'former')?.plugin?.parameters;
 }
 
 /** Reads the databases that the releases of a namespace have on CloudNativePG. @throws Error in one line */

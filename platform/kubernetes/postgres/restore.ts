@@ -3,7 +3,7 @@ import type { Cluster } from '../kubectl.ts';
 import { flushArchive } from './archive.ts';
 import { readContents, type Contents } from './contents.ts';
 import type { RestoreStep } from './plan.ts';
-import { discardCopy, stageCopy, swapInCopy } from './replace.ts';
+import { carrySequences, discardCopy, skipNumbersInCopy, stageCopy, swapInCopy } from './replace.ts';
 import { readClusters, type Database } from './resources.ts';
 import { withScratch } from './scratch.ts';
 import { primaryOf } from './server.ts';
@@ -14,6 +14,14 @@ export interface RestoredDatabase extends Contents {
   cluster: string;
   /** The name under which the former database is kept. */
   replaced?: string | undefined;
+  /** The sequences of the user's tables that went back, and so may give a number twice. */
+  sequencesBehind?: string[];
+}
+
+interface Settings {
+  to: Date | undefined;
+  /** How many numbers each sequence of the user's tables skips at least. */
+  skipNumbers?: bigint | undefined;
 }
 
 /** The error for a restore that failed while it replaced databases. */
@@ -25,12 +33,12 @@ export class RestoreUnfinished extends Error {}
  */
 export async function restoreDatabases(
   cluster: Cluster,
-  { steps, to }: { steps: RestoreStep[]; to: Date | undefined },
+  { steps, ...settings }: Settings & { steps: RestoreStep[] },
   work: Work,
 ): Promise<RestoredDatabase[]> {
   const staged: RestoredDatabase[] = [];
   try {
-    for (const step of steps) staged.push(...(await stage(cluster, { ...step, to }, work)));
+    for (const step of steps) staged.push(...(await stage(cluster, { ...step, ...settings }, work)));
     work.signal.throwIfAborted();
   } catch (error) {
     // A copy that cannot be dropped now is dropped by the next restore.
@@ -39,20 +47,20 @@ export async function restoreDatabases(
     throw error;
   }
   try {
-    for (const each of staged)
-      each.replaced = await swapInCopy(await findPrimary(cluster, each.cluster), each.database, new Date());
+    for (const each of staged) {
+      const primary = await findPrimary(cluster, each.cluster);
+      const behind = await carrySequences(primary, each.database);
+      if (behind.length > 0 && !settings.skipNumbers) each.sequencesBehind = behind;
+      each.replaced = await swapInCopy(primary, each.database, new Date());
+    }
     return staged;
   } catch (cause) {
     throw new RestoreUnfinished(`not every database was replaced: ${errorMessage(cause)}`, { cause });
   }
 }
 
-async function stage(
-  cluster: Cluster,
-  step: RestoreStep & { to: Date | undefined },
-  work: Work,
-): Promise<RestoredDatabase[]> {
-  const { source, databases } = step;
+async function stage(cluster: Cluster, step: RestoreStep & Settings, work: Work): Promise<RestoredDatabase[]> {
+  const { source, databases, skipNumbers } = step;
   await flushArchive(await findPrimary(cluster, source.name), work).catch((error: unknown) => {
     work.signal.throwIfAborted();
     work.say(`The archive of ${source.name} may end before the chosen time: ${errorMessage(error)}.`);
@@ -65,7 +73,9 @@ async function stage(
         throw new Error(
           `the database ${database.name} had no tables at that time: choose another time, or other services`,
         );
-      await stageCopy({ from: scratch, to: await findPrimary(cluster, source.name) }, database, work);
+      const primary = await findPrimary(cluster, source.name);
+      await stageCopy({ from: scratch, to: primary }, database, work);
+      if (skipNumbers) await skipNumbersInCopy(primary, database.name, skipNumbers);
       staged.push({ database: database.name, cluster: source.name, ...contents });
     }
     return staged;

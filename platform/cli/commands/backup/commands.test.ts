@@ -21,6 +21,9 @@ test.each([
   ['restore rooms --to 2999-01-31T14:00Z', 'in the future'],
   ['restore rooms --to 1m --replace', 'always kept'],
   ['restore rooms --to 1m --topology embedded', 'are for a cluster'],
+  ['restore rooms --to 1m --skip-numbers 1.5', 'a whole number'],
+  ['restore --rehearse --skip-numbers 5', 'changes no sequence'],
+  ['restore monday --skip-numbers 5 --topology embedded', 'is for a cluster'],
   ['backup monday', 'leave the folder out'],
 ])('%s is refused before a cluster is asked', async (words, cause) => {
   const { code, err } = await runTradewind('', ['--topology', 'kind', '--context', 'none', ...words.split(' ')]);

@@ -1,5 +1,5 @@
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import type { Command } from 'commander';
+import { InvalidArgumentError, type Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
 import { resolveTarget, topologyOf } from '../../target.ts';
 import { INTERRUPTED, UNCERTAIN, UserError, type CommandContext } from '../../terminal.ts';
@@ -15,7 +15,7 @@ export function backup(program: Command, context: CommandContext): void {
     summary: 'save the data of an embedded platform or of a cluster, also while it runs',
     description:
       'Writes all databases, as they are at one moment, and the key that signs tokens into a new or empty folder. The platform goes on serving, or may be stopped. Personal keys are left out: see `personal-data backup-keys`. ' +
-      'In a cluster it takes no folder, and adds a base backup to the daily ones in the bucket.',
+      'In a cluster it takes no folder, and adds a base backup to the daily ones in the bucket, and deletes the failed ones.',
     examples: [
       'backup backups/monday',
       'backup /mnt/backups/$(date +%F) --data ./mine',
@@ -62,15 +62,26 @@ export function restore(program: Command, context: CommandContext): void {
       (text) => parseMoment(text, Date.now()),
     )
     .option('--all', 'in a cluster: restore all services of the release, but not the personal keys')
+    .option(
+      '--skip-numbers <count>',
+      'in a cluster: each sequence of your own tables skips at least this many numbers; for sequences that were dropped',
+      parseCount,
+    )
     .option('--rehearse', 'in a cluster: only restore into a scratch cluster, check that, and remove it')
     .action((names: string[], options: RestoreOptions, command: Command) => {
       const cluster = findCluster(command, context);
       if (cluster) return restoreInCluster(cluster, names, options, context);
       if (options.to ?? options.all ?? options.rehearse)
         throw new UserError('--to, --all and --rehearse are for a cluster: add --topology kubernetes');
+      if (options.skipNumbers) throw new UserError('--skip-numbers is for a cluster: add --topology kubernetes');
       if (names.length > 1) throw new UserError('name only one folder of a backup');
       return restoreFolder(names[0] ?? '', command, context);
     });
+}
+
+function parseCount(text: string): bigint {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Write a whole number above 0, such as 10000.');
+  return BigInt(text);
 }
 
 function findCluster(command: Command, context: CommandContext): Cluster | undefined {

@@ -34,5 +34,12 @@ export function formatDatabases(databases: RestoredDatabase[]): string {
   const kept = databases.flatMap(({ database, replaced }) =>
     replaced ? `The former ${database} is kept as ${replaced}; drop that database when you no longer need it.` : [],
   );
-  return [formatTable(['DATABASE', 'CLUSTER', 'TABLES', 'EVENTS', 'NEWEST EVENT'], rows), ...kept].join('\n');
+  const behind = databases.flatMap(({ database, sequencesBehind }) =>
+    sequencesBehind
+      ? `Warning: these sequences of ${database} went back, and may give a number twice, so raise them now: ${sequencesBehind.join(', ')}`
+      : [],
+  );
+  return [formatTable(['DATABASE', 'CLUSTER', 'TABLES', 'EVENTS', 'NEWEST EVENT'], rows), ...kept, ...behind].join(
+    '\n',
+  );
 }

@@ -24,6 +24,7 @@ export interface RestoreOptions {
   to?: Date;
   all?: true;
   rehearse?: true;
+  skipNumbers?: bigint;
   replace?: true;
   json?: true;
 }
@@ -36,9 +37,11 @@ export async function backUpInCluster(
   { json }: { json?: true },
   context: CommandContext,
 ): Promise<void> {
-  const clusters = await showWork(context, (work) => backUpClusters(cluster, work));
-  if (clusters)
-    writeResult(context, json, { clusters }, () => `The bucket has a new base backup of: ${clusters.join(', ')}.`);
+  const done = await showWork(context, (work) => backUpClusters(cluster, work));
+  if (!done) return;
+  const deleted = done.deleted.map((each) => `The failed base backup ${each} is deleted.`);
+  const lines = [`The bucket has a new base backup of: ${done.clusters.join(', ')}.`, ...deleted];
+  writeResult(context, json, done, () => lines.join('\n'));
 }
 
 export async function restoreInCluster(
@@ -57,10 +60,11 @@ export async function restoreInCluster(
   await showWork(context, (work) => runAlone(cluster, work, act));
 }
 
-function checkOptions(services: string[], { to, all, rehearse, replace }: RestoreOptions): void {
+function checkOptions(services: string[], { to, all, rehearse, replace, skipNumbers }: RestoreOptions): void {
   if (replace)
     throw new UserError('--replace is for a data folder; in a cluster, the replaced databases are always kept');
   if (all && services.length > 0) throw new UserError('name services or give --all, not both');
+  if (rehearse && skipNumbers) throw new UserError('a rehearsal changes no sequence: leave --skip-numbers out');
   if (rehearse) return;
   if (!all && services.length === 0) throw new UserError('name the services to restore, or give --all or --rehearse');
   if (!to) throw new UserError('the backups repeat the damage too: name a moment before it, such as --to 15m');
@@ -85,11 +89,11 @@ async function rehearse(
 async function restoreAndRecover(
   cluster: Cluster,
   steps: RestoreStep[],
-  { to, json }: RestoreOptions,
+  { to, json, skipNumbers }: RestoreOptions,
   context: CommandContext,
 ): Promise<void> {
   const databases = await showWork(context, (work) =>
-    restoreDatabases(cluster, { steps, to }, work).catch((error: unknown) => {
+    restoreDatabases(cluster, { steps, to, skipNumbers }, work).catch((error: unknown) => {
       if (!(error instanceof RestoreUnfinished)) throw error;
       throw new UncertainOutcome(`${error.message}; run it again with --to ${to?.toISOString()}`);
     }),
