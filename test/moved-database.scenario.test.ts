@@ -1,11 +1,13 @@
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { isUsers } from '@tradewind/kubernetes/postgres/sequences.ts';
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import { recoverPlatform } from '@tradewind/running-system/recovery.ts';
 import { startPostgres } from '@tradewind/start/postgres/server.ts';
 import { createFolder } from './bed/bed.ts';
 import { sql } from './database.ts';
+import { OneDatabaseBed } from './one-database.ts';
 import { libraryOf, lender, reporter } from './sample-library.ts';
 import { SystemOnPostgres } from './system-on-postgres.ts';
 import { waitUntil } from './wait-until.ts';
@@ -59,11 +61,24 @@ async function copySchemas(): Promise<void> {
   }
 }
 
+/** Runs the step of the manual that makes tables without a key fit for a publication. */
+async function giveIdentities(url: string): Promise<void> {
+  const manual = readFileSync(new URL('../docs/operate/failover.md', import.meta.url), 'utf8');
+  const query = /select format\('alter table .*?(?=\\gexec)/s.exec(manual)?.[0] ?? '';
+  for (const { format } of await sql<{ format: string }>(url, query)) await sql(url, format);
+}
+
+/** Returns why PostgreSQL would refuse to change each table. */
+async function findRefusals(url: string): Promise<string[]> {
+  const refusals: string[] = [];
+  for (const { name } of await sql<{ name: string }>(url, TABLES))
+    await sql(url, `delete from ${name} where false`).catch((error: Error) => refusals.push(error.message));
+  return refusals;
+}
+
 async function replicate(database: string): Promise<void> {
   const [from, to] = [source.server.url(database), target.server.url(database)];
-  // docs/operate/failover.md names the tables that need a replica identity. The secret needs none, since it is never updated.
-  const keyless = await sql(from, `${TABLES} and not hasindexes and tablename <> 'key_digest_secret'`);
-  expect(keyless).toEqual(database === 'brokers' ? [{ name: 'tasks.topology' }] : []);
+  for (const url of [from, to]) await giveIdentities(url);
   await sql(from, 'create publication move for all tables');
   const publisher = `host=127.0.0.1 port=${source.server.port} user=${new URL(from).username} dbname=${database}`;
   await sql(to, `create subscription move_${database} connection '${publisher}' publication move`);
@@ -71,6 +86,7 @@ async function replicate(database: string): Promise<void> {
     'the copy',
     async () => (await sql(to, `select from pg_subscription_rel where srsubstate <> 'r'`)).length === 0,
   );
+  expect(await findRefusals(from)).toEqual([]);
   await sql(to, `drop subscription move_${database}`);
 }
 
@@ -132,5 +148,21 @@ test('after a move by logical replication a service takes no write until `recove
     const read = (site: Site) => sql<{ name: string; last: number | null }>(site.server.url(database), SEQUENCES);
     const now = new Map((await read(target)).map(({ name, last }) => [name, last ?? 0]));
     expect((await read(source)).filter(({ name, last }) => (now.get(name) ?? 0) < (last ?? 0))).toEqual([]);
+    expect([...now.keys()].filter(isUsers)).toEqual([]);
+  }
+});
+
+test("the manual's step makes each table of `serve` fit for a publication, and none of its sequences passes for a user's", async () => {
+  const bed = await OneDatabaseBed.open();
+  try {
+    await bed.serve(system);
+    await sql(bed.url, 'create table public.notes (number serial unique); create publication move for all tables');
+    expect(await findRefusals(bed.url)).toContainEqual(expect.stringContaining('"topology"'));
+    await giveIdentities(bed.url);
+    expect(await findRefusals(bed.url)).toEqual([]);
+    const sequences = await sql<{ name: string }>(bed.url, SEQUENCES);
+    expect(sequences.map(({ name }) => name).filter(isUsers)).toEqual(['public.notes_number_seq']);
+  } finally {
+    await bed.close();
   }
 });
