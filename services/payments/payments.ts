@@ -13,6 +13,9 @@ import { needsProvider, payment, type Payment, type PaymentCommand } from './dom
 import { chargeOnce, refundOnce } from './provider/charge-once.ts';
 import { paymentKey, refundKey, type ProviderCallback, type ProviderAdapter } from './provider/port.ts';
 
+/** The consumer under which the inbox has the provider's callbacks. */
+export const CALLBACKS = 'payments.callbacks';
+
 export type LoadedPayment = VersionedState<Payment>;
 
 /** The principal of the provider's own callbacks, which come without a token. */
@@ -112,7 +115,7 @@ export class Payments {
   recordCallback({ id, orderId, amount, outcome }: ProviderCallback, by?: Principal): Promise<void> {
     const cause = {
       lineage: { correlationid: orderId, causationid: id, ...by },
-      inbox: { consumer: 'payments.callbacks', messageId: id },
+      inbox: { consumer: CALLBACKS, messageId: id },
     };
     return this.#queue.run([orderId], () =>
       this.#record({ type: 'TakePayment', data: { orderId, amount, result: outcome } }, cause),

@@ -9,7 +9,7 @@ import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { paymentRoutes, providerCallbackRoute } from './http/payment-routes.ts';
 import { problems } from './http/problems.ts';
-import { Payments, PROVIDER } from './payments.ts';
+import { CALLBACKS, Payments, PROVIDER } from './payments.ts';
 import { compareBook } from './provider/compare-book.ts';
 import { createMemoryChargeStore } from './provider/memory/charge-store.ts';
 import type { PaymentProvider, ProviderAdapter } from './provider/port.ts';
@@ -68,7 +68,11 @@ function paymentsService(
         value: all,
         routes: [...paymentRoutes(all), ...(moreRoutes?.(all, limited) ?? [])],
         problems,
-        recovery: { review: async (review) => (review.isOpen(its) ? compareBook(limited, review) : undefined) },
+        recovery: {
+          // A recovered event does not say whether a callback or a command has caused it.
+          implied: ({ causationid: messageId }) => ({ inbox: [{ consumer: CALLBACKS, messageId }] }),
+          review: async (review) => (review.isOpen(its) ? compareBook(limited, review) : undefined),
+        },
         start() {
           const unsubscribe = use(its).onCallback?.((callback) => all.recordCallback(callback, PROVIDER));
           return [{ stop: async () => unsubscribe?.() }];
