@@ -1,13 +1,16 @@
 import { expect, test } from '@jest/globals';
 import { planCarry, planSkip, type Sequence } from './sequences.ts';
 
-const up = (last: bigint): Sequence => ({ name: 'n', last, step: 1n, limit: 100n });
-const down = (last: bigint): Sequence => ({ name: 'n', last, step: -2n, limit: -100n });
+const up = (last: bigint, loggedAhead = 0n): Sequence => ({ name: 'n', last, step: 1n, limit: 100n, loggedAhead });
+const down = (last: bigint, loggedAhead = 0n): Sequence => ({ name: 'n', last, step: -2n, limit: -100n, loggedAhead });
 
 test.each<[string, Sequence, Sequence[], bigint | 'stays' | 'unknown']>([
   ['has gone on', up(5n), [up(9n)], 9n],
   ['has gone on downwards', down(-5n), [down(-9n)], -9n],
   ['has given no number since', up(5n), [up(5n)], 'stays'],
+  ['was replayed past the numbers that were logged ahead', up(33n), [up(3n, 30n)], 'stays'],
+  ['was replayed past them downwards', down(-65n), [down(-5n, 30n)], 'stays'],
+  ['was made anew, and has logged ahead', up(34n), [up(1n, 32n)], 'unknown'],
   ['was dropped', up(5n), [], 'unknown'],
   ['was made anew', up(5n), [up(1n)], 'unknown'],
   ['has passed its former limit', up(5n), [up(101n)], 'unknown'],
