@@ -1,6 +1,6 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Cluster } from '../kubectl.ts';
-import { listFolder } from './bucket/folder.ts';
+import { listFolder, type Place } from './bucket/folder.ts';
 import { chooseBaseBackup, hasReplayed } from './bucket/listing.ts';
 import { foldersOf, type Origin } from './plan.ts';
 import type { PostgresCluster } from './resources.ts';
@@ -35,6 +35,12 @@ export async function findOrigin(
   }
   const cure = to ? ` before ${to.toISOString()}: choose a later time` : ': run `tradewind backup`';
   throw new Unrestorable(`the cluster ${source.name} has no completed base backup${cure}`);
+}
+
+/** Returns a folder's last WAL file, or nothing while the folder cannot be listed. */
+export async function findLastWal(cluster: Cluster, place: Place, signal: AbortSignal): Promise<string | undefined> {
+  const listing = await listFolder(cluster, place, { seconds: LISTED_WITHIN_S, signal }).catch(() => undefined);
+  return listing?.lastWal;
 }
 
 /** Says in a line if a restored server has left an archive before its last WAL file. @throws Error in one line */

@@ -35,7 +35,7 @@ export interface Origin {
   folder: Folder;
   /** The id of a completed base backup. */
   baseBackup?: string;
-  /** The folder's last WAL file before the scratch cluster was made. */
+  /** The folder's last WAL file, which a replay without a time must reach. */
   lastWal?: string | undefined;
 }
 

@@ -1,6 +1,6 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { kubectl, kubectlJson, type Cluster } from '../kubectl.ts';
-import { findOrigin, Unrestorable } from './origin.ts';
+import { findLastWal, findOrigin, Unrestorable } from './origin.ts';
 import { scratchNameOf, scratchOf, type Origin } from './plan.ts';
 import { containersOf, hasFailed, readLog, readPods, type Pod } from './pods.ts';
 import { CLUSTERS, type ClusterResource, type PostgresCluster } from './resources.ts';
@@ -29,11 +29,17 @@ export async function withScratch<Result>(
   const origin = await findOrigin(cluster, { source, to }, work);
   const remove = () =>
     kubectl(cluster, ['delete', CLUSTERS, name, '--ignore-not-found', '--cascade=foreground', '--timeout=5m']);
+  const lookUp = async () => {
+    // A source without pods cannot list its bucket. It archives nothing either, so the scratch's pod finds the same end later.
+    if (!to && source.ready === 0)
+      origin.lastWal ??= await findLastWal(cluster, { name, folder: origin.folder }, work.signal);
+    return readState(cluster, name);
+  };
   const start = async (limits: Record<string, string>): Promise<void> => {
     // A command that was killed has left its scratch cluster behind, and so has an attempt with lower limits.
     await remove();
     await kubectl(cluster, ['create', '--filename', '-'], JSON.stringify(scratchOf(source, { ...origin, to }, limits)));
-    await showUntilDone(work, () => readState(cluster, name)).catch((error: unknown) => {
+    await showUntilDone(work, lookUp).catch((error: unknown) => {
       if (!(error instanceof LimitTooLow) || limits[error.limit.name] === error.limit.value) throw error;
       work.say(`Starting again, since ${error.message}.`);
       return start({ ...limits, [error.limit.name]: error.limit.value });
