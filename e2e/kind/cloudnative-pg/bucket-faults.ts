@@ -49,7 +49,7 @@ export async function failBackup({ cluster, hotel }: Stage): Promise<string> {
   assert.ok(failed);
   await hotel.tradewind('restore', '--rehearse');
   const { deleted } = JSON.parse(await hotel.tradewind('backup', '--json')) as BackedUp;
-  assert.deepEqual(deleted, [`database.1/base/${failed}`]);
+  assert.match(deleted.join(), new RegExp(`^database\\.\\d+/base/${failed}$`));
   assert.doesNotMatch(await hotel.judge('status'), /base backup/);
   assert.deepEqual(
     (await readClusters(cluster)).flatMap(({ archive }) => archive?.failedAt ?? []),

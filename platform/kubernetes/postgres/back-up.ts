@@ -94,7 +94,10 @@ async function backUp(cluster: Cluster, place: Place, work: Work): Promise<void>
       checked = performance.now();
     }
     const { status: { phase = 'pending', error = phase } = {} } = await kubectlJson<Backup>(cluster, ['get', backup]);
-    if (FAILED.test(phase)) throw new Error(`the backup of the cluster ${name} has failed: ${error}`);
+    if (FAILED.test(phase))
+      throw new Error(
+        `the backup of the cluster ${name} has failed: ${error}; the log of its container ${SIDECAR} says why`,
+      );
     return phase === 'completed' ? undefined : `The backup of ${name} is ${phase}`;
   });
 }
