@@ -235,6 +235,20 @@ test.each([{}, { full: true }])(
   },
 );
 
+test("a lost command for which today's code has none is named", async () => {
+  await production.deploy({ minimum: 1, isInline: true });
+  production.outside.failing.add('pay small');
+  await production.claim('small', 5);
+  await production.deploy({ minimum: 10, isInline: true });
+  await production.claim('tiny', 1);
+  const { tasks } = production.replicas.get('bank')!.ports;
+  const lost = (await tasks!.deadLetters('bank.pay', 9)).map(({ id }) => id);
+  await tasks!.discard!('bank.pay', lost);
+  const { text } = await production.recover({ rewind: ['claims'] });
+  expect([text, await production.parked()]).toEqual([expect.stringContaining("today's code makes none"), ['small']]);
+  expect((await production.audit()).cancelled).toBe(0);
+});
+
 test('a copy of a dead letter that the operator has kept can still be redriven', async () => {
   production.outside.failing.add('pay dead');
   await production.claim('dead', 50);

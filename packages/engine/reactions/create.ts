@@ -27,8 +27,8 @@ export interface CreatedReaction extends CreatedPart<undefined> {
   command: CommandType;
   leftOut: LeftOutEvents;
   listChanges(): Promise<ReactionChange[]>;
-  /** Returns those of these records that were not left out, and for which today's code has a command. */
-  findDue(records: LogRecord[]): Promise<LogRecord[]>;
+  /** Returns those of these records that are the reaction's and were not left out, and whether today's code has a command for each. */
+  findDue(records: LogRecord[]): Promise<{ record: LogRecord; hasCommand: boolean }[]>;
   /** Puts the commands for these events into the outbox, under their old ids. @returns their number */
   resend(events: Envelope[]): Promise<number>;
 }
@@ -59,11 +59,15 @@ export function createReaction(definition: ReactionDefinition, group: string, co
       if (starts.length === 0) return [];
       since = from === 'now' ? sinceOf({ starts }, readingOf(definition)) : -Infinity;
       const wanted = records.filter((each) => decoder.find(each.envelope) && wants(each));
-      const due = new Set<string>();
-      // An event on which today's code fails has no command to repeat.
-      for (const each of await open(await leftOut.without(wanted.map(({ envelope }) => envelope))))
-        if (typeof (await toCommand(each).catch(ignoreUnlessOutage)) === 'object') due.add(each.id);
-      return wanted.filter(({ envelope }) => due.has(envelope.id));
+      const due = new Map<string, boolean>();
+      for (const each of await open(await leftOut.without(wanted.map(({ envelope }) => envelope)))) {
+        // An event on which today's code fails has no command.
+        const made = await toCommand(each).catch(ignoreUnlessOutage);
+        if (made !== 'expired') due.set(each.id, typeof made === 'object');
+      }
+      return wanted
+        .filter(({ envelope }) => due.has(envelope.id))
+        .map((record) => ({ record, hasCommand: due.get(record.envelope.id) === true }));
     },
     async resend(events) {
       const made = await Promise.all((await open(events)).map(toCommand));

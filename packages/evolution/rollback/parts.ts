@@ -81,6 +81,6 @@ function judgeUnknownStep({ plan, steps }: SagaDefinition, name: string): Omit<R
       wait === undefined
         ? 'until then. That usually takes moments, and an old process waits for it while a new one still runs'
         : `while such a saga waits at ${wait}, or before it`,
-    cure: `Release ${name} with retired: true first, and remove that option in the next release.`,
+    cure: `Release ${name} with retired: true first, and remove that option in the next release. Keep a step that it replaces in use until then.`,
   };
 }

@@ -48,7 +48,14 @@ async function hasAll({ service, log }: Publisher, ends: PartitionEnds, events: 
     if (records.length > 0 && records.every(({ at }) => at < oldest)) return false;
     if (records[0]) beginsAt = Date.parse(records[0].envelope.time) || records[0].at;
   }
-  // Retention has deleted what lay before the first record. That does not explain the lack of a later event.
+  return ends.first > 0 && precedeFirstRecord(events, missing, beginsAt);
+}
+
+/**
+ * Whether retention, which deletes the beginning of a partition, explains why these events are missing.
+ * @param missing the time of each missing event, by its id
+ */
+function precedeFirstRecord(events: Envelope[], missing: Map<string, number>, beginsAt: number): boolean {
   const precedeFound = missing.size < events.length && events.slice(0, missing.size).every(({ id }) => missing.has(id));
-  return ends.first > 0 && (precedeFound || Math.max(...missing.values()) <= beginsAt + SKEW_MS);
+  return precedeFound || Math.max(...missing.values()) <= beginsAt + SKEW_MS;
 }

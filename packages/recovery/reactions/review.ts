@@ -10,7 +10,7 @@ import type { GroupConsumer } from '../consumers/consumer.ts';
 import type { Loss } from '../report.ts';
 import type { OpenService } from '../run.ts';
 import { readDeadLetters } from '../sagas/waiting-commands.ts';
-import { judgeEvent, type CommandTrace, type ReactionFacts, type Verdict } from './judge.ts';
+import { judgeEvent, judgeUnmade, type CommandTrace, type ReactionFacts, type Verdict } from './judge.ts';
 
 type Judged = { record: LogRecord; verdict: Verdict; trace: CommandTrace };
 
@@ -63,9 +63,10 @@ export class ReactionReview {
     const due = await this.#reaction.findDue(unanswered);
     if (due.length === 0) return [];
     const { facts, traces } = await (this.#known ??= this.#gather());
-    return due.map((record) => {
+    return due.flatMap(({ record, hasCommand }) => {
       const trace = answers.get(record) ? 'given-up' : (traces.get(idOf(record)) ?? 'none');
-      return { record, trace, verdict: judgeEvent(Date.parse(record.envelope.time), trace, facts) };
+      const verdict = (hasCommand ? judgeEvent : judgeUnmade)(Date.parse(record.envelope.time), trace, facts);
+      return verdict ? [{ record, trace, verdict }] : [];
     });
   }
 
@@ -89,11 +90,11 @@ export class ReactionReview {
     const { now } = this.#times;
     for (const { record, verdict } of judged) {
       if (verdict.type !== 'ask') continue;
-      const reason = `${verdict.why}, so a recovery has not sent it again.`;
+      const reason = `${verdict.why}. ${verdict.cure}.`;
       const failure = { code: AWAITS_PERSON, reason, attempts: 0, firstAt: now, lastAt: now };
       const { id, correlationid } = record.envelope;
       if ((await lot?.park(group, { record, key: correlationKey(record), failure, at: now })) !== 'parked') continue;
-      const detail = `The event ${id} is parked for ${group}. ${verdict.why}. Send the command by \`tradewind parked redrive\`, or give it up by \`parked drop\`.`;
+      const detail = `The event ${id} is parked for ${group}. ${reason} After a drop, redrive the later events of its key.`;
       this.losses.push({ kind: 'outside', service, subject: correlationid, detail });
     }
   }

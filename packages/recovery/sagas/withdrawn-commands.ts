@@ -5,7 +5,7 @@ import { Withdrawals } from '@tradewind/engine/commands/withdrawals.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { absent, underway } from '@tradewind/sagas/domain/state.ts';
-import { endedByHand } from '@tradewind/sagas/domain/events.ts';
+import { endedByHand, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
 import { SKEW_MS } from '../log/by-time.ts';
 import type { Run, StoringService } from '../run.ts';
 import { attempt } from './attempt.ts';
@@ -21,36 +21,45 @@ const NOTICE_LAG_MS = 5_000;
  */
 export async function redoWithdrawals(run: Run, restored: Map<string, number>): Promise<void> {
   for (const kind of listKinds(run)) {
-    const times = [...kind.definition.steps.keys()].map((step) =>
-      restored.get(kind.commandStep(step)?.send.service ?? ''),
-    );
-    const since = Math.min(...times.map((time) => time ?? Infinity));
+    const times = [...kind.definition.steps.keys()].map((step) => restored.get(participantOf(kind, step)) ?? Infinity);
+    const since = Math.min(...times);
     if (since === Infinity) continue;
     // `events` allows for clocks that are a minute apart, which would make each recovery read that much more.
     for await (const page of run.events(kind.service.name, since + SKEW_MS - NOTICE_LAG_MS))
-      for (const envelope of page.filter(({ data }) => asRecord(data)['byHand'])) {
-        const id = kind.idIn(envelope.subject);
-        if (id !== undefined) await attempt(kind, id, () => redo(run, kind, { id, envelope }, restored));
-      }
+      for (const ending of page.flatMap((envelope) => findEnding(kind, envelope, restored) ?? []))
+        await attempt(kind, ending.id, () => redo(run, kind, ending));
   }
 }
 
-async function redo(
-  run: Run,
-  kind: SagaKind,
-  { id, envelope }: { id: string; envelope: Envelope },
-  restored: Map<string, number>,
-): Promise<void> {
+/** The event by which an operator has ended a step of the saga `id`, and its version in the saga's stream. */
+interface Ending {
+  id: string;
+  event: EngineEvent;
+  version: number;
+  participant: string;
+}
+
+function findEnding(kind: SagaKind, envelope: Envelope, restored: Map<string, number>): Ending | undefined {
+  const id = asRecord(envelope.data)['byHand'] ? kind.idIn(envelope.subject) : undefined;
+  const event = id !== undefined && kind.journalEvent(envelope);
+  if (!event) return undefined;
+  const participant = participantOf(kind, endedByHand(event)?.step ?? '');
+  return restored.has(participant) ? { id, event, version: Number(envelope.streamversion), participant } : undefined;
+}
+
+async function redo(run: Run, kind: SagaKind, { id, event, version, participant }: Ending): Promise<void> {
   const { journal, parts } = kind;
-  const { events } = await kind.load(id);
-  const earlier = events.slice(0, Number(envelope.streamversion) - 1);
+  const earlier = (await kind.load(id)).events.slice(0, version - 1);
   const saga = underway(earlier.reduce((state, each) => journal.evolve(state, journal.decode(each)), absent));
-  const event = kind.journalEvent(events[earlier.length] ?? envelope);
-  const participant = event && run.storeOf(kind.commandStep(endedByHand(event)?.step ?? '')?.send.service ?? '');
-  if (!saga || !event || !participant || !restored.has(participant.name)) return;
+  const service = run.storeOf(participant);
+  if (!saga || !service) return;
   const writer = new EventWriter(parts.context, id, { correlationid: id, causationid: RECOVERY });
   for (const notice of parts.commands.withdrawalsFor(id, saga, [event], writer))
-    await withdrawalsOf(run, participant).record(notice.envelope.data as Withdrawal);
+    await withdrawalsOf(run, service).record(notice.envelope.data as Withdrawal);
+}
+
+function participantOf(kind: SagaKind, step: string): string {
+  return kind.commandStep(step)?.send.service ?? '';
 }
 
 /** A service whose commands all go to hand-written handlers has no dispatcher. */

@@ -35,7 +35,9 @@ export function formatReport(report: SystemReport): string[] {
     ...section('Lost, or for a person to settle', firstOf(lost, counts.losses - counts.reportedBefore)),
     ...describeOldLosses(counts.reportedBefore),
     ...section('Notes', [...changed.flatMap(describeUnknown), ...notesOf(report)]),
-    ...(needed && !dryRun ? ['Next: `tradewind ledger check --wait 60s`.'] : []),
+    ...(needed && !dryRun && !changed.some(({ state }) => state === 'held')
+      ? ['Next: `tradewind ledger check --wait 60s`.']
+      : []),
   ];
 }
 

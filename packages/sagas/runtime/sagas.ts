@@ -23,7 +23,7 @@ import { causeOf, SagaChanges, type Cause, type ChangeParts } from './changes.ts
 import { SagaCommands } from './commands.ts';
 import { Committer, type InputOptions } from './committer.ts';
 import { Family, type Kin } from './family.ts';
-import { SagaInputs } from './inputs.ts';
+import { SagaInputs, type Addressed } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { createSender } from './sender.ts';
 import { toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
@@ -197,13 +197,17 @@ export class Sagas implements Kin {
 
   /** Handles an event from the log. It takes effect once, however often it is delivered. */
   async handleEvent(envelope: Envelope & TakenAttribute): Promise<void> {
-    const cause = causeOf(envelope);
-    const consumer = qualifiedName(this.definition);
     const all = this.#inputs.read(envelope);
     if (this.#inputs.isTrigger(envelope)) {
       if (all.length === 0) return this.#leftOut.add(envelope);
       if (this.#leftOut.mayHave(envelope) && (await this.#leftOut.has(envelope))) return;
     }
+    await this.#handleAll(all, envelope);
+  }
+
+  async #handleAll(all: Addressed[], envelope: Envelope & TakenAttribute): Promise<void> {
+    const cause = causeOf(envelope);
+    const consumer = qualifiedName(this.definition);
     for (const [at, addressed] of all.entries()) {
       const inbox = { consumer, messageId: at === 0 ? envelope.id : `${envelope.id}#${at}` };
       if ('start' in addressed) {
