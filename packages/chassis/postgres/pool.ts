@@ -64,16 +64,16 @@ export class PostgresPool<Note = unknown> {
 
   /** The connection goes back to the pool during a migration, which may take long and has a session of its own. */
   async #withMigrated<T>(migrations: MigrationWatch, work: Work<T, Note>): Promise<T> {
+    const checkFirst: Work<T | typeof OLDER, Note> = async (connection, note) => {
+      const opened = this.#connections.countOpened();
+      const state = await migrations.check(connection);
+      if (state === 'current') this.#checkedAt = opened;
+      return state === 'older' ? OLDER : work(connection, note);
+    };
     for (;;) {
-      const result = await this.#connections.withConnection(async (connection, note) => {
-        const opened = this.#connections.countOpened();
-        if (opened !== this.#checkedAt) {
-          const state = await migrations.check(connection);
-          if (state === 'older') return OLDER;
-          if (state === 'current') this.#checkedAt = opened;
-        }
-        return work(connection, note);
-      });
+      const result = await this.#connections.withConnection<T | typeof OLDER>((connection, note) =>
+        (this.#connections.countOpened() === this.#checkedAt ? work : checkFirst)(connection, note),
+      );
       if (result !== OLDER) return result;
       await migrations.migrate();
     }
