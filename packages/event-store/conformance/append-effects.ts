@@ -14,6 +14,9 @@ export function appendEffects(open: OpenStore): void {
       expect(await outcome(again)).toBe('already-handled');
       await expectStream(store, 's', [1]);
       expect(await waiting(store, 'tasks')).toEqual([]);
+      const ids = [inbox.messageId, 'unknown'];
+      const handled = await Promise.all([inbox.consumer, 'other'].map(async (each) => store.findHandled?.(each, ids)));
+      expect(handled).toEqual([[inbox.messageId], []]);
       expect(await outcome(store.append([], { inbox: { ...inbox, consumer: 'other' } }))).toBe('ok');
     });
 

@@ -275,7 +275,7 @@ class Play {
     assert.deepEqual({ undone, cancelled }, { undone: [], cancelled: 0 });
     tally.whole += 1;
     if (this.#isCrooked) return;
-    assert.deepEqual({ breaches, parked: await production.parked() }, { breaches: [], parked: [] });
+    assert.equal([...breaches, ...(await production.parked())].join('\n'), '');
     tally.straight += 1;
   }
 }
