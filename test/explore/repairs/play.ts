@@ -171,7 +171,8 @@ class Play {
     assert.ok(status < 300, `the operator's request has got ${status}`);
     await production.settle();
     production.outside.failing.clear();
-    this.#decide(`${what} ${claimId}`);
+    // A skip leaves no event in the bank, so a bank that is restored may serve, and retry, before the recovery.
+    this.#decide(`${what} ${claimId}`, what === 'audit' ? 'bank' : undefined);
   }
 
   async #dumpStaging({ isCopy, claims, sharesPolicies }: Extract<Act, { type: 'staging' }>): Promise<void> {
