@@ -65,6 +65,7 @@ interface Decision {
   effect: string;
   at: number;
   forgottenWith?: string | undefined;
+  isArchive?: boolean;
 }
 
 /** How many rounds of all runs have ended whole, how many of those were straight, and how many held; and the refusals on the way. */
@@ -172,7 +173,8 @@ class Play {
     await production.settle();
     production.outside.failing.clear();
     // A skip leaves no event in the bank, so a bank that is restored may serve, and retry, before the recovery.
-    this.#decide(`${what} ${claimId}`, what === 'audit' ? 'bank' : undefined);
+    if (what === 'audit') this.#decide(`audit ${claimId}`, 'bank');
+    else this.#decisions.push({ effect: `pay ${claimId}`, at: production.clock.now(), isArchive: true });
   }
 
   async #dumpStaging({ isCopy, claims, sharesPolicies }: Extract<Act, { type: 'staging' }>): Promise<void> {
@@ -206,6 +208,8 @@ class Play {
     for (const { partitions } of production.memory.log.topics.values())
       for (const each of partitions) each.forget(production.clock.now() - HOUR_MS);
     this.#retained.clear();
+    // The bank's database now has the only record of what was archived.
+    for (const each of this.#decisions) if (each.isArchive) each.forgottenWith = 'bank';
     this.#isCrooked = true;
   }
 
