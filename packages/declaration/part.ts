@@ -18,6 +18,7 @@ import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
 import type { Handling } from './commands/handling.ts';
+import type { Defaults } from './defaults.ts';
 import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
 import type { Folds } from './retention/expires-with.ts';
@@ -194,6 +195,8 @@ export interface PartContext {
   readonly http: HttpClient | undefined;
   /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
   readonly personal?: Personal | undefined;
+  /** The set of defaults that applies to the service. */
+  readonly defaults?: Defaults | undefined;
   /** The tenants that the service declares, if any. */
   readonly tenants?: Tenants | undefined;
   /** The retention that the service declares, if any. Only then has it `expiries`. */

@@ -10,6 +10,7 @@ import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
 import { keyStoreSetting, personalSettings } from '@tradewind/privacy/settings.ts';
 import type { z } from 'zod';
 import type { Handling } from './commands/handling.ts';
+import { defaultsConfig, type Defaults } from './defaults.ts';
 import { findGuessedConversions } from './guessed-conversions.ts';
 import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
@@ -59,6 +60,8 @@ export interface DeclaredService extends ServiceOptions {
   readonly needs: ServiceNeeds;
   readonly ports: readonly Port[];
   readonly remote?: Remote;
+  /** The `defaults` of the system that the service was loaded with. */
+  readonly defaults?: Defaults;
   /** The schemas of the environment variables that the service's parts declare. */
   readonly settings: z.ZodRawShape;
   /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
@@ -138,6 +141,7 @@ function warningsOfMessages({ warnings = [] }: Contract, personal: PersonalMessa
 
 function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {
   const ofRuntime = [
+    (needs.store || needs.handles.length > 0) && defaultsConfig,
     needs.store && { ...pruningConfig, ...continuityConfig, ...orphansConfig },
     personal && personalSettings(personal),
   ];

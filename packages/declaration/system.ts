@@ -3,6 +3,7 @@ import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/
 import type { Duration } from '@tradewind/messages/duration.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { accessOf } from './access.ts';
+import { checkDefaults, type Defaults } from './defaults.ts';
 import type { Objective } from './objective.ts';
 import type { Upstream } from './programs/upstream.ts';
 import { checkFolds } from './retention/check-folds.ts';
@@ -31,6 +32,10 @@ export interface SystemDefinition {
    * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
    */
   services: readonly (string | DeclaredService)[];
+  /**
+   * The release whose defaults the system has. With `'0.8'`, an outage delays a saga and never cancels it. Default: `'0.7'`.
+   */
+  defaults?: Defaults;
   /** The existing HTTP services that stand behind the gateway, each made by `upstream(…)`. */
   upstreams?: readonly Upstream[];
   invariants?: readonly SystemInvariant[];
@@ -45,7 +50,7 @@ export interface SystemDefinition {
    * option, a token reaches all tenants by naming none.
    */
   platformRole?: string;
-  /** Requires the option `strict` of each `tables(…)`. A pod loads its own service only, so the tables must say it too. */
+  /** Requires the option `strict` of each `tables(…)`. A pod loads its own service only, so the tables must say it too. Default: true with the defaults 0.8. */
   strictTables?: boolean;
   /**
    * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
@@ -105,6 +110,7 @@ export interface System extends Omit<SystemDeclaration, 'services'> {
 
 const OPTIONS: KnownOptions<SystemDefinition> = {
   services: 'plain',
+  defaults: 'guard',
   upstreams: 'plain',
   invariants: 'guard',
   roles: 'plain',
@@ -152,6 +158,7 @@ export function system(name: string, definition: SystemDefinition): SystemDeclar
     ...[invariants, upstreams].flat().flatMap((each) => each?.warnings ?? []),
   ];
   checkPlatformRole(name, definition);
+  checkDefaults(name, definition);
   return { ...definition, kind: 'system', name, warnings };
 }
 
@@ -180,13 +187,21 @@ export function assembleSystem(
   checkAbandoned(declaration.name, declaration.abandoned, names);
   checkSameTenants(declaration, services);
   checkStrictTables(declaration, services);
-  const byName = new Map(services.map((each) => [each.name, each]));
+  const byName = new Map(services.map((each) => [each.name, withDefaultsOf(declaration, each)]));
   const external = externalContracts(declaration, names);
   checkInvariants(declaration, [...names, ...external.keys()]);
   checkRetention(declaration, services);
   for (const each of services) checkPartners(each, byName, external);
   checkUpstreams(declaration, [...RESERVED, ...names, ...external.keys()]);
   return { ...withFoldWarnings(declaration, services), services: inStartOrder(byName) };
+}
+
+/** Gives a service the defaults of its system. */
+export function withDefaultsOf(
+  { defaults }: { defaults?: Defaults | undefined },
+  service: DeclaredService,
+): DeclaredService {
+  return defaults === undefined ? service : { ...service, defaults };
 }
 
 /** Adds the warnings about views, projections and invariants that only the whole system shows. */
@@ -211,10 +226,16 @@ function checkRetention(declaration: Omit<System, 'services'>, all: readonly Dec
     ]);
 }
 
-function checkStrictTables({ name, strictTables }: SystemDeclaration, services: readonly DeclaredService[]): void {
+function checkStrictTables(declaration: SystemDeclaration, services: readonly DeclaredService[]): void {
+  const { name, defaults, strictTables } = declaration;
   const lenient = services.find(({ ports }) => ports.some(({ isLenient }) => isLenient));
-  if (strictTables && lenient)
-    refuseDeclaration(`${name} has the option strictTables: give tables(…) of ${lenient.name} the option strict: true`);
+  if (!lenient || !(strictTables ?? defaults === '0.8')) return;
+  const cure = `give tables(…) of ${lenient.name} the option strict: true`;
+  refuseDeclaration(
+    strictTables
+      ? `${name} has the option strictTables: ${cure}`
+      : `${name} has the defaults ${defaults}, which ask for strict tables: ${cure}, or the system strictTables: false`,
+  );
 }
 
 function externalContracts({ name, external = [] }: SystemDeclaration, own: string[]): Map<string, Contract> {

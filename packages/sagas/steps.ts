@@ -42,7 +42,8 @@ export function commandStep(saga: string, send: CommandType, options: CommandOpt
   if (!(Number.isInteger(attempts) || attempts === Infinity) || attempts < 1)
     refuseDeclaration(`${what} needs one attempt or more`);
   const step = { reason: `${name}-rejected`, ...options, ...answersOf(what, options), name, send, attempts, data };
-  return { ...step, kind: 'command', ...flowingOf(what, options), ...timeoutOf(what, timeout) } as CommandStep;
+  const limit = { ...timeoutOf(what, timeout), hasDefaultLimit: (options.attempts ?? timeout) === undefined };
+  return { ...step, kind: 'command', ...flowingOf(what, options), ...limit } as CommandStep;
 }
 
 function checkCommand(saga: string, send: CommandType): void {

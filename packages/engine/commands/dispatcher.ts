@@ -1,4 +1,4 @@
-import { receiptSettings, dispatcher } from '@tradewind/declaration/commands/dispatcher.ts';
+import { receiptFormOf, dispatcher } from '@tradewind/declaration/commands/dispatcher.ts';
 import { handlingsOf, replacesHandler } from '@tradewind/declaration/commands/handling.ts';
 import type { Part, PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
 import { commandSettings } from '@tradewind/declaration/parts/handler.ts';
@@ -33,7 +33,7 @@ export class CommandDispatcher {
   constructor(context: PartContext) {
     this.#context = context;
     this.calls = new WorkerCalls(context);
-    const receipts = new ReceiptStore(context, context.use(receiptSettings).RECEIPTS);
+    const receipts = new ReceiptStore(context, receiptFormOf(context));
     const handlings = handlingsOf(context);
     const parts = (this.#parts = { context, executors: this.#executors, handlings, receipts, calls: this.calls });
     this.#early = new EarlyBegins(parts);

@@ -74,6 +74,8 @@ export interface SagaRules {
    * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
    */
   cancelledFor?: string | undefined;
+  /** Whether a command that is sent until it is answered gets no more events after `LAST_RECORDED_ATTEMPT`. */
+  resendsQuietly?: boolean;
 }
 
 /** Everything that follows from one input, to be committed atomically. */
@@ -95,6 +97,9 @@ const decider = { evolve, initial: absent };
 /** The most early events that a saga keeps. No saga has as many waits. */
 const MAX_KEPT = 2_000;
 
+/** Later resends only move the timer, so that the stream of a saga does not grow while it waits. */
+export const LAST_RECORDED_ATTEMPT = 6;
+
 /** Computes a saga's reaction to an input. An input that is late, repeated or out of date changes nothing. */
 export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition {
   const decided = decide(input, before, rules);
@@ -109,7 +114,9 @@ export function transition(input: SagaInput, before: SagaState, rules: SagaRules
   const ending = decided.length > 0 ? endIfDone(turned) : [];
   const events = [...decided, ...ending];
   const after = fold(decider, ending, turned);
-  const asked = pendingSteps(after).filter((each) => !includesAttempt(pendingSteps(before), each));
+  // A command that has expired, and still has the same attempt, is sent again without an event.
+  const isResent = (each: PendingStep) => hasExpired(input, each) && rules.ruleOf(each.step).kind === 'command';
+  const asked = pendingSteps(after).filter((each) => !includesAttempt(pendingSteps(before), each) || isResent(each));
   const timer = timerChange(input, { events, after, asked });
   return { events, after, asked, ...(conclusion && { conclusion }), ...(timer && { timer }) };
 }
@@ -228,19 +235,26 @@ function failed({ step, detail, unclear }: Omit<Input<'rejected'>, 'type'>, saga
  * Handles a timeout. A timer may be older than the latest attempt, so it applies only to the attempts that it was set
  * for.
  */
-function timedOut({ awaited }: Input<'timeout'>, saga: SagaState, rules: SagaRules): EngineEvent[] {
+function timedOut(input: Input<'timeout'>, saga: SagaState, rules: SagaRules): EngineEvent[] {
   if (!('pending' in saga)) return [];
-  const expiredAttempts = awaited.filter(({ expired }) => expired);
-  const expired = saga.pending.filter((each) => includesAttempt(expiredAttempts, each));
+  const expired = saga.pending.filter((each) => hasExpired(input, each));
   const detail = expired.map((each) => describeGivingUp(saga, each, rules.ruleOf(each.step))).find(Boolean);
   if (detail && saga.status === 'running') return [compensate(saga, { reason: 'step-timed-out', detail }, rules)];
   return expired.flatMap(({ step, attempt }): EngineEvent[] => {
     const rule = rules.ruleOf(step);
-    if (rule.kind === 'command') return [engine.SagaStepResent({ step, attempt: attempt + 1 })];
+    if (rule.kind === 'command') {
+      const isEndless = rule.attempts === Infinity || saga.status !== 'running';
+      const isQuiet = rules.resendsQuietly && isEndless && attempt >= LAST_RECORDED_ATTEMPT;
+      return isQuiet ? [] : [engine.SagaStepResent({ step, attempt: attempt + 1 })];
+    }
     if (rule.kind === 'time') return [engine.SagaStepDone({ step })];
     const isTolerated = hasDeadline(saga, step, rule) && hasTrait(saga.plan, step, 'tolerated');
     return isTolerated ? [engine.SagaStepTolerated({ step })] : [];
   });
+}
+
+function hasExpired(input: SagaInput, pending: PendingStep): boolean {
+  return input.type === 'timeout' && input.awaited.some((each) => each.expired && includesAttempt([each], pending));
 }
 
 function describeGivingUp(saga: Underway, { step, attempt }: PendingStep, rule: StepRule): string | undefined {

@@ -5,7 +5,7 @@ import { childOf, itemKeyOf, underway, type PendingStep, type SagaState, type Un
 import { findStep } from '../find-step.ts';
 import { possibleAnswersOf } from '../mending/answers.ts';
 import { answersTo } from '../needs.ts';
-import type { TimerData } from '../runtime/timer.ts';
+import type { AwaitedStep, TimerData } from '../runtime/timer.ts';
 import type { SagaStory, SagaSummary, Wait } from './schemas.ts';
 
 /** The data of a saga's timer. `isLate` is set if the timer has long been due, since its handling fails. */
@@ -31,13 +31,17 @@ export function waitsOf(
     const found = { step, ...itemOf(saga, step) };
     if (declared?.kind === 'child')
       return { ...found, for: 'child', saga: `${declared.saga.definition.title} ${childOf(saga, step)}` };
-    const dueAt = timer.awaited?.find((each) => each.step === baseOf(step) && each.attempt === attempt)?.dueAt;
+    const { dueAt, resent = 0 } = findAwaited(timer, pending);
     return {
       ...found,
       ...commandOf(declared, () => commandIdOf?.(saga, pending)),
-      ...reasonOf(declared, attempt, dueAt === undefined ? {} : { until: new Date(dueAt).toISOString() }),
+      ...reasonOf(declared, attempt + resent, dueAt === undefined ? {} : { until: new Date(dueAt).toISOString() }),
     };
   });
+}
+
+function findAwaited({ awaited }: TimerData, { step, attempt }: PendingStep): Partial<AwaitedStep> {
+  return awaited?.find((each) => each.step === baseOf(step) && each.attempt === attempt) ?? {};
 }
 
 /** Lists the steps that an operator can end by hand. The wait for a child or a parent ends with that saga. */

@@ -1,6 +1,7 @@
 import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
 import { checkMadeData, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { CommandWithdrawn, type Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
+import { isPatient, type Defaults } from '@tradewind/declaration/defaults.ts';
 import { toTask } from '@tradewind/declaration/runtime/command-task.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
@@ -54,9 +55,13 @@ export function parseCommandId(commandId: string): CommandName | undefined {
 export class SagaCommands {
   readonly #definition: SagaDefinition;
   readonly #arguments: SagaArguments;
+  readonly #steps: SagaDefinition['steps'];
+  readonly #isPatient: boolean;
 
-  constructor(definition: SagaDefinition) {
+  constructor(definition: SagaDefinition, defaults?: Defaults) {
     this.#definition = definition;
+    this.#isPatient = isPatient({ defaults });
+    this.#steps = this.#isPatient ? withoutDefaultLimits(definition.steps) : definition.steps;
     this.#arguments = new SagaArguments(definition);
   }
 
@@ -65,7 +70,7 @@ export class SagaCommands {
    * @throws CodedError `saga-step-unknown`
    */
   stepOf(name: string): StepDefinition {
-    const step = findStep(this.#definition.steps, name);
+    const step = findStep(this.#steps, name);
     if (!step)
       throw sagaErrors.error('saga-step-unknown', `the saga ${this.#definition.name} has no step ${name} here`);
     return step;
@@ -75,6 +80,7 @@ export class SagaCommands {
   rulesOf(id: string, now: number): SagaRules {
     return {
       ruleOf: (step) => this.stepOf(step),
+      resendsQuietly: this.#isPatient,
       decide: (saga, instance) => {
         const owner = `${qualifiedName(this.#definition)} ${id}`;
         return decideStep(
@@ -187,6 +193,12 @@ export class SagaCommands {
       undoesunless: [...step.rejected, ...(step.tolerated ?? [])].map(({ definition }) => definition.type).join(' '),
     };
   }
+}
+
+function withoutDefaultLimits(steps: SagaDefinition['steps']): SagaDefinition['steps'] {
+  const lift = (step: StepDefinition) =>
+    step.kind === 'command' && step.hasDefaultLimit ? { ...step, attempts: Infinity } : step;
+  return new Map([...steps].map(([name, step]) => [name, lift(step)]));
 }
 
 function effectOf({ byHand, tolerated }: Pick<DoneStep, 'byHand' | 'tolerated'>): Withdrawal['effect'] {

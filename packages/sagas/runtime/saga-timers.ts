@@ -104,11 +104,13 @@ export class SagaTimers {
       const entry = this.#describe(id, saga, pending);
       const computed = decisionOf(saga, pending.step)?.dueAt;
       if (computed !== undefined) return { ...entry, dueAt: Math.max(computed, now) };
-      const { dueAt = now, forMs: keptMs } = this.#findEntry(before, entry) ?? {};
-      if (dueAt > now) return { ...entry, dueAt, forMs: keptMs };
-      const usualMs = this.#answerTimes.timeoutOf([entry]);
-      const forMs = timeoutOf(this.#commands.stepOf(pending.step), pending, saga.status, usualMs);
-      return { ...entry, dueAt: now + forMs, forMs };
+      const [step, kept] = [this.#commands.stepOf(pending.step), this.#findEntry(before, entry)];
+      if (kept && !isExpired(kept, now, step.kind === 'command')) return { ...kept, dueAt: kept.dueAt ?? now };
+      // A command that is sent again without an event keeps its attempt, so its timer counts the further ones.
+      const resent = kept && step.kind === 'command' ? { resent: (kept.resent ?? 0) + 1 } : undefined;
+      const attempt = pending.attempt + (resent?.resent ?? 0);
+      const forMs = timeoutOf(step, { ...pending, attempt }, saga.status, this.#answerTimes.timeoutOf([entry]));
+      return { ...entry, ...resent, dueAt: now + forMs, forMs };
     });
     const dueAt = Math.min(now + LONGEST_WAIT_MS, ...awaited.map((each) => each.dueAt));
     const since = firstAsked(awaited, before, now);

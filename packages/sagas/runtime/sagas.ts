@@ -29,7 +29,7 @@ import { createSender } from './sender.ts';
 import { toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
 
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-  context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits'>;
+  context: Pick<PartContext, 'contract' | 'defaults' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits'>;
   /**
    * Returns the plan for a new saga.
    * @throws CodedError `saga-not-deployed`
@@ -66,7 +66,7 @@ export class Sagas implements Kin {
     this.definition = definition;
     this.#options = options;
     const journal = new Journal(definition);
-    const commands = (this.#commands = new SagaCommands(definition));
+    const commands = (this.#commands = new SagaCommands(definition, options.context.defaults));
     this.#inputs = new SagaInputs(definition);
     this.#leftOut = new LeftOutEvents(options.context, qualifiedName(definition));
     const timers = (this.#timers = new SagaTimers(definition, commands, runtime.clock, options));

@@ -9,6 +9,8 @@ export interface AwaitedStep {
   /** The step's name, without a round or an item. */
   step: string;
   attempt: number;
+  /** How often the command was sent again after `attempt`, without an event. */
+  resent?: number;
   /** The id of the step's command, which differs between resumptions. */
   commandId: string;
   /** When the step times out, in epoch milliseconds. Without it, the step is due with the timer. */

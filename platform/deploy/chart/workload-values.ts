@@ -1,3 +1,4 @@
+import { defaultsVariables } from '@tradewind/declaration/defaults.ts';
 import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -82,7 +83,7 @@ function serviceValues(project: Project, { name, databases: own, log, tasks, cal
     ...(calls.length > 0 && { asks: calls, balances: true }),
     callers: ['gateway', ...callers],
     ...(system.partOf !== undefined && { podLabels: { 'tradewind.dev/routes': 'announced' } }),
-    ...partnerValues(project, name),
+    ...withDefaults(partnerValues(project, name), system.defaults && { settings: defaultsVariables(system) }),
   };
 }
 
