@@ -5,6 +5,7 @@ import type { Route } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
+import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
@@ -212,6 +213,8 @@ export interface PartContext {
   readonly sharedCommits?: SharedCommits | undefined;
   /** Tells the services what has become of a saga's commands, if all services run in this process. */
   readonly sagaDirectory?: SagaDirectory | undefined;
+  /** Finds the outbox of this service, or of another one that runs in this process. */
+  readonly outboxOf?: ((service: string) => Pick<Outbox, 'backlog'> | undefined) | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];
   /** Returns the value of another part, such as a port's adapter or the values of settings. */

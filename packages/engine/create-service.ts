@@ -77,6 +77,7 @@ export function createService(
   ];
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);
+  if (store) ports.sagaDirectory?.outboxes.set(declared.name, store);
   if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });
   const partsOf = derivedEventsOf(created);
   const routes = created
@@ -220,7 +221,7 @@ export function createParts(
 
 function createPartsOn(
   declared: DeclaredService,
-  { ofParts: ports, sealing, gate, addHooksOf }: ReturnType<typeof wrapPorts>,
+  { ofParts: ports, ofRuntime, sealing, gate, addHooksOf }: ReturnType<typeof wrapPorts>,
   runtime: ServiceRuntime,
   settings: SettingValues,
 ): CreatedPart[] {
@@ -250,6 +251,7 @@ function createPartsOn(
     wakeup: ports.wakeup,
     isTenantDeleted: gate && ((tenant) => gate.refresh().then(() => gate.isDeleted(tenant))),
     sagaDirectory: ports.sagaDirectory,
+    outboxOf: (service) => (service === name ? ofRuntime.store : ports.sagaDirectory?.outboxes.get(service)),
     // A hand-written wrapper of `append` may not expect a commit that spans services.
     get sharedCommits() {
       return isWrapped ? undefined : ports.sharedCommits;

@@ -1,5 +1,6 @@
 import type { SagaOutline, StepOutline, TimeLimit } from '@tradewind/declaration/outline-types.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
+import { hasDeadline } from './deadlines/limits.ts';
 import type { SagaDefinition, StepDefinition, Trigger } from './definition.ts';
 import type { Plan, Trait } from './domain/events.ts';
 import { flowOf, hasTrait } from './domain/flow.ts';
@@ -58,10 +59,6 @@ function limitsOfStep(step: StepDefinition, isTolerated: boolean): TimeLimit[] {
       ? []
       : [{ ...own, attempts: step.attempts, ...(step.hasDefaultLimit && { isDefault: true }), outcome: 'cancelled' }];
   return hasDeadline(step) ? [{ ...own, outcome: isTolerated ? 'goes-on' : 'cancelled' }] : [];
-}
-
-function hasDeadline({ kind, timeoutMs, due }: StepDefinition): boolean {
-  return kind === 'event' && (timeoutMs ?? due) !== undefined;
 }
 
 function notesOf(step: StepDefinition, plan: Plan): string[] {

@@ -1,3 +1,5 @@
+import type { Outbox } from '@tradewind/event-store/outbox.ts';
+
 /** What a saga knows of a command that it has sent. */
 export interface SentCommand {
   saga: { name: string; id: string; hasEnded: boolean };
@@ -12,6 +14,8 @@ type Finder = (commandId: string) => Promise<SentCommand | undefined>;
 
 /** Lets the services of one process ask its sagas about their commands. Services that run apart have no directory. */
 export class SagaDirectory {
+  /** The outboxes by service, from which the sagas learn whether an answer still waits to be published. */
+  readonly outboxes = new Map<string, Pick<Outbox, 'backlog'>>();
   readonly #finders: Finder[] = [];
 
   add(finder: Finder): void {

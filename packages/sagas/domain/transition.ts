@@ -40,8 +40,11 @@ export type SagaInput =
       unclear?: boolean;
       tolerable?: Pick<DoneStep, 'answer' | 'reason'>;
     }
-  /** The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out. */
-  | { type: 'timeout'; awaited: (PendingStep & { expired: boolean })[] }
+  /**
+   * The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out.
+   * An `excused` command is sent again without using up an attempt.
+   */
+  | { type: 'timeout'; awaited: (PendingStep & { expired: boolean; excused?: boolean })[] }
   | ({ type: 'cancel'; byParent?: boolean } & Cancellation)
   /** A person resumes a saga whose compensation failed. */
   | { type: 'resume'; by: string }
@@ -98,7 +101,7 @@ const decider = { evolve, initial: absent };
 const MAX_KEPT = 2_000;
 
 /** Later resends only move the timer, so that the stream of a saga does not grow while it waits. */
-export const LAST_RECORDED_ATTEMPT = 6;
+const LAST_RECORDED_ATTEMPT = 6;
 
 /** Computes a saga's reaction to an input. An input that is late, repeated or out of date changes nothing. */
 export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition {
@@ -237,7 +240,8 @@ function failed({ step, detail, unclear }: Omit<Input<'rejected'>, 'type'>, saga
  */
 function timedOut(input: Input<'timeout'>, saga: SagaState, rules: SagaRules): EngineEvent[] {
   if (!('pending' in saga)) return [];
-  const expired = saga.pending.filter((each) => hasExpired(input, each));
+  const counted = { ...input, awaited: input.awaited.filter(({ excused }) => !excused) };
+  const expired = saga.pending.filter((each) => hasExpired(counted, each));
   const detail = expired.map((each) => describeGivingUp(saga, each, rules.ruleOf(each.step))).find(Boolean);
   if (detail && saga.status === 'running') return [compensate(saga, { reason: 'step-timed-out', detail }, rules)];
   return expired.flatMap(({ step, attempt }): EngineEvent[] => {

@@ -5,7 +5,7 @@ import { endedByHand } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
 import type { Sagas } from '../runtime/sagas.ts';
-import { countNeeds, isNudge, timerIdOf, type TimerData } from '../runtime/timer.ts';
+import { countNeeds, isNudge, findTimer, type TimerData } from '../runtime/timer.ts';
 import { matches } from './filter.ts';
 import { summarise, traceOf, type Moment } from './history.ts';
 import {
@@ -160,15 +160,8 @@ export class SagaInspector {
     return own.reduce((sum, { sagas }) => sum + sagas, 0);
   }
 
-  /** Reads a saga's timer. The store lists the timers that follow an id, so this asks for an id just before it. */
   async #timerOf(id: string): Promise<SeenTimer | undefined> {
-    const timerId = timerIdOf(this.#sagas.definition, id);
-    const before = timerId.replace(
-      /.$/su,
-      (last) => `${String.fromCodePoint(Math.max(1, Number(last.codePointAt(0)) - 1))}\uffff`,
-    );
-    const timers = await this.#store.listTimers(before.toWellFormed(), 10);
-    const timer = timers.find((each) => each.id === timerId);
+    const timer = await findTimer(this.#store, this.#sagas.definition, id);
     return timer && this.#dataOf(timer);
   }
 

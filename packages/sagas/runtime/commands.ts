@@ -70,10 +70,15 @@ export class SagaCommands {
    * @throws CodedError `saga-step-unknown`
    */
   stepOf(name: string): StepDefinition {
-    const step = findStep(this.#steps, name);
+    const step = this.findStep(name);
     if (!step)
       throw sagaErrors.error('saga-step-unknown', `the saga ${this.#definition.name} has no step ${name} here`);
     return step;
+  }
+
+  /** Like `stepOf`, for a step that this release may not know. */
+  findStep(name: string): StepDefinition | undefined {
+    return findStep(this.#steps, name);
   }
 
   /** Returns what a transition of the saga with this id needs to know of its declaration. */

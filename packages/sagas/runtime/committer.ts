@@ -114,7 +114,8 @@ export class Committer {
   #write(id: string, change: Change, effects: AppendEffects): Promise<void> {
     const [{ sharedCommits }, step] = [this.#parts.context, this.#toStep(change, effects)];
     // A command that is sent again may have a receipt, which would make a shared commit fail.
-    const isFirst = change.tasks.length > 0 && pendingSteps(change.after.state).every(({ attempt }) => attempt === 1);
+    const isNew = change.tasks.length > 0 && change.write.events.length > 0;
+    const isFirst = isNew && pendingSteps(change.after.state).every(({ attempt }) => attempt === 1);
     if (!sharedCommits || !isFirst) return commitAlone(step);
     const draft = new Draft();
     draft.hold(this.#queue, id, { latest: change.after });

@@ -87,12 +87,13 @@ function startTimers(context: PartContext, all: Sagas[], schedules: Map<string, 
   };
   const ofBacklog = { clock: context.runtime.clock, mostMs: MOST_TIMES * usuallyMs };
   const backlogs = new Map(all.map((each) => [each, new Backlog(each.definition, { ...ofBacklog, log: context.log })]));
-  return startTimerPoller(options, async (timer) => {
+  return startTimerPoller(options, async (timer, outage) => {
     const ofSchedule = toScheduleTimer(timer);
     if (ofSchedule) return (schedules.get(ofSchedule.schedule) ?? refuseUnknown(ofSchedule.schedule))(ofSchedule.id);
     const sagas = all.find((each) => each.owns(timer));
     if (!sagas) throw sagaErrors.error('saga-step-unknown', `the timer ${timer.id} belongs to no saga of this process`);
-    return (await backlogs.get(sagas)?.mayHaveAnswerTo(timer)) ? 'later' : sagas.handleTimer(timer);
+    const mustWait = (await backlogs.get(sagas)?.mayHaveAnswerTo(timer)) || (await sagas.mustHoldBack(timer, outage));
+    return mustWait ? 'later' : sagas.handleTimer(timer, outage);
   });
 }
 

@@ -85,6 +85,15 @@ export class SagaInputs {
     }
   }
 
+  /** Returns the ids of the sagas that an event may move on. For one that cannot be read, that is its correlation id. */
+  sagasOf(envelope: Envelope): string[] {
+    try {
+      return this.read(envelope).flatMap((each) => ('id' in each ? each.id : []));
+    } catch {
+      return [envelope.correlationid];
+    }
+  }
+
   #address(message: EventType, envelope: Envelope): Addressed[] {
     const { data } = this.#decoder.decode(envelope);
     const { type } = message.definition;

@@ -1,5 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { AppendEffects } from '@tradewind/event-store/port.ts';
+import type { AppendEffects, Timer } from '@tradewind/event-store/port.ts';
+import type { Deadline } from '../deadlines/deadlines.ts';
+import { isExcused, isLastWait, type OwnOutage } from '../deadlines/limits.ts';
 import type { SagaDefinition } from '../definition.ts';
 import { baseOf } from '../domain/instance.ts';
 import {
@@ -58,14 +60,32 @@ export class SagaTimers {
   }
 
   /** Translates a due timer into an input for a saga in this state. */
-  toInput(id: string, saga: SagaState, data: TimerData): SagaInput {
+  toInput(id: string, saga: SagaState, data: TimerData, outage?: OwnOutage): SagaInput {
     const now = this.#clock.now();
     const awaited = pendingSteps(saga).flatMap((pending) => {
       const entry = this.#findEntry(data, this.#describe(id, saga as Underway, pending));
-      const isCommand = this.#commands.stepOf(pending.step).kind === 'command';
-      return entry ? [{ ...pending, expired: isExpired(entry, now, isCommand) }] : [];
+      const step = this.#commands.stepOf(pending.step);
+      if (!entry) return [];
+      return {
+        ...pending,
+        expired: isExpired(entry, now, step.kind === 'command'),
+        excused: isExcused(step, entry, outage),
+      };
     });
     return { type: 'timeout', awaited };
+  }
+
+  /** Returns the steps that would give up at a due timer, if there are any. */
+  deadlineOf({ id: timerId, dueAt, data }: Timer, outage?: OwnOutage): Deadline | undefined {
+    const [{ id = timerId, awaited = [] }, now] = [data as TimerData, this.#clock.now()];
+    const last = awaited.flatMap((entry) => {
+      const step = this.#commands.findStep(entry.step);
+      const givesUp = step && isLastWait(step, entry) && !isExcused(step, entry, outage);
+      return givesUp && isExpired(entry, now, step.kind === 'command') ? { step, at: entry.dueAt ?? dueAt } : [];
+    });
+    // A clock that was ahead may have set a time that has not come yet.
+    const at = Math.max(...last.map((each) => (each.at > now ? dueAt : each.at)));
+    return last.length > 0 ? { id, at, steps: last.map(({ step }) => step) } : undefined;
   }
 
   /** Returns the timers to commit with a transition. */

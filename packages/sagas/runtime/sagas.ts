@@ -9,6 +9,8 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { parseData, toWritten } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
+import { Deadlines } from '../deadlines/deadlines.ts';
+import { hasDeadline, type OwnOutage } from '../deadlines/limits.ts';
 import type { SagaDefinition } from '../definition.ts';
 import { chooseStep, NO_STEP, type StepInput } from '../domain/choose-step.ts';
 import type { Plan } from '../domain/events.ts';
@@ -26,10 +28,13 @@ import { Family, type Kin } from './family.ts';
 import { SagaInputs, type Addressed } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { createSender } from './sender.ts';
-import { toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
+import { findTimer, toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
 
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-  context: Pick<PartContext, 'contract' | 'defaults' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits'>;
+  context: Pick<
+    PartContext,
+    'contract' | 'defaults' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'
+  >;
   /**
    * Returns the plan for a new saga.
    * @throws CodedError `saga-not-deployed`
@@ -59,6 +64,7 @@ export class Sagas implements Kin {
   readonly #family: Family;
   readonly #committer: Committer;
   readonly #leftOut: LeftOutEvents;
+  readonly #deadlines: Deadlines;
   #answeredAt = -Infinity;
 
   constructor(definition: SagaDefinition, options: SagasOptions) {
@@ -68,6 +74,7 @@ export class Sagas implements Kin {
     const journal = new Journal(definition);
     const commands = (this.#commands = new SagaCommands(definition, options.context.defaults));
     this.#inputs = new SagaInputs(definition);
+    this.#deadlines = new Deadlines(definition, this.#inputs, options.context);
     this.#leftOut = new LeftOutEvents(options.context, qualifiedName(definition));
     const timers = (this.#timers = new SagaTimers(definition, commands, runtime.clock, options));
     const states = (this.#states = new Aggregates({
@@ -219,10 +226,35 @@ export class Sagas implements Kin {
         if ('step' in addressed.input) this.#answeredAt = Date.parse(envelope.time);
         const { id, input, rivals } = addressed;
         if (envelope.taken && 'isAnswer' in input) continue;
+        if (await this.#missesDeadline(id, rivals ?? [input], envelope)) continue;
         const toInput = rivals ? (saga: SagaState) => this.#chooseStep(id, saga, rivals, envelope) : () => input;
         await this.#committer.handleMessage(id, { cause, inbox, toInput, answerTo: envelope.causationid });
       }
     }
+  }
+
+  /**
+   * Whether an event came after the deadline of the wait that it would end. A wait that tolerates its deadline is ended here
+   * first, since the event may count for a later one.
+   */
+  async #missesDeadline(id: string, inputs: SagaInput[], { time }: Envelope): Promise<boolean> {
+    const { store, runtime } = this.#options.context;
+    const steps = inputs.flatMap((each) => ('step' in each && this.#commands.findStep(each.step)) || []);
+    const waits = inputs.some((each) => 'isAnswer' in each) ? [] : steps.filter(hasDeadline);
+    const timer = waits.length > 0 ? await findTimer(store, this.definition, id) : undefined;
+    // The sender's clock may be ahead, so an event that is read before the deadline always counts.
+    const deadline = timer && this.#timers.deadlineOf(timer);
+    const missed = deadline?.steps.find((step) => waits.includes(step));
+    if (!timer || !deadline || !missed || Math.min(Date.parse(time), runtime.clock.now()) <= deadline.at) return false;
+    if (!missed.traits?.includes('tolerated')) return true;
+    if (!(await this.#deadlines.hasUnread(id, deadline.at))) await this.handleTimer(timer);
+    return false;
+  }
+
+  /** Whether a due timer would make a step give up while an answer that came in time may be unread. */
+  async mustHoldBack(timer: Timer, outage?: OwnOutage): Promise<boolean> {
+    const deadline = this.#timers.deadlineOf(timer, outage);
+    return deadline !== undefined && this.#deadlines.mustWait(deadline);
   }
 
   /**
@@ -235,7 +267,7 @@ export class Sagas implements Kin {
   }
 
   /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
-  async handleTimer({ id: timerId, data }: Timer): Promise<void> {
+  async handleTimer({ id: timerId, data }: Timer, outage?: OwnOutage): Promise<void> {
     const timer = data as TimerData;
     const { id = timerId, traceparent } = timer;
     const cause = { causationid: `${id}:timeout`, ...(traceparent !== undefined && { traceparent }), ...SYSTEM };
@@ -253,7 +285,11 @@ export class Sagas implements Kin {
       if (hasFamily) await this.#family.visit(id, cause);
     } finally {
       // The steps alongside a child time out even if that child cannot be started.
-      await this.#committer.handle(id, { cause, timer, toInput: (saga) => this.#timers.toInput(id, saga, timer) });
+      await this.#committer.handle(id, {
+        cause,
+        timer,
+        toInput: (saga) => this.#timers.toInput(id, saga, timer, outage),
+      });
     }
   }
 

@@ -6,6 +6,7 @@ import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import type { OwnOutage } from '../deadlines/limits.ts';
 import { sagaErrors } from '../errors.ts';
 import type { TimerData } from './timer.ts';
 
@@ -31,6 +32,8 @@ const MAX_PASSED_OVER = 20_000;
 const MANY_PASSED_OVER = 1_000;
 /** How long a timer is skipped that its handler has put off. */
 const LATER_MS = 1_000;
+/** The database counts as away if the timers cannot be read for this long. */
+const OUTAGE_FROM_MS = 2_000;
 
 /**
  * Polls due timers. A timer stays due until an append of `handle` replaces or clears it, so a crash loses none. One
@@ -38,20 +41,32 @@ const LATER_MS = 1_000;
  */
 export function startTimerPoller(
   { store, clock, logger, intervalMs, duration }: Parts,
-  handle: (timer: Timer) => Promise<void | 'later'>,
+  handle: (timer: Timer, outage: OwnOutage | undefined) => Promise<void | 'later'>,
 ): Stoppable {
   const stopping = new AbortController();
   let hastenAt = -Infinity;
   /** Until when a timer is skipped, by its id. */
   const passedOver = new Map<string, number>();
+  let outage: OwnOutage | undefined;
+  /** When the first read began that has not succeeded since, on the monotonic clock. */
+  let askingSince: number | undefined;
 
-  async function round(): Promise<void> {
+  async function readDue(): Promise<Timer[]> {
     const now = clock.now();
+    const since = (askingSince ??= clock.elapsed());
     if (clock.elapsed() >= hastenAt) {
       await store.rescheduleTimersAfter(now + duration.mostMs, now + duration.usuallyMs);
       hastenAt = clock.elapsed() + RESCHEDULE_INTERVAL_MS;
     }
     const due = await store.dueTimers(now, BATCH_SIZE + passedOver.size);
+    askingSince = undefined;
+    if (clock.elapsed() - since >= OUTAGE_FROM_MS) outage = { endedAt: clock.now(), cause: 'database' };
+    outage ??= { endedAt: clock.now(), cause: 'start' };
+    return due;
+  }
+
+  async function round(): Promise<void> {
+    const due = await readDue();
     const ids = new Set(due.map(({ id }) => id));
     for (const id of passedOver.keys()) if (!ids.has(id)) passedOver.delete(id);
     const fresh = due.filter(({ id }) => !passedOver.has(id));
@@ -61,7 +76,7 @@ export function startTimerPoller(
 
   async function attempt(timer: Timer): Promise<void> {
     try {
-      if ((await handle(timer)) === 'later') passOver(timer, LATER_MS);
+      if ((await handle(timer, outage)) === 'later') passOver(timer, LATER_MS);
       else passedOver.delete(timer.id);
     } catch (error) {
       logger.warn(

@@ -70,6 +70,16 @@ export function timerIdOf({ name, format }: SagaDefinition, id: string): string 
   return format?.timerId(id) ?? `${name}:${id}`;
 }
 
+/** Reads a saga's timer. The store lists the timers that follow an id, so this asks for an id just before it. */
+export async function findTimer(store: Pick<EventStore, 'listTimers'>, definition: SagaDefinition, id: string) {
+  const timerId = timerIdOf(definition, id);
+  const before = timerId.replace(
+    /.$/su,
+    (last) => `${String.fromCodePoint(Math.max(1, Number(last.codePointAt(0)) - 1))}\uffff`,
+  );
+  return (await store.listTimers(before.toWellFormed(), 10)).find((each) => each.id === timerId);
+}
+
 /**
  * Returns a step's timeout in milliseconds: constant if the step may time out, and growing with each attempt if it must
  * be done.

@@ -1,0 +1,97 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { assembleSystem } from '@tradewind/declaration/system.ts';
+import { contract, get, id, post, saga, service, system, worker, z } from 'tradewind';
+import { ending, expectLedgerToHold } from '../declared/endings.ts';
+import { SystemTestBed } from '../system-test-bed.ts';
+
+const cake = z.object({ cakeId: id });
+const counter = contract('counter', {});
+const kitchen = contract('kitchen', { commands: { Bake: cake }, events: { Baked: cake } });
+const MINUTE = 60_000;
+
+let bed: SystemTestBed;
+beforeEach(() => void (bed = new SystemTestBed()));
+afterEach(() => bed.stop());
+
+function bakery({
+  defaults,
+  step = {},
+  oven = {},
+  bakeMs = 0,
+}: {
+  defaults?: '0.8' | undefined;
+  step?: object;
+  oven?: object;
+  bakeMs?: number;
+}) {
+  const order = saga(counter, 'order', { input: cake, id: 'cakeId' }).step(kitchen.Bake, {
+    done: kitchen.Baked,
+    ...step,
+  });
+  const bake = worker(kitchen.Bake, {
+    ...oven,
+    run: (data) => bed.clock.sleep(bakeMs).then(() => kitchen.Baked(data)),
+  });
+  const services = [service(kitchen, [bake]), service(counter, [post('/cakes', order), get('/cakes/{id}', order)])];
+  const [baking, selling] = assembleSystem(
+    system('bakery', { services, ...(defaults && { defaults }) }),
+    services,
+  ).services;
+  return { baking: baking!, selling: selling! };
+}
+
+test.each([
+  ['0.8' as const, {}, {}, 'confirmed'],
+  [undefined, {}, { TRADEWIND_DEFAULTS: '0.8' }, 'confirmed'],
+  [undefined, {}, {}, 'cancelled'],
+  ['0.8' as const, {}, { TRADEWIND_DEFAULTS: '0.7' }, 'cancelled'],
+  ['0.8' as const, { timeout: '1m' }, {}, 'cancelled'],
+  ['0.8' as const, { attempts: 18 }, {}, 'cancelled'],
+])(
+  'with the defaults %s, a step with %j and the settings %j is %s after four minutes without its service',
+  async (defaults, step, settings, outcome) => {
+    const { baking, selling } = bakery({ defaults, step });
+    await (await bed.start(baking)).stop();
+    const pod = await bed.start(selling, { settings });
+    await bed.request(pod, 'POST /cakes', { body: { cakeId: 'a' } });
+    await bed.clock.sleep(4 * MINUTE);
+    await bed.start(baking);
+    expect(await ending(bed, pod, '/cakes/a', 2_000)).toMatchObject({ outcome });
+    await expectLedgerToHold(bed, baking, selling);
+  },
+);
+
+test('a patient step is sent every five minutes in the end, and only its first resends are events', async () => {
+  const { baking, selling } = bakery({ defaults: '0.8' });
+  await (await bed.start(baking)).stop();
+  const sentAt: number[] = [];
+  const pod = await bed.start(selling, {
+    settings: { STEP_TIMEOUT_MS: 1_000 },
+    ports: ({ tasks }) => ({
+      tasks: { ...tasks!, publish: (all) => (sentAt.push(...all.map(() => bed.clock.now())), tasks!.publish(all)) },
+    }),
+  });
+  await bed.request(pod, 'POST /cakes', { body: { cakeId: 'a' } });
+  await bed.clock.sleep(20 * MINUTE);
+  const waits = sentAt.slice(1).map((at, before) => Math.round((at - sentAt[before]!) / 1_000));
+  expect(waits).toEqual([1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300]);
+  expect(bed.stored('counter').filter(({ type }) => type.includes('resent'))).toHaveLength(5);
+  expect((await bed.request(pod, 'GET /sagas/order/a')).body).toMatchObject({
+    waits: [{ for: 'answer', attempt: 12 }],
+  });
+  await bed.start(baking);
+  await expectLedgerToHold(bed, baking, selling);
+});
+
+test('patient sagas that wait their turn at a slow worker are all confirmed', async () => {
+  const { baking, selling } = bakery({ defaults: '0.8', oven: { limits: { atOnce: 1 } }, bakeMs: 8_000 });
+  await bed.start(baking);
+  const pod = await bed.start(selling);
+  const ids = Array.from({ length: 20 }, (_, at) => `cake-${at}`);
+  for (const cakeId of ids) await bed.request(pod, 'POST /cakes', { body: { cakeId } });
+  const outcomes = [];
+  for (const cakeId of ids) outcomes.push((await ending(bed, pod, `/cakes/${cakeId}`, 300_000)).outcome);
+  expect(outcomes).toEqual(ids.map(() => 'confirmed'));
+  await bed.clock.sleep(60_000);
+  await expectLedgerToHold(bed, baking, selling);
+});
