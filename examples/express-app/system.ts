@@ -31,7 +31,7 @@ export const booking = saga(bookings, 'booking', {
   confirmed: bookings.Confirmed,
   cancelled: bookings.Cancelled,
 })
-  .step(rooms.Hold, { done: rooms.Held, rejected: rooms.Refused, attempts: 18 })
+  .step(rooms.Hold, { done: rooms.Held, rejected: rooms.Refused })
   .undo(rooms.Release, { done: rooms.Released });
 
 export const status = view('status', {
@@ -47,6 +47,7 @@ export const status = view('status', {
 });
 
 export default system('hotel', {
+  defaults: '0.8',
   services: [
     service(rooms, [roomState, post('/rooms', rooms.Add)]),
     service(bookings, [

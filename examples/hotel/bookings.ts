@@ -2,7 +2,6 @@ import { get, post, saga, service, view, worker, z } from 'tradewind';
 import { bank } from './bank.ts';
 import { bookings, rooms, stay } from './contracts.ts';
 
-// Each attempt waits 10 s for its answer, so a booking outlasts an outage of three minutes.
 const booking = saga(bookings, 'booking', {
   input: stay,
   id: 'bookingId',
@@ -10,9 +9,9 @@ const booking = saga(bookings, 'booking', {
   confirmed: bookings.Confirmed,
   cancelled: bookings.Cancelled,
 })
-  .step(rooms.Hold, { done: rooms.Held, rejected: rooms.Refused, attempts: 18 })
+  .step(rooms.Hold, { done: rooms.Held, rejected: rooms.Refused })
   .undo(rooms.Release, { done: rooms.Released })
-  .step(bookings.Charge, { done: bookings.Charged, rejected: bookings.Declined, attempts: 18 })
+  .step(bookings.Charge, { done: bookings.Charged, rejected: bookings.Declined })
   .undo(bookings.Refund, { done: bookings.Refunded });
 
 const charge = worker(bookings.Charge, {

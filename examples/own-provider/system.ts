@@ -1,4 +1,7 @@
 import { system } from 'tradewind';
 import { shopWith } from 'tradewind/shop';
 
-export default system('my-shop', shopWith({ payments: './payments.ts', notifications: './notifications.ts' }));
+export default system('my-shop', {
+  ...shopWith({ payments: './payments.ts', notifications: './notifications.ts' }),
+  defaults: '0.8',
+});

@@ -21,7 +21,6 @@ export const ordering = saga(sales, 'order', {
     atOnce: 10,
     done: shows.Held,
     rejected: shows.Refused,
-    attempts: 18,
   })
   .undo(shows.Release, { done: shows.Released })
   .step(billing.Charge, {

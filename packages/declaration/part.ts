@@ -111,6 +111,8 @@ export interface Part<Value = unknown, Emits extends string = string> {
   readonly storedAs?: string;
   /** For an aggregate or a worker: how receipts and records name the part. */
   readonly handling?: Handling;
+  /** For a worker: whether it declares `retries` or `limits`, for which a simulation allows longer waits. */
+  readonly isPaced?: boolean;
   /**
    * Other parts that this part gets from `context.use`. They belong to the service without being listed, and start
    * first.

@@ -1,4 +1,5 @@
 import { createRouter } from '@tradewind/chassis/http/router.ts';
+import { defaultsIn, isPatient } from '@tradewind/declaration/defaults.ts';
 import { defaultsOf, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
@@ -28,7 +29,9 @@ export function toSimulated(system: System, given: Workload | Driver | undefined
   const settings = readSettings(system, driver.settings ?? {});
   const findRoute = createRouter(manifest.routes);
   const warnings = [...(system.warnings ?? []), ...((given?.kind === 'workload' && given.warnings) || [])];
-  return { ...system, warnings, manifest, findRoute, targets: faultTargetsOf(system, manifest), driver, settings };
+  const patient = system.services.filter((each) => isPatient({ defaults: defaultsIn(each, settings.get(each.name)) }));
+  const targets = { ...faultTargetsOf(system, manifest), patient: patient.map(({ name }) => name) };
+  return { ...system, warnings, manifest, findRoute, targets, driver, settings };
 }
 
 function readSettings({ services }: System, given: Record<string, string>): Map<string, SettingValues> {

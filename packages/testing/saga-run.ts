@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { EventWriter, eventTypeOf } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
+import type { Defaults } from '@tradewind/declaration/defaults.ts';
 import { toWritten } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { CommandStep, SagaDefinition } from '@tradewind/sagas/definition.ts';
@@ -27,6 +28,7 @@ export interface SentCommand extends DefinedMessage {
 /** The in-memory state of one saga under test, with all messages that it has sent and published. */
 export interface SagaRun {
   definition: SagaDefinition;
+  defaults?: Defaults;
   now: number;
   state: SagaState;
   started?: { id: string; input: unknown };
@@ -64,7 +66,7 @@ export function deliver(run: SagaRun, event: EventType, data: unknown, cause?: S
     if ('start' in addressed) return start(each, addressed.start);
     const { id, input, rivals } = addressed;
     if (id !== each.started?.id) return each;
-    const commands = new SagaCommands(run.definition);
+    const commands = commandsOf(run);
     return apply(each, rivals ? chooseStep(rivals, each.state, (step) => commands.stepOf(step)) : input);
   }, run);
 }
@@ -88,7 +90,7 @@ export function pass(run: SagaRun, ms: number): SagaRun {
 export function apply(run: SagaRun, input: SagaInput, before?: TimerData): SagaRun {
   if (!run.started) return run;
   const { definition, state, started } = run;
-  const commands = new SagaCommands(definition);
+  const commands = commandsOf(run);
   const result = transition(input, state, commands.rulesOf(started.id, run.now));
   const going = underway(result.after);
   const sent = result.asked.flatMap((pending): SentCommand[] => {
@@ -114,8 +116,12 @@ export function apply(run: SagaRun, input: SagaInput, before?: TimerData): SagaR
   };
 }
 
+function commandsOf({ definition, defaults }: SagaRun): SagaCommands {
+  return new SagaCommands(definition, defaults);
+}
+
 function timersOf(run: SagaRun): SagaTimers {
-  return new SagaTimers(run.definition, new SagaCommands(run.definition), clockOf(run), DEFAULTS);
+  return new SagaTimers(run.definition, commandsOf(run), clockOf(run), DEFAULTS);
 }
 
 function writerOf(run: SagaRun, causationid = 'test'): EventWriter {

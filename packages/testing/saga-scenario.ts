@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
+import type { Defaults } from '@tradewind/declaration/defaults.ts';
 import type { CommandType, DataOf, EventType, Named } from '@tradewind/messages/contract.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import { baseOf, names } from '@tradewind/sagas/domain/instance.ts';
@@ -47,6 +48,11 @@ export class SagaScenario<Input = unknown> {
   static of({ name, definition }: Saga): SagaScenario {
     const run = beginRun(definition);
     return new SagaScenario({ run, before: run, story: new Story(`the saga ${name}`) });
+  }
+
+  /** Gives the saga the `defaults` of its system. Without them, a step that declares no limit gives up after three attempts. */
+  withDefaults(defaults: Defaults): SagaScenario<Input> {
+    return new SagaScenario({ ...this.#moment, run: { ...this.#moment.run, defaults } });
   }
 
   /** Starts the saga, as a request to its route would. */

@@ -11,6 +11,7 @@ import { oneDatabaseBugs } from './one-database.ts';
 import { outboxBugs } from './outbox.ts';
 import { parkingBugs } from './parking.ts';
 import { participantBugs } from './participants.ts';
+import { progressBugs } from './progress.ts';
 import { readingBugs } from './reading.ts';
 import { rebuildBugs } from './rebuild.ts';
 import { requestBugs } from './requests.ts';
@@ -46,4 +47,5 @@ export const mutants: Mutant[] = [
   ...byHandBugs,
   ...rolloutBugs,
   ...retentionBugs,
+  ...progressBugs,
 ];

@@ -112,6 +112,7 @@ export function worker<
     name,
     storedAs,
     handling: toHandling(`the worker ${name}`, 'worker', definition.replaces, ['handler', 'program']),
+    isPaced: (retries ?? limits) !== undefined,
     ...withTables(name, definition, [dispatcher, commandSettings, ...uses]),
     needs: () => ({ handles: [command] }),
     warnings: () => doubts,

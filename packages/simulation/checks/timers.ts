@@ -11,13 +11,21 @@ import type { Simulation } from '../runtime/simulation.ts';
 export type AwaitedTimer = { what: string } &
   /** The timer waits for the answer to a command, which must come soon. */
   (
-    | { for: 'answer' }
+    | { for: 'answer'; command?: WaitingCommand | undefined }
     /** The timer waits for a time that the system chose, to which the simulation may jump. */
     | { for: 'time'; dueAt: number }
     /** The timer waits for an external event or another saga, without a timeout. */
     | { for: 'ever' }
     | { for: 'operator'; saga: string; id: string }
   );
+
+/** The first command that a saga waits for. */
+interface WaitingCommand {
+  id: string;
+  saga: string;
+  sagaId: string;
+  queue: string;
+}
 
 /** Lists the timers of sagas and of hand-written parts. */
 export function listTimers({ system, durable }: Simulation): AwaitedTimer[] {
@@ -59,11 +67,18 @@ function classify({ name: service, parts }: DeclaredService, timer: Timer): Awai
     };
   const what = `${name} ${id} waits at ${awaited.map(({ step }) => step).join(' and ')}`;
   const kinds = awaited.map(({ step }) => waitOf(findStep(definition?.steps, step)));
-  return toAwaited(kinds, { dueAt, what });
+  const [command] = awaited.flatMap(({ step, commandId }) => {
+    const declared = findStep(definition?.steps, step);
+    return declared?.kind === 'command' ? { id: commandId, saga: name, sagaId: id, queue: declared.send.queue } : [];
+  });
+  return toAwaited(kinds, { dueAt, what, command });
 }
 
-function toAwaited(kinds: ReturnType<typeof waitOf>[], { dueAt, what }: { dueAt: number; what: string }): AwaitedTimer {
-  if (kinds.length === 0 || kinds.includes('answer')) return { for: 'answer', what };
+function toAwaited(
+  kinds: ReturnType<typeof waitOf>[],
+  { dueAt, what, command }: { dueAt: number; what: string; command: WaitingCommand | undefined },
+): AwaitedTimer {
+  if (kinds.length === 0 || kinds.includes('answer')) return { for: 'answer', what, command };
   return kinds.includes('time') ? { for: 'time', dueAt, what } : { for: 'ever', what };
 }
 

@@ -42,9 +42,14 @@ export class Operators {
     );
   }
 
-  #post(path: string, statuses: number[]): void {
+  /** Cancels a saga, unless it is at a step that cannot be undone. */
+  cancel(saga: string, id: string): void {
+    this.#post(`/sagas/${saga}/cancellations`, [200], { dryRun: false, ids: [id] });
+  }
+
+  #post(path: string, statuses: number[], body = {}): void {
     this.#clients.start(async () => {
-      const reply = await this.#clients.gateway.send({ method: 'POST', path, as: OPERATOR, body: {} });
+      const reply = await this.#clients.gateway.send({ method: 'POST', path, as: OPERATOR, body });
       this.#clients.expectStatus(reply, statuses, `POST ${path}`);
     });
   }

@@ -1,13 +1,15 @@
 import { queueChannel } from '@tradewind/tasks/topology.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import { checkWorkGoesOn, mayBeDead } from '../checks/progress.ts';
 import { listTicks, listTimers } from '../checks/timers.ts';
 import type { Clients } from '../client/clients.ts';
 import type { Fault } from '../plan/faults.ts';
-import type { Dependency } from '../plan/targets.ts';
+import { ALL_DATABASES, type Dependency } from '../plan/targets.ts';
 import { LEAST_JUMP_MS, runUntil, timeLimit } from '../runtime/drain.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Supervisor } from '../runtime/supervisor.ts';
+import { describeTarget } from './describe-fault.ts';
 
 /** The rest of the system works for this long between two jumps of the clocks. */
 const BETWEEN_JUMPS_MS = 1_000;
@@ -21,14 +23,14 @@ const BACKOFFS_MS = [30_000, 30_000, 300_000];
 /** An absence is cut short after this many jumps, which a frequent schedule or visit can use up. */
 const MOST_JUMPS = 100;
 
-/** Keeps a service or port away for hours or days, while the rest of the system goes on. */
+/** Keeps a service, a port or a server away for hours or days, while the rest of the system goes on. */
 export class Absence {
   /** The total virtual time that clock jumps have skipped. */
   jumpedMs = 0;
   readonly #simulation: Simulation;
   readonly #supervisor: Supervisor;
   readonly #clients: Clients;
-  #away: { absentee: string; until: number } | undefined;
+  #away: { absentee: string; since: number; until: number } | undefined;
 
   constructor(simulation: Simulation, supervisor: Supervisor, clients: Clients) {
     this.#simulation = simulation;
@@ -37,27 +39,48 @@ export class Absence {
   }
 
   begin({ absentee, awayMs }: Extract<Fault, { kind: 'away' }>): void {
-    const { clock, activeFaults } = this.#simulation;
-    this.#away = { absentee, until: clock.now() + awayMs };
-    if (isPort(absentee)) activeFaults.takeDown(absentee);
-    else void this.#supervisor.stopServices(absentee);
+    const since = this.#simulation.clock.now();
+    this.#away = { absentee, since, until: since + awayMs };
+    if (!this.#takeDown(absentee)) void this.#supervisor.stopServices(absentee);
   }
 
-  /** Lets the rest of the absence pass, after all other faults. An operator then redrives the dead letters. */
+  /** Lets the rest of the absence pass, after all other faults. An operator then redrives the dead letters that may be. */
   async end(): Promise<void> {
     if (!this.#away) return;
-    const { absentee, until } = this.#away;
-    const { clock, activeFaults, trace } = this.#simulation;
-    if (isPort(absentee)) activeFaults.takeDown(absentee);
+    const { absentee, since, until } = this.#away;
+    const { clock, activeFaults, trace, timeouts } = this.#simulation;
+    const isDependency = this.#takeDown(absentee);
     for (let jumps = 0; jumps < MOST_JUMPS && clock.now() < until; jumps += 1)
       await this.#pass(Math.min(until - clock.now(), FIRST_JUMP_MS * JUMP_GROWTH ** jumps), jumps >= PATIENT_JUMPS);
-    if (isPort(absentee)) activeFaults.heal(absentee);
-    else this.#supervisor.startServices();
+    const targets = this.#dependenciesOf(absentee);
+    for (const target of targets) activeFaults.heal(target);
+    timeouts.noteAbsence(
+      targets.map((target) => target.replace('store:', '')),
+      since,
+    );
+    if (!isDependency) this.#supervisor.startServices();
     const early = clock.now() < until ? ` early, since the clocks have jumped ${MOST_JUMPS} times` : '';
-    trace.tell(() => ({ kind: 'fault', text: `${absentee.replace('port:', '')} is back${early}` }));
+    trace.tell(() => ({ kind: 'fault', text: `${describeTarget(absentee)} is back${early}` }));
     await this.#redrive();
+    await checkWorkGoesOn(this.#simulation);
     await this.#pass(0, true);
     for (const ms of BACKOFFS_MS) await this.#pass(ms, true);
+  }
+
+  /** @returns false if the absentee is a service */
+  #takeDown(absentee: string): boolean {
+    const { activeFaults, durable } = this.#simulation;
+    const targets = this.#dependenciesOf(absentee);
+    for (const target of targets) activeFaults.takeDown(target);
+    if (targets.includes('tasks'))
+      for (const session of [...durable.tasks.sessions.keys()]) durable.tasks.endSession(session);
+    return targets.length > 0;
+  }
+
+  #dependenciesOf(absentee: string): Dependency[] {
+    const { services, databases } = this.#simulation.system.targets;
+    if (absentee === ALL_DATABASES) return databases;
+    return services.some(({ name }) => name === absentee) ? [] : [absentee as Dependency];
   }
 
   async #pass(mostMs: number, passesPolls: boolean): Promise<void> {
@@ -86,10 +109,10 @@ export class Absence {
   async #redrive(): Promise<void> {
     const { durable, clock, wakeups, system } = this.#simulation;
     const tasks = memoryTasks({ clock, random: seededRandom(0), durable: durable.tasks });
-    for (const queue of system.targets.queues) if ((await tasks.redrive(queue)) > 0) wakeups.wake(queueChannel(queue));
+    for (const queue of system.targets.queues) {
+      const letters = (await tasks.deadLetters(queue, Infinity)).filter((each) => mayBeDead(system, queue, each));
+      const ids = letters.map(({ id }) => id);
+      if (ids.length > 0 && (await tasks.redrive(queue, ids)) > 0) wakeups.wake(queueChannel(queue));
+    }
   }
-}
-
-function isPort(absentee: string): absentee is Dependency & `port:${string}` {
-  return absentee.startsWith('port:');
 }

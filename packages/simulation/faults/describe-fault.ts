@@ -1,10 +1,12 @@
 import type { Fault, RebuildAction, ReplicaId } from '../plan/faults.ts';
+import { ALL_DATABASES } from '../plan/targets.ts';
 import { formatSpan } from '../story/format.ts';
 
 /** The faults that the failure report describes. A lost answer is reported by the call that loses it. */
 export type ToldFault = Exclude<Fault, { kind: 'lost-answers' }>;
 
 const DEPENDENCIES: Record<string, string> = {
+  [ALL_DATABASES]: 'the server of all databases',
   log: 'the log',
   tasks: 'the work queue',
   http: 'the network between the services',
@@ -33,6 +35,12 @@ const PUBLISH_FAULTS = {
   reordering: 'arrive in another order, across keys',
   'partial-publish': 'arrive only in part, and fail',
 };
+
+/** Names a dependency or a service in words. */
+export function describeTarget(target: string): string {
+  if (Object.hasOwn(DEPENDENCIES, target)) return String(DEPENDENCIES[target]);
+  return target.replace(/^(store|model):/, 'the database of ').replace('port:', '');
+}
 
 /** Describes the name of a port operation, such as `store:rooms.append`, in words. */
 export function describeOperation(name: string): string {
@@ -85,7 +93,7 @@ function ofLasting(fault: Extract<OfDependency, { ms: number }>): string {
   const span = formatSpan(fault.ms);
   switch (fault.kind) {
     case 'outage':
-      return `${DEPENDENCIES[fault.target] ?? fault.target.replace(/^(store|model):/, 'the database of ').replace('port:', '')} is down for ${span}`;
+      return `${describeTarget(fault.target)} is down for ${span}`;
     case 'postgres-down':
       return `all databases are down for ${span}`;
     case 'database-restored':
@@ -108,7 +116,9 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
     case 'partitions-raised':
       return `an operator raises the partitions to ${fault.partitions}`;
     case 'away':
-      return `${fault.absentee.replace('port:', '')} goes away for ${formatSpan(fault.awayMs)}`;
+      return `${describeTarget(fault.absentee)} goes away for ${formatSpan(fault.awayMs)}`;
+    case 'cancellation':
+      return 'an operator cancels the next saga that waits for an answer';
     case 'poison':
       return `a message of an unknown type is in the queue ${fault.queue}`;
     default:

@@ -7,6 +7,7 @@ import type { Dependency } from '../plan/targets.ts';
 import { injectDisaster } from '../restores/disasters.ts';
 import { faultSource } from '../runtime/trace.ts';
 import type { Absence } from './absence.ts';
+import { cancelNextSaga } from './cancellation.ts';
 import { atDeadline } from './deadlines.ts';
 import { describeFault, describeOperation, type ToldFault } from './describe-fault.ts';
 import { expireGroupLeases, presumeDead } from './presumed-dead.ts';
@@ -206,9 +207,13 @@ function injectPoisonRecord(
 
 /** Injects a fault that does not heal by itself. */
 function injectInstantFault(
-  fault: Extract<DependencyFault, { kind: 'relay-moved' | 'leases-lost' | 'rebuild' | 'poison' | 'away' }>,
+  fault: Extract<
+    DependencyFault,
+    { kind: 'relay-moved' | 'leases-lost' | 'rebuild' | 'poison' | 'away' | 'cancellation' }
+  >,
   { simulation, operators, absence }: FaultContext,
 ): void {
+  if (fault.kind === 'cancellation') return cancelNextSaga(simulation, operators);
   if (fault.kind === 'relay-moved') return moveRelayLease(fault, simulation);
   simulation.activeFaults.countInjected(fault.kind);
   switch (fault.kind) {

@@ -9,11 +9,11 @@ import type {
   ReplicaId,
   UntimedFault,
 } from './faults.ts';
-import { GATEWAY, type Dependency, type FaultTargets } from './targets.ts';
+import { ALL_DATABASES, GATEWAY, type Dependency, type FaultTargets } from './targets.ts';
 
 /** How many replicas each service has. */
 type Replicas = Record<string, number>;
-type WeightedKind = Exclude<FaultKind, 'poison-record' | 'away' | Disaster['kind']>;
+type WeightedKind = Exclude<FaultKind, 'poison-record' | 'away' | 'cancellation' | Disaster['kind']>;
 
 /** The relative frequency of each kind of fault. Poison records are drawn separately. */
 const FAULT_WEIGHTS: Record<WeightedKind, number> = {
@@ -44,6 +44,7 @@ interface Mix {
 }
 
 const LAST_FAULT_AT_MS = 6_500;
+const LONGEST_ABSENCE_MS = 6 * 3_600_000;
 const LANES = ['log', 'tasks'] as const;
 
 export function drawFaults(random: Random, replicas: Replicas, targets: FaultTargets): Fault[] {
@@ -110,15 +111,27 @@ export function drawDeadlineFaults(random: Random, replicas: Replicas, { service
   });
 }
 
-/** Draws, in one seed of five, a service or port that stays away for a minute up to `longestMs`. */
-export function drawAbsence(random: Random, { services, ports }: FaultTargets, longestMs: number | undefined): Fault[] {
+/**
+ * Draws, in one seed of five, a service or port that stays away for a minute up to `declaredMs`. A patient system has such
+ * seeds without asking, and its servers go away too.
+ */
+export function drawAbsence(random: Random, targets: FaultTargets, declaredMs: number | undefined): Fault[] {
+  const { services, ports, databases, patient = [] } = targets;
+  const longestMs = declaredMs ?? (patient.length > 0 ? LONGEST_ABSENCE_MS : undefined);
   if (longestMs === undefined || !chance(random, 0.2)) return [];
   const all = [
     ...services.map(({ name }) => name).filter((name) => name !== GATEWAY),
     ...ports.map(({ target }) => target),
+    ...(patient.length > 0 ? [...LANES, ...databases, ALL_DATABASES] : []),
   ];
   const awayMs = chance(random, 0.5) ? longestMs : between(random, Math.min(60_000, longestMs), longestMs);
   return [{ kind: 'away', at: drawInstant(random) + between(random, 0, 100), absentee: oneOf(random, all), awayMs }];
+}
+
+/** Draws up to three cancellations by an operator, since no timeout cancels the sagas of a patient system. */
+export function drawCancellations(random: Random, { patient = [] }: FaultTargets): Fault[] {
+  const length = patient.length > 0 ? between(random, 0, 3) : 0;
+  return Array.from({ length }, () => ({ kind: 'cancellation', at: drawInstant(random) }));
 }
 
 function drawReplica(random: Random, service: string, replicas: Replicas): ReplicaId {

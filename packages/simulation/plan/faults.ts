@@ -55,7 +55,9 @@ export type UntimedFault =
   | { kind: 'rebuild'; path: string; how?: RebuildAction }
   /** A message of an unknown type is in a queue. */
   | { kind: 'poison'; queue: string }
-  /** A service, or a port such as `port:bank`, is away for `awayMs`, which outlasts all other faults. */
+  /** An operator cancels the next saga that waits for an answer, so that compensations run without a timeout. */
+  | { kind: 'cancellation' }
+  /** A service, a dependency such as `log` or `port:bank`, or `ALL_DATABASES` is away for `awayMs`, which outlasts all other faults. */
   | { kind: 'away'; absentee: string; awayMs: number }
   | PoisonRecordFault
   | Disaster;

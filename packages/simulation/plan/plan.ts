@@ -1,6 +1,7 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import {
   drawAbsence,
+  drawCancellations,
   drawDeadlineFaults,
   drawFaults,
   drawPoisonRecords,
@@ -21,7 +22,7 @@ export interface Step {
 export interface Planner<S extends Step = Step> {
   /** Generates the steps for a seed. Any `poisonRecords` that it returns replace the randomly drawn ones. */
   plan(seed: number): { steps: S[]; poisonRecords?: Fault[] };
-  /** The longest time for which a service or port stays away. Without it, none does. */
+  /** The longest time for which a service or port stays away. Without it, none does, unless the system is patient. */
   readonly awayMs?: number | undefined;
 }
 
@@ -95,6 +96,7 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
     ...drawRebuilds(seededRandom(`${seed}:rebuilds`), replicas, targets),
     ...drawDeadlineFaults(seededRandom(`${seed}:deadlines`), replicas, targets),
     ...drawAbsence(seededRandom(`${seed}:absence`), targets, driver.awayMs),
+    ...drawCancellations(seededRandom(`${seed}:cancellations`), targets),
   ];
   return {
     seed,

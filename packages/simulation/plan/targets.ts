@@ -6,6 +6,8 @@ import type { OutboxLane } from '@tradewind/event-store/outbox.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 
 export const GATEWAY = 'gateway';
+/** Stands for the server that has the databases of all services. No service can have this name. */
+export const ALL_DATABASES = 'store:*';
 
 /** The database of a service: `store` has an event store, `model` has none. */
 type Database = `store:${string}` | `model:${string}`;
@@ -28,6 +30,8 @@ export interface FaultTargets {
   groups: { name: string; service: string; parks: boolean; ofSaga: boolean }[];
   /** Views and read models, by the path of their rebuild routes. */
   rebuildable: { service: string; path: string }[];
+  /** The services with the defaults 0.8, which must outlast any outage. */
+  patient?: string[];
 }
 
 export function faultTargetsOf({ services }: System, manifest: Manifest): FaultTargets {

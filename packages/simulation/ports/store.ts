@@ -57,7 +57,7 @@ export function faultyStore(
   const removals = new Map<OutboxLane, Promise<unknown>>();
   const told = withCommitsTold(
     simulation,
-    simulation.schedules.around(simulation.aroundStore(store, name)),
+    simulation.schedules.around(simulation.aroundStore(simulation.timeouts.around(store, name), name)),
     name,
     process,
   );

@@ -13,7 +13,7 @@ export interface ReleaseRules {
 }
 
 /** These faults park or reject messages on purpose, need routes that only one version may have, or would hold up the roll-out. */
-const LEFT_OUT: FaultKind[] = ['poison', 'poison-record', 'rebuild', 'away'];
+const LEFT_OUT: FaultKind[] = ['poison', 'poison-record', 'rebuild', 'cancellation', 'away'];
 
 /** Creates the plan of a seed in the scenario `release`: the old version's users, a third of its faults, and an upgrade. */
 export function createReleasePlan(

@@ -12,6 +12,7 @@ import type { Task } from '@tradewind/tasks/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Breach } from '../checks/breach.ts';
 import { LimitWatch } from '../checks/limits.ts';
+import { TimeoutWatch } from '../checks/timeouts.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import type { Fault } from '../plan/faults.ts';
 import type { Plan, Version } from '../plan/plan.ts';
@@ -65,6 +66,7 @@ export class Simulation {
   /** With retention: the commands that have reached a queue, which come again once they have expired. */
   readonly sentCommands: Task[] = [];
   readonly limits = new LimitWatch(this);
+  readonly timeouts = new TimeoutWatch(this);
   readonly logger: Logger;
   readonly replicas: Replica[];
   readonly oneDatabase: OneDatabase | undefined;

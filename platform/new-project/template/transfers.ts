@@ -5,8 +5,7 @@ type Transfer = z.infer<typeof transfer>;
 const ofSender = ({ transferId, from, points }: Transfer) => ({ accountId: from, transferId, points });
 const ofReceiver = ({ transferId, to, points }: Transfer) => ({ accountId: to, transferId, points });
 
-// No transaction spans two accounts. If a step is refused or gets no answer, the saga undoes what may have been done.
-// Each attempt waits 10 s for its answer, so a transfer outlasts an outage of three minutes.
+// No transaction spans two accounts. If a step is refused or the transfer is cancelled, the saga undoes what may have been done.
 export const transferring = saga(transfers, 'transfer', {
   input: transfer,
   id: 'transferId',
@@ -14,9 +13,9 @@ export const transferring = saga(transfers, 'transfer', {
   confirmed: transfers.Confirmed,
   cancelled: (input, { reason, detail }) => transfers.Cancelled({ ...input, why: detail ?? reason }),
 })
-  .step(accounts.Withdraw, { data: ofSender, done: accounts.Withdrawn, attempts: 18 })
+  .step(accounts.Withdraw, { data: ofSender, done: accounts.Withdrawn })
   .undo(accounts.Restore, { data: ofSender, done: accounts.Restored })
-  .step(accounts.Deposit, { data: ofReceiver, done: accounts.Deposited, attempts: 18 })
+  .step(accounts.Deposit, { data: ofReceiver, done: accounts.Deposited })
   .undo(accounts.Reclaim, { data: ofReceiver, done: accounts.Reclaimed });
 
 const history = view('history', {

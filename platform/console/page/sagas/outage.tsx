@@ -1,11 +1,19 @@
 import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
+import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
 import { describeOutage, findOutlastedOutage } from '@tradewind/sagas/outages.ts';
 import { formatDuration } from '../format.ts';
 
-/** Says how long an outage a saga outlasts, once its service has told its `STEP_TIMEOUT_MS`. */
-export function Outage({ saga, stepTimeoutMs }: { saga: SagaOutline; stepTimeoutMs: number | undefined }) {
+/** Says how long an outage a saga outlasts, once its service has told its settings. */
+export function Outage({
+  saga,
+  told,
+}: {
+  saga: SagaOutline;
+  told: Pick<SagaList, 'stepTimeoutMs' | 'isPatient'> | undefined;
+}) {
+  const { stepTimeoutMs, isPatient } = told ?? {};
   if (stepTimeoutMs === undefined || !saga.limits) return null;
-  const [figure, ...rest] = describeOutage(findOutlastedOutage(saga, stepTimeoutMs), formatDuration);
+  const [figure, ...rest] = describeOutage(findOutlastedOutage(saga, stepTimeoutMs, isPatient), formatDuration);
   return (
     <p>
       <strong>This saga {figure}</strong> <span class="quiet">{rest.join(' ')}</span>

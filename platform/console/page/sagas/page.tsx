@@ -79,7 +79,7 @@ function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }
     <>
       <Panel title={name} aside={<ServiceLink name={service} />}>
         <Failure error={openError ?? endedError} />
-        <Outage saga={saga} stepTimeoutMs={open?.stepTimeoutMs} />
+        <Outage saga={saga} told={open} />
         <Flow
           saga={saga}
           markOf={markOf}

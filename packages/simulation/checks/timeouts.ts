@@ -1,0 +1,140 @@
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
+import { decodeMessage } from '@tradewind/log/message.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topicsOfEvents } from '@tradewind/messages/names.ts';
+import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
+import { baseOf } from '@tradewind/sagas/domain/instance.ts';
+import { eventsReadBy } from '@tradewind/sagas/needs.ts';
+import { SagaInputs } from '@tradewind/sagas/runtime/inputs.ts';
+import type { AwaitedStep, TimerData } from '@tradewind/sagas/runtime/timer.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import { findSaga } from './timers.ts';
+
+type Append = Parameters<EventStore['append']>;
+
+/** A process that starts after an outage excuses only the timers that have been due for some time. */
+const NOTICED_MS = 2_000;
+
+/** The steps that a saga has stopped waiting for at its timer. */
+interface Timeout {
+  service: string;
+  definition: SagaDefinition;
+  id: string;
+  steps: AwaitedStep[];
+}
+
+/** Checks each commit by which a saga gives up a step: somebody has declared that limit, and no answer came in time. */
+export class TimeoutWatch {
+  readonly #simulation: Simulation;
+  /** When each wait was first stored, by its `commandId`. */
+  readonly #begunAt = new Map<string, number>();
+  #absence: { services: string[]; from: number; to: number } | undefined;
+
+  constructor(simulation: Simulation) {
+    this.#simulation = simulation;
+  }
+
+  /** Notes that the databases of these services have been away since a time, and are back now. */
+  noteAbsence(services: string[], from: number): void {
+    this.#absence = { services, from, to: this.#simulation.clock.now() };
+  }
+
+  /** Wraps the store of a service. After a restore or between two versions, a timer may not fit its saga, so nothing is checked. */
+  around<Store extends EventStore>(store: Store, name: string): Store {
+    const { plan, durable, clock } = this.#simulation;
+    const service = this.#simulation.declarationOf(name);
+    if (!service || plan.restorable || plan.release) return store;
+    const append = async (...[writes, effects]: Append) => {
+      const timeout = findTimeout(service, durable.of(name).store.timers, [writes, effects], clock.now());
+      const versions = await store.append(writes, effects);
+      for (const { commandId } of (effects?.timers?.set ?? []).flatMap(awaitedBy))
+        if (!this.#begunAt.has(commandId)) this.#begunAt.set(commandId, clock.now());
+      if (timeout) this.#check(timeout);
+      return versions;
+    };
+    return { ...store, append };
+  }
+
+  #check(timeout: Timeout): void {
+    const { service, definition, id, steps } = timeout;
+    const report = (invariant: string, what: string) => {
+      const detail = `${definition.title} ${id} has given up ${steps.map(({ step }) => step).join(' and ')}, ${what}`;
+      this.#simulation.breaches.push({ invariant, subject: id, detail });
+    };
+    const hasNoLimit = ({ step }: AwaitedStep) => {
+      const declared = definition.steps.get(step);
+      return declared?.kind === 'command' && declared.hasDefaultLimit;
+    };
+    if (this.#simulation.system.targets.patient?.includes(service) && steps.every(hasNoLimit))
+      report('only-declared-limits-end-sagas', 'which has no limit');
+    // A service whose clock is wrong has another idea of what is in time.
+    const { faults } = this.#simulation.plan;
+    if (faults.some((fault) => fault.kind === 'clock-jump' && fault.replica.service === service)) return;
+    if (steps.every((step) => this.#hasAnswerInTime(timeout, step)))
+      report('an-answer-in-time-wins', 'although its answer was stored in time');
+    if (steps.every((step) => this.#fellDueInAbsence(timeout, step)))
+      report('an-outage-uses-no-attempt', 'whose time ran out while its own database was away');
+  }
+
+  #fellDueInAbsence({ service, definition }: Timeout, { step, dueAt = -Infinity }: AwaitedStep): boolean {
+    if (!this.#absence?.services.includes(service) || definition.steps.get(step)?.kind !== 'command') return false;
+    return this.#absence.from < dueAt && dueAt < this.#absence.to - NOTICED_MS;
+  }
+
+  #hasAnswerInTime({ service, definition, id }: Timeout, { step, commandId, dueAt = -Infinity }: AwaitedStep): boolean {
+    const { durable } = this.#simulation;
+    const own = durable.of(service).store.events;
+    const published = topicsOfEvents(eventsReadBy(definition))
+      .flatMap((topic) => durable.log.topics.get(topic)?.partitions ?? [])
+      .flatMap(({ records }) => records.map(({ at, line }) => ({ at, event: decodeMessage(line).envelope })));
+    const begunAt = this.#begunAt.get(commandId) ?? Infinity;
+    const isUsed = (event: Envelope) => own.some((each) => each.event.causationid === event.id);
+    const inputs = new SagaInputs(definition);
+    const ends = (event: Envelope) =>
+      readOrNone(inputs, event)
+        .flatMap((each) => ('id' in each && each.id === id ? (each.rivals ?? [each.input]) : []))
+        .some(
+          (input) =>
+            'step' in input &&
+            baseOf(input.step) === step &&
+            (!('isAnswer' in input) || event.causationid === commandId),
+        );
+    return [...own, ...published].some(
+      ({ at, event }) => at > begunAt && Math.max(at, Date.parse(event.time)) < dueAt && ends(event) && !isUsed(event),
+    );
+  }
+}
+
+/** Finds the waits for an answer or an event that have expired, and that an append of a saga's timer ends. */
+function findTimeout(service: DeclaredService, timers: Map<string, Timer>, [writes, effects]: Append, now: number) {
+  if (!writes.some(({ events }) => events.some(({ causationid }) => causationid.endsWith(':timeout'))))
+    return undefined;
+  const { set = [], clear = [] } = effects?.timers ?? {};
+  const [before] = [...set.map(({ id }) => id), ...clear].flatMap((id) => timers.get(id) ?? []);
+  const { saga = '', id = '' } = (before?.data ?? {}) as TimerData;
+  const definition = findSaga(service.parts, saga)?.definition;
+  const goOn = set.flatMap(awaitedBy).map(({ commandId }) => commandId);
+  const steps = (before ? awaitedBy(before) : []).filter(({ step, commandId, dueAt = now }) => {
+    const kind = definition?.steps.get(step)?.kind;
+    return (
+      (kind === 'command' || kind === 'event') &&
+      dueAt <= Math.max(now, before?.dueAt ?? now) &&
+      !goOn.includes(commandId)
+    );
+  });
+  return definition && steps.length > 0 ? { service: service.name, definition, id, steps } : undefined;
+}
+
+function awaitedBy({ data }: Timer): AwaitedStep[] {
+  return (data as TimerData | null)?.awaited ?? [];
+}
+
+/** An event with sealed fields may be unreadable here. */
+function readOrNone(inputs: SagaInputs, event: Envelope): ReturnType<SagaInputs['read']> {
+  try {
+    return inputs.read(event);
+  } catch {
+    return [];
+  }
+}

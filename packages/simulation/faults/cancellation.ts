@@ -1,0 +1,19 @@
+import { listTimers } from '../checks/timers.ts';
+import type { Operators } from '../client/operators.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+
+const POLL_INTERVAL_US = 5_000;
+const MAX_POLLS = 400;
+
+/** Has an operator cancel a saga once one waits for an answer. At the planned time, there is often none. */
+export function cancelNextSaga(simulation: Simulation, operators: Operators, polls = MAX_POLLS): void {
+  const { system, scheduler, activeFaults } = simulation;
+  const command = listTimers(simulation)
+    .flatMap((timer) => (timer.for === 'answer' && timer.command) || [])
+    .findLast(({ saga }) => system.findRoute('POST', `/sagas/${saga}/cancellations`).type === 'found');
+  if (command) {
+    activeFaults.countInjected('cancellation');
+    operators.cancel(command.saga, command.sagaId);
+  } else if (polls > 0 && !activeFaults.hasEnded)
+    scheduler.after(POLL_INTERVAL_US, () => cancelNextSaga(simulation, operators, polls - 1));
+}
