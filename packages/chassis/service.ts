@@ -35,6 +35,11 @@ export interface Service {
   start(retry?: <T>(what: string, step: () => Promise<T>) => Promise<T>): Promise<void>;
   /** Accepts no new work, finishes what is in progress, and releases leases. */
   stop(): Promise<void>;
+  /**
+   * Lets the workers take no more commands, and waits for their running calls. Those that take longer than `withinMs` are
+   * aborted. A process calls this for all its services before it stops any, since a call may need another service.
+   */
+  finishCalls?(withinMs: number): Promise<void>;
   /** Ends pending long polls, so that they do not delay closing the service's port. */
   interruptWaits?(): void;
   /** Returns the reasons why the service is not ready; empty if it is. */

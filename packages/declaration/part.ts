@@ -27,6 +27,7 @@ import type { Expiries } from './retention/history.ts';
 import type { Served } from './routes/served.ts';
 import type { ChangeSource } from './runtime/live/change-source.ts';
 import type { SagaDirectory } from './runtime/saga-directory.ts';
+import type { SharedProcess } from './runtime/shared-process.ts';
 import type { SharedCommits } from './runtime/shared-commits/shared-commits.ts';
 import type { Renamable } from './stored-names.ts';
 import type { Tenants } from './tenants/tenants.ts';
@@ -149,6 +150,8 @@ export interface CreatedPart<Value = unknown> {
   problems?: ProblemKinds;
   /** Starts the part's subscriptions and workers. The service stops them in reverse order. */
   start?(): Promise<Stoppable[]> | Stoppable[];
+  /** See `Service.finishCalls`. */
+  finishCalls?(withinMs: number): Promise<void>;
   /** Returns the reasons why the service is not ready; empty if it is. The event store is always checked. */
   unreadyReasons?(): Promise<string[]>;
   /** The messages that the relay derives from a stored event, and publishes with it. */
@@ -217,6 +220,8 @@ export interface PartContext {
   readonly sagaDirectory?: SagaDirectory | undefined;
   /** Finds the outbox of this service, or of another one that runs in this process. */
   readonly outboxOf?: ((service: string) => Pick<Outbox, 'backlog'> | undefined) | undefined;
+  /** What the service shares with the others of its process. */
+  readonly sharedProcess?: SharedProcess | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];
   /** Returns the value of another part, such as a port's adapter or the values of settings. */

@@ -11,6 +11,7 @@ import { isPort } from '@tradewind/declaration/parts/port.ts';
 import { isSettings } from '@tradewind/declaration/parts/settings.ts';
 import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import { defaultsOf, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
+import { SharedProcess } from '@tradewind/declaration/runtime/shared-process.ts';
 import { warningsIn, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { pinSpread } from '@tradewind/event-store/pin-spread.ts';
@@ -108,6 +109,9 @@ export function createService(
       };
       if (pausable) running.push(await retry('a server', () => pausable.startParts(startParts)));
       else await retry('a server', startParts);
+    },
+    async finishCalls(withinMs) {
+      await Promise.all(parts.flatMap((each) => each.finishCalls?.(withinMs) ?? []));
     },
     async stop() {
       while (running.length > 0) await running.pop()?.stop();
@@ -252,6 +256,7 @@ function createPartsOn(
     isTenantDeleted: gate && ((tenant) => gate.refresh().then(() => gate.isDeleted(tenant))),
     sagaDirectory: ports.sagaDirectory,
     outboxOf: (service) => (service === name ? ofRuntime.store : ports.sagaDirectory?.outboxes.get(service)),
+    sharedProcess: ports.sharedProcess ?? new SharedProcess(),
     // A hand-written wrapper of `append` may not expect a commit that spans services.
     get sharedCommits() {
       return isWrapped ? undefined : ports.sharedCommits;

@@ -87,7 +87,9 @@ export const processConfig = {
     ),
   STOP_WITHIN_MS: milliseconds
     .default(25_000)
-    .describe('How long the shutdown may take after `DRAIN_MS`; then the process exits in any case'),
+    .describe(
+      'How long the shutdown may take after `DRAIN_MS`; then the process exits in any case. Running calls of workers get all of it but the last 5 s, and at least half',
+    ),
   CALLERS_SECRET: z
     .string()
     .min(32, 'must have 32 characters or more')

@@ -12,6 +12,7 @@ import type { LifecycleComponent } from '@tradewind/chassis/lifecycle.ts';
 import { Readiness } from '@tradewind/chassis/readiness.ts';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { timeForCalls } from '@tradewind/chassis/stop-budget.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
@@ -124,6 +125,7 @@ function createComponents<M extends RunnableService>({
   registerActivity(runtime.metrics, () => state === 'up');
   const started = new AbortController();
   let service: M | undefined;
+  let drainEndsAt: number | undefined;
   let limited: LimitedHandler | undefined;
   const readiness = new Readiness(
     { unreadyReasons: () => (state === 'up' && service ? service.unreadyReasons() : Promise.resolve([state])) },
@@ -163,6 +165,7 @@ function createComponents<M extends RunnableService>({
     {
       beforeClose(listening) {
         state = 'draining';
+        drainEndsAt = clock.elapsed() + settings.DRAIN_MS;
         listening.drain();
         return clock.sleep(settings.DRAIN_MS);
       },
@@ -193,6 +196,8 @@ function createComponents<M extends RunnableService>({
         handler = withInjectedErrors(service.handler ?? limited?.handler ?? handler);
       },
       async stop() {
+        const usedMs = drainEndsAt === undefined ? 0 : clock.elapsed() - drainEndsAt;
+        await service?.finishCalls?.(timeForCalls(settings.STOP_WITHIN_MS, usedMs));
         await service?.stop().finally(() => resources.close());
       },
     },

@@ -7,6 +7,7 @@ import type { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { SagaDirectory } from '@tradewind/declaration/runtime/saga-directory.ts';
+import { SharedProcess } from '@tradewind/declaration/runtime/shared-process.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { describePartners, partnersOf } from '@tradewind/declaration/system/partners.ts';
@@ -74,7 +75,8 @@ export function assemble(options: AssemblyOptions) {
     const brokers = await openBrokers({ ...options, clock, stir }, closing);
     limits.starts.isBehind = watchBacklog(system, brokers.tasks);
     const calls = (options.openCalls ?? createDirectCalls)(closing);
-    const shared = { ...brokers, calls, databases, env, amongOthers, adapters, sagaDirectory: new SagaDirectory() };
+    const ofProcess = { sagaDirectory: new SagaDirectory(), sharedProcess: new SharedProcess() };
+    const shared = { ...brokers, ...ofProcess, calls, databases, env, amongOthers, adapters };
     const compose = async (each: DeclaredService) =>
       composeService(each, await runtimes.open(each.name), shared, closing);
     const services = await composeAll(options, compose);

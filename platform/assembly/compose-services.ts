@@ -8,6 +8,7 @@ import { accessOf } from '@tradewind/declaration/access.ts';
 import { createService, readSettings } from '@tradewind/engine/create-service.ts';
 import type { SagaDirectory } from '@tradewind/declaration/runtime/saga-directory.ts';
 import type { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
+import type { SharedProcess } from '@tradewind/declaration/runtime/shared-process.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { PostgresLog } from '@tradewind/log/postgres/log.ts';
 import { readLogLayout, readPartitions } from '@tradewind/service-runner/config.ts';
@@ -28,6 +29,7 @@ interface SharedPorts {
   tasks: PostgresTasks;
   sharedCommits: SharedCommits | undefined;
   sagaDirectory?: SagaDirectory;
+  sharedProcess?: SharedProcess;
   wakeup: Wakeup;
   calls: ServiceCalls;
   databases: Record<string, string>;
@@ -44,7 +46,7 @@ interface SharedPorts {
 export async function composeService(
   declared: DeclaredService,
   runtime: ServiceRuntime,
-  { log, tasks, sharedCommits, sagaDirectory, wakeup, calls, databases, env, adapters, amongOthers }: SharedPorts,
+  { log, tasks, sharedCommits, wakeup, calls, databases, env, adapters, amongOthers, ...ofProcess }: SharedPorts,
   closing: Closing,
 ) {
   const access = accessOf(declared);
@@ -65,7 +67,8 @@ export async function composeService(
   const ports = {
     ...storage,
     sharedCommits: reach.sharedCommits,
-    sagaDirectory,
+    sagaDirectory: ofProcess.sagaDirectory,
+    sharedProcess: ofProcess.sharedProcess,
     sharesDatabaseWithLog: amongOthers !== undefined,
     wakeup,
     http,

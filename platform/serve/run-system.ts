@@ -9,6 +9,7 @@ import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Handler, RawResponse } from '@tradewind/chassis/http/raw.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { timeForCalls } from '@tradewind/chassis/stop-budget.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { System } from '@tradewind/declaration/system.ts';
@@ -55,7 +56,11 @@ export interface RunningSystem {
   database: OneDatabase;
   /** The services with their ports, unless they are stopped. After a pause they are new ones. */
   current(): Services | undefined;
-  stop(): Promise<void>;
+  /**
+   * Lets the running calls of workers end within `STOP_WITHIN_MS`, and stops the services.
+   * @param usedMs how much of that time the caller has used already
+   */
+  stop(usedMs?: number): Promise<void>;
 }
 
 const DETAILS = {
@@ -71,14 +76,17 @@ const DETAILS = {
  */
 export function readSystemConfig(system: System, env: Environment) {
   const config = readOneDatabaseConfig(system, env);
-  const { START_WITHIN_MS } = processConfig;
-  const { START_WITHIN_MS: startWithinMs } = readConfig(z.object({ ...admissionConfig, START_WITHIN_MS }), env);
+  const { START_WITHIN_MS, STOP_WITHIN_MS } = processConfig;
+  const { START_WITHIN_MS: startWithinMs, STOP_WITHIN_MS: stopWithinMs } = readConfig(
+    z.object({ ...admissionConfig, START_WITHIN_MS, STOP_WITHIN_MS }),
+    env,
+  );
   readConfig(z.object(upstreamSettings(system)), env);
   readPartitions(env);
   readLogLayout(env);
   readStartLimits(system, env);
   for (const each of system.services) readSettings(each, env);
-  return { config, keys: placeKeys(system, config, env), startWithinMs };
+  return { config, keys: placeKeys(system, config, env), startWithinMs, stopWithinMs };
 }
 
 /**
@@ -88,7 +96,7 @@ export function readSystemConfig(system: System, env: Environment) {
  */
 export async function runSystem(options: RunSystemOptions): Promise<RunningSystem> {
   const { system, env, logger, metrics = new Registry(), signal = new AbortController().signal } = options;
-  const { startWithinMs, ...settings } = readSystemConfig(system, env);
+  const { startWithinMs, stopWithinMs, ...settings } = readSystemConfig(system, env);
   const openWindow = () => ({ clock, logger, signal, until: clock.elapsed() + startWithinMs });
   const opening = { ...settings, retryWindow: openWindow(), watch: watchConnections(metrics) };
   const database = await openForServing(system, opening);
@@ -103,7 +111,8 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
   const admin: Handler = (request) => supervisor.services?.admin(request) ?? refuse();
   answerAdminCalls(database, admin);
   let stopping: Promise<void> | undefined;
-  const stop = () => (stopping ??= closeAll([() => supervisor.stop(), () => database.close()]));
+  const stop = (usedMs = 0) =>
+    (stopping ??= closeAll([() => supervisor.stop(timeForCalls(stopWithinMs, usedMs)), () => database.close()]));
   const { gateway: first } = await untilStarted(supervisor.start(), stop, signal);
   return {
     // The limits and the prefix depend on settings and routes alone, so those of the first start hold during a pause and after it.

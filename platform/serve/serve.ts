@@ -53,6 +53,8 @@ export async function serveSystem(system: System, env: Environment, options: Ser
   );
   let cancelLimit = (): void => undefined;
   void stopRequested.then(() => (cancelLimit = clock.after(config.DRAIN_MS + config.STOP_WITHIN_MS, onOverdue)));
+  let drainEndsAt = Infinity;
+  void stopRequested.then(() => (drainEndsAt = clock.elapsed() + config.DRAIN_MS));
   const closing: Closing = [() => cancelLimit(), logUncaught(logger)];
   const metrics = new Registry();
   const own: Process = { state: 'starting' };
@@ -61,7 +63,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
     closing.push(() => admin?.stop());
     const running = await runSystem({ system, env, tokens, logger, metrics, signal, collect: console?.collect });
     own.running = running;
-    closing.push(() => running.stop());
+    closing.push(() => running.stop(Math.max(0, clock.elapsed() - drainEndsAt)));
     if (signal.aborted) return;
     const front = frontOf(
       running,

@@ -38,9 +38,13 @@ export class Supervisor {
     return this.#first.promise;
   }
 
-  async stop(): Promise<void> {
+  /** @param callsWithinMs how long the running calls of workers may still take */
+  async stop(callsWithinMs: number): Promise<void> {
     this.#order = 'stopping';
     await this.#changing;
+    await Promise.all(
+      this.#services?.services.flatMap(({ service }) => service.finishCalls?.(callsWithinMs) ?? []) ?? [],
+    );
     await this.#stopServices().finally(() => this.#watch.stop());
     this.#first.reject(new Error('the process has stopped before its services started'));
   }

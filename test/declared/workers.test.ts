@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
+import { timeForCalls } from '@tradewind/chassis/stop-budget.ts';
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { overdueIn, slowCallsLevel } from '@tradewind/engine/workers/slow-calls.ts';
 import { contract, get, id, post, Refusal, saga, service, worker, z, type Duration } from 'tradewind';
@@ -186,3 +187,34 @@ test.each([
     await expectLedgerToHold(bed, declared);
   },
 );
+
+test('a stop lets a long call end, takes no further command, and no compensation overtakes the call meanwhile', async () => {
+  const declared = printShop({ hangsOnce: true });
+  const replica = await bed.start(declared);
+  await order(replica, 'hang');
+  await bed.clock.until(() => told.length > 0);
+  const finishing = replica.service.finishCalls?.(600_000);
+  await order(replica, 'next');
+  await bed.clock.sleep(1_000);
+  expect(of('next')).toEqual([]);
+  const next = await bed.start(declared);
+  await bed.request(next, 'POST /jobs/hang/cancel');
+  await bed.clock.sleep(60_000);
+  expect([signals[0]?.aborted, of('hang').includes('shred')]).toEqual([false, false]);
+  release();
+  await finishing;
+  await replica.stop();
+  expect(await ending(bed, next, '/jobs/hang')).toMatchObject({ outcome: 'cancelled' });
+  expect(await ending(bed, next, '/jobs/next')).toMatchObject({ outcome: 'confirmed' });
+  await bed.clock.sleep(40_000);
+  await expectLedgerToHold(bed, declared);
+});
+
+test('a stop aborts a call when its time is up', async () => {
+  const replica = await bed.start(printShop());
+  await order(replica, 'hang');
+  await bed.clock.until(() => told.length > 0);
+  const began = bed.clock.now();
+  await replica.service.finishCalls?.(timeForCalls(60_000, 2_000));
+  expect([signals[0]?.aborted, Math.round((bed.clock.now() - began) / 1_000)]).toEqual([true, 53]);
+});

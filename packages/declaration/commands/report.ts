@@ -8,7 +8,7 @@ export const commandReportSchema = z
       .meta({ description: 'The last error, if the command has failed several times or for some seconds.' }),
     superseded: z.enum(['answered', 'withdrawn', 'undone']).optional().meta({
       description:
-        'Set if no copy of the command is needed any more: another copy was answered, an operator has ended its step by hand, or its compensation came first.',
+        'Set if no copy of the command is needed any more: another copy was answered, an operator has ended its step by hand or its saga was cancelled, or its compensation came first.',
     }),
     saga: z
       .strictObject({ name: z.string(), id: z.string(), hasEnded: z.boolean() })

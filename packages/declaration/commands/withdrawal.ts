@@ -2,8 +2,8 @@ import { contract, type DataOf } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
 
 /**
- * The notice by which a saga takes back a command, since an operator has ended its step by hand. It travels through the
- * command's own queue, and is stored in no stream.
+ * The notice by which a saga takes back a command, since an operator has ended its step by hand or the saga is cancelled. It
+ * travels through the command's own queue, and is stored in no stream.
  */
 export const { CommandWithdrawn } = contract('engine', {
   events: {
@@ -15,8 +15,33 @@ export const { CommandWithdrawn } = contract('engine', {
       effect: z.enum(['done', 'none', 'unknown']),
       /** For a compensation: the command that it undoes. */
       undoes: z.object({ id: z.string(), type: z.string() }).optional(),
+      /** Set if the saga is cancelled. Releases up to 0.7.0 ignore it, and go by the fields above. */
+      cancelled: z
+        .object({
+          commandId: z.string(),
+          /** When the saga was cancelled, in epoch milliseconds. */
+          at: z.number(),
+          hasUndo: z.boolean(),
+          /** Wire types of the events that mean the command had no effect, without versions. */
+          unless: z.array(z.string()),
+        })
+        .optional(),
     }),
   },
 }).events;
 
 export type Withdrawal = DataOf<typeof CommandWithdrawn>;
+export type Cancelled = NonNullable<Withdrawal['cancelled']>;
+
+/**
+ * Returns the notice about a command of a cancelled saga. Release 0.7.0 would undo a begun command without finishing it
+ * first, so for a command with a compensation it is given an id that no command has.
+ */
+export function toCancelledNotice(commandType: string, cancelled: Cancelled): Withdrawal {
+  return {
+    commandId: cancelled.hasUndo ? 'no-command' : cancelled.commandId,
+    commandType,
+    effect: 'unknown',
+    cancelled,
+  };
+}

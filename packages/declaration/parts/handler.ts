@@ -26,6 +26,8 @@ export interface CommandContext {
   inbox: { consumer: string; messageId: string };
   /** The command may have been handled before, at least in part. */
   redelivered: boolean;
+  /** A process died or was cut off while it had this message. A redrive forgets that. */
+  wasUnsettled?: boolean;
 }
 
 export type Handle<Command extends CommandType> = (

@@ -48,6 +48,8 @@ export interface ServicePorts {
   sharedCommits?: PartContext['sharedCommits'];
   /** The same for all services of the process, if it runs the whole system. */
   sagaDirectory?: PartContext['sagaDirectory'];
+  /** The same for all services of the process. A service without it counts as the only one. */
+  sharedProcess?: PartContext['sharedProcess'];
   /** The adapter of each of the service's own ports. */
   adapters?: ReadonlyMap<Port, unknown>;
 }

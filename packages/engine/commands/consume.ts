@@ -14,30 +14,41 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
 import { HandlerReceipts } from './handler-receipts.ts';
+import { LeftEffects } from './left-effects.ts';
 import { Withdrawals } from './withdrawals.ts';
+
+type Keeper = Partial<Pick<Withdrawals, 'record' | 'cancel'> & Pick<HandlerReceipts, 'covers'>>;
 
 const notices = new Decoder([CommandWithdrawn]);
 
 /**
  * Starts a consumer on the queue of each command. It decodes each message, and settles it by what `handle` does.
- * @param withdrawals keeps the commands whose steps an operator has ended. A service without a store cannot keep them.
+ * @param withdrawals keeps the commands whose steps an operator has ended, or whose sagas are cancelled. A service without a store cannot keep them.
  */
 export function consumeCommands<Command extends CommandType>(
   context: PartContext,
   commands: readonly Command[],
   handle: Handle<Command>,
-  withdrawals: Partial<Pick<Withdrawals, 'record'> & Pick<HandlerReceipts, 'covers'>> = receiptsOfHandler(context),
+  withdrawals: Keeper = receiptsOfHandler(context),
 ): Promise<Consumer[]> {
   const { tasks, runtime } = context;
   const { PREFETCH: prefetch } = context.use(commandSettings);
   const decode = commandDecoder(commands);
   const tracing = { tracer: runtime.tracer, system: tasks.features.adapter };
-  const takeNotice = commandHandler(
-    (envelope) => notices.parse(envelope).data as Withdrawal,
-    async (withdrawal) => withdrawals.record?.(withdrawal),
-    runtime.logger,
-    tracing,
-  );
+  const leftEffects = new LeftEffects(runtime);
+  const withdraw = async (queue: string, withdrawal: Withdrawal) => {
+    const { cancelled, commandType } = withdrawal;
+    if (!cancelled) return withdrawals.record?.(withdrawal);
+    const left = await withdrawals.cancel?.(queue, commandType, cancelled);
+    if (left) leftEffects.report(queue, cancelled.commandId, left);
+  };
+  const takeNotice = (delivery: Delivery) =>
+    commandHandler(
+      (envelope) => notices.parse(envelope).data as Withdrawal,
+      (withdrawal) => withdraw(delivery.queue, withdrawal),
+      runtime.logger,
+      tracing,
+    )(delivery);
   const takeCommand = (delivery: Delivery) =>
     commandHandler(
       decode,
@@ -50,15 +61,20 @@ export function consumeCommands<Command extends CommandType>(
     )(delivery);
   const consume = (delivery: Delivery) =>
     (delivery.envelope.type === wireType(CommandWithdrawn.definition) ? takeNotice : takeCommand)(delivery);
+  for (const { queue } of commands) {
+    leftEffects.add(queue);
+    context.sharedProcess?.noticeTakers.set(queue, (withdrawal) => withdraw(queue, withdrawal));
+  }
   return Promise.all(commands.map(({ queue }) => tasks.consume(queue, { prefetch }, consume)));
 }
 
-function receiptsOfHandler(context: PartContext) {
+function receiptsOfHandler(context: PartContext): Keeper {
   if (!hasStore(context)) return {};
   const [withdrawals, receipts] = [new Withdrawals(context), new HandlerReceipts(context)];
   return {
-    record: (withdrawal: Withdrawal) => withdrawals.record(withdrawal),
-    covers: (delivery: Delivery) => receipts.covers(delivery),
+    record: (withdrawal) => withdrawals.record(withdrawal),
+    cancel: (...notice) => (receipts.noteCancellation(), withdrawals.cancel(...notice)),
+    covers: (delivery) => receipts.covers(delivery),
   };
 }
 
@@ -71,5 +87,6 @@ function contextOf({ queue, attempt, redelivered }: Delivery, envelope: Envelope
     lineage: lineageOf(envelope),
     inbox: { consumer: queue, messageId: envelope.id },
     redelivered: redelivered || attempt > 1,
+    wasUnsettled: redelivered,
   };
 }

@@ -10,9 +10,11 @@ import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.t
 import { isOld, type CausedAt } from '../retention/late-messages.ts';
 import type { WorkerCalls } from '../workers/calls.ts';
 import { LimitedCall } from '../workers/limited-call.ts';
+import type { Copy } from './deaths.ts';
 import type { Executor, Executors } from './executor.ts';
 import { toWire, type ReceiptStore, type StoredReceipt } from './receipt-store.ts';
 import type { Compensation } from './receipt.ts';
+import type { Watch } from './suspects.ts';
 
 export type InboxRow = NonNullable<AppendEffects['inbox']>;
 
@@ -44,6 +46,9 @@ export interface Delivered {
   time: string;
   /** The time by which retention judges the message, if it is so old that its receipt may be gone. */
   oldSince?: string | undefined;
+  /** The delivered message and its queue. For a command that runs only to be undone, those are its compensation's. */
+  copy: Copy & { queue: string };
+  watch: Watch;
   /** Set for a worker with limits. */
   limit: LimitedCall | undefined;
 }
@@ -61,7 +66,7 @@ export interface DispatchContext {
 /** Describes a message of a queue, which has been decoded as `command`. */
 export function toDelivered(
   service: DispatchContext,
-  decoded: Pick<Delivered, 'command' | 'executor' | 'lineage'>,
+  decoded: Pick<Delivered, 'command' | 'executor' | 'lineage' | 'copy'>,
   envelope: Envelope & UndoAttributes & CausedAt,
 ): Delivered {
   const { id, time, source, causedat = time, undoes, undoestype = '', undoesunless = '' } = envelope;
@@ -81,7 +86,7 @@ export function toDelivered(
 /** Describes the command that a compensation has found begun in its receipt. */
 export function begunCommandOf(
   service: DispatchContext,
-  { receiptId, lineage, time }: Delivered,
+  { receiptId, lineage, time, copy }: Delivered,
   wire: WireMessage,
 ): Delivered {
   const all = [...service.executors.values()];
@@ -95,6 +100,7 @@ export function begunCommandOf(
     executor: found.executor,
     receiptId,
     time,
+    copy,
     lineage: ofCommand,
     isBeingUndone: true,
   });
@@ -114,7 +120,7 @@ export function inboxRowOf({ executors }: DispatchContext, type: string, message
 }
 
 /** Adds what follows from the command's part. */
-function complete(service: DispatchContext, delivered: Omit<Delivered, 'limit'>): Delivered {
+function complete(service: DispatchContext, delivered: Omit<Delivered, 'limit' | 'watch'>): Delivered {
   const { calls, context, handlings } = service;
   const { limited } = delivered.executor;
   const { type } = parseWireType(delivered.wire.type);
@@ -122,6 +128,7 @@ function complete(service: DispatchContext, delivered: Omit<Delivered, 'limit'>)
   return {
     ...delivered,
     handling,
+    watch: {},
     ...(replacesHandler(handling) && { inbox: inboxRowOf(service, type, delivered.lineage.causationid) }),
     limit: limited && new LimitedCall(limited, delivered, calls, context.runtime),
   };

@@ -16,6 +16,7 @@ import { handleCommand } from './handle-command.ts';
 import { ReceiptRecovery } from './receipt-recovery.ts';
 import { ReceiptStore } from './receipt-store.ts';
 import { createReceiver } from './receiver.ts';
+import { Suspects } from './suspects.ts';
 import { Withdrawals } from './withdrawals.ts';
 
 /** Consumes the queues of a service's aggregates and workers, and sends each command on its way through handle-command.ts. */
@@ -27,8 +28,11 @@ export class CommandDispatcher {
   readonly #parts: DispatchContext;
   readonly #early: EarlyBegins;
   readonly #slots: Slots;
+  readonly #suspects: Suspects;
   readonly #recovery: ReceiptRecovery;
   readonly #executors = new Map<string, { command: CommandType; executor: Executor }>();
+  /** The consumers of all queues, while they run. */
+  readonly #consumers = new Set<Consumer>();
 
   constructor(context: PartContext) {
     this.#context = context;
@@ -38,6 +42,7 @@ export class CommandDispatcher {
     const parts = (this.#parts = { context, executors: this.#executors, handlings, receipts, calls: this.calls });
     this.#early = new EarlyBegins(parts);
     this.#slots = new Slots(context.use(commandSettings).PREFETCH);
+    this.#suspects = new Suspects(context, receipts, this.calls);
     this.#recovery = new ReceiptRecovery(parts);
     this.withdrawals = new Withdrawals(context, this.#executors);
   }
@@ -49,22 +54,29 @@ export class CommandDispatcher {
   register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]> {
     for (const command of commands) this.#executors.set(command.definition.type, { command, executor });
     return async () => {
-      const service = { ...this.#parts, slots: this.#slots, early: this.#context.sharedCommits && this.#early };
+      const service = {
+        ...this.#parts,
+        slots: this.#slots,
+        suspects: this.#suspects,
+        early: this.#context.sharedCommits && this.#early,
+      };
       this.calls.start();
+      if (executor.actsOutside) this.#suspects.start(commands.map(({ queue }) => queue));
       executor.limited?.limiter.start();
       const consumers = await consumeCommands(
         this.#context,
         commands,
-        async (command, { lineage, inbox }, envelope) => {
+        async (command, { lineage, inbox, wasUnsettled = false }, envelope) => {
+          const copy = { id: envelope.id, time: envelope.time, queue: inbox.consumer, redelivered: wasUnsettled };
           await this.withdrawals.recordCarriedBy(envelope);
           await handleCommand(
             service,
-            toDelivered(service, { command, executor, lineage }, envelope),
+            toDelivered(service, { command, executor, lineage, copy }, envelope),
             envelope,
             inbox.consumer,
           );
         },
-        { record: (withdrawal) => this.withdrawals.record(withdrawal) },
+        this.withdrawals,
       );
       // A shared commit has room for one inbox row, which is its first step's.
       const sharing = commands.filter(({ definition }) => !replacesHandler(service.handlings.get(definition.type)));
@@ -79,7 +91,7 @@ export class CommandDispatcher {
       return [
         { stop: async () => executor.limited?.limiter.leave() },
         { stop: () => this.#early.stop() },
-        ...consumers,
+        ...consumers.map((consumer) => this.#track(consumer)),
         ...receivers,
         { stop: async () => this.#stop() },
       ];
@@ -96,8 +108,31 @@ export class CommandDispatcher {
     return this.#recovery.doubt(command);
   }
 
+  /** See `Service.finishCalls`. The heartbeats go on meanwhile, so that no compensation overtakes a call. */
+  async finishCalls(withinMs: number): Promise<void> {
+    const cancel = this.#context.runtime.clock.after(withinMs, () => this.calls.stop(0));
+    this.#stopWaiting();
+    // The stop of the service reports a consumer that fails to stop.
+    await Promise.allSettled([...this.#consumers].map((consumer) => consumer.stop()));
+    cancel();
+  }
+
+  /** Returns a consumer that `finishCalls` stops too, and that stops only once. */
+  #track(consumer: Consumer): Consumer {
+    let stopping: Promise<void> | undefined;
+    const tracked: Consumer = { stop: () => (this.#consumers.delete(tracked), (stopping ??= consumer.stop())) };
+    this.#consumers.add(tracked);
+    return tracked;
+  }
+
   #stop(): void {
     this.calls.stop();
+    this.#stopWaiting();
+  }
+
+  /** Sends the commands back to their queues whose calls have not begun. */
+  #stopWaiting(): void {
+    this.#suspects.stop();
     for (const { executor } of this.#executors.values()) executor.limited?.limiter.stop();
   }
 }
@@ -109,6 +144,7 @@ export function createDispatcher(context: PartContext): CreatedPart<CommandDispa
   const value = new CommandDispatcher(context);
   return {
     value,
+    finishCalls: (withinMs) => value.finishCalls(withinMs),
     recovery: { implied: (event, cause) => value.impliedBy(event, cause), doubt: (command) => value.doubt(command) },
   };
 }

@@ -40,7 +40,7 @@ export class EarlyBegins {
   ): Step | undefined {
     const { context, receipts, calls } = this.#parts;
     const [{ clock }, { id }] = [context.runtime, command];
-    if (delayMs > MAX_DELAY_MS || this.#begins.has(id)) return undefined;
+    if (delayMs > MAX_DELAY_MS || this.#begins.has(id) || calls.gate.closedAt !== undefined) return undefined;
     const receipt = recordBegun({}, toWire(command), { process: calls.process, at: clock.now(), ...worker });
     const { promise: stored, resolve } = Promise.withResolvers<StoredReceipt | undefined>();
     const begin: EarlyBegin = { stored, until: clock.elapsed() + VALID_MS };

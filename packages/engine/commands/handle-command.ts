@@ -9,6 +9,7 @@ import { checkWaitIsOver } from '../workers/retries.ts';
 import type { Slots } from '../workers/slots.ts';
 import { toExecutedStep, toRecordedStep } from './answers.ts';
 import { handleBatch } from './batch.ts';
+import { isCancelledBeforeUndo } from './cancellation.ts';
 import { begunCommandOf, blameBegun, type Delivered, type DispatchContext } from './delivered.ts';
 import type { EarlyBegins } from './early-begins.ts';
 import { findReceipt, mayHaveLostReceipt, watchReceipts } from './find-receipt.ts';
@@ -16,6 +17,7 @@ import { checkNotBegunElsewhere, explainUnseenStep, keepAsDone } from './moved-s
 import { callWorker, hasActedOutside, recordEnd, rollBackUnanswered } from './outside-calls.ts';
 import { NO_RECEIPT, type StoredReceipt } from './receipt-store.ts';
 import { decideCommand, decideCompensation, type ReceiptDecision } from './receipt.ts';
+import type { Suspects } from './suspects.ts';
 import { conflictIfHandled, isTakenByHandler, traceStep } from './takeover.ts';
 
 // This file is the way of a command from its queue to its answer, from top to bottom:
@@ -26,9 +28,9 @@ import { conflictIfHandled, isTakenByHandler, traceStep } from './takeover.ts';
 const WAITS_IN_QUEUE_MS = 300_000;
 
 /** With shared commits, `early` has the calls whose beginning the sender's commit has already put into their receipts. */
-type Service = DispatchContext & { slots: Slots; early: EarlyBegins | undefined };
+type Service = DispatchContext & { slots: Slots; suspects: Suspects; early: EarlyBegins | undefined };
 
-/** Why a compensation cannot be handled yet: its command may still run, or has begun and must be finished. */
+/** Why a compensation cannot be handled yet: its command may still run or is set aside, or has begun and must be finished. */
 type UnfinishedCommand = { type: 'running' } | Extract<ReceiptDecision, { type: 'finish' }>;
 
 /**
@@ -73,11 +75,15 @@ async function handleInTurn(service: Service, delivered: Delivered, queue: strin
     const unfinished = await executor.inTurn(command, lineage, () => withReceipt(service, delivered));
     if (!unfinished) return;
     if (unfinished.type === 'running') break;
+    let isSetAside = false;
     const finish = async () => {
       const begun = begunCommandOf(service, delivered, unfinished.command);
-      await withReceipt(service, begun, false).catch((error: unknown) => Promise.reject(blameBegun(begun, error)));
+      const left = await withReceipt(service, begun, false).catch((error: unknown) =>
+        Promise.reject(blameBegun(begun, error)),
+      );
+      isSetAside = left !== undefined;
     };
-    if (!(await service.slots.lend(queue, receiptId, finish))) break;
+    if (!(await service.slots.lend(queue, receiptId, finish)) || isSetAside) break;
   }
   if (service.context.runtime.clock.now() - Date.parse(time) < WAITS_IN_QUEUE_MS)
     throw workerErrors.error('worker-unavailable', `the compensation waits for the worker that runs for ${receiptId}`);
@@ -107,6 +113,7 @@ async function withReceipt(
     rollBackUnanswered(delivered);
     // An early beginning that was recorded during this attempt must not let a later delivery skip the receipt.
     if (!delivered.compensation) early?.forget(delivered.receiptId);
+    if (delivered.executor.actsOutside) await service.suspects.release(delivered);
   }
 }
 
@@ -126,6 +133,7 @@ async function readAndAttempt(
   reloads: boolean,
 ): Promise<UnfinishedCommand | undefined> {
   const stored = await findReceipt(service, delivered);
+  if (!delivered.compensation && isCancelledBeforeUndo(stored.receipt, delivered.time)) return undefined;
   if (await isTakenByHandler(service, delivered, stored)) return void (await recordEnd(service, delivered.receiptId));
   return attempt(service, delivered, await traceStep(service, delivered, stored), reloads);
 }
@@ -176,7 +184,7 @@ async function execute(
   stored: StoredReceipt,
   reloads: boolean,
 ): Promise<UnfinishedCommand | undefined> {
-  const { command, executor, lineage, limit, executed } = delivered;
+  const { command, executor, lineage, executed } = delivered;
   if (executor instanceof AggregateExecutor) {
     // 3. Load the aggregate's state: from the cache, or from the store after a conflict.
     const loaded = await executor.loadFor(command, { lineage, fresh: reloads });
@@ -184,7 +192,21 @@ async function execute(
     const execution = await executor.decide(command, loaded, lineage);
     return void (await commit(service, toExecutedStep(service, delivered, stored, execution)));
   }
-  // A worker has no state to load. Its call waits for the pause after a failure, and for its limits.
+  // A worker has no state to load. A command that may have killed processes is judged first: see suspects.ts.
+  const screened = executed ? stored : await service.suspects.screen(delivered, stored);
+  if (screened) return call(service, delivered, screened, reloads);
+  // The command is set aside. Its dead letter stands for this copy, and its compensation waits for the redrive.
+  return delivered.isBeingUndone && { type: 'running' };
+}
+
+/** A worker's call waits for the pause after a failure, for its limits, and while a suspect runs alone. */
+async function call(
+  service: Service,
+  delivered: Delivered,
+  stored: StoredReceipt,
+  reloads: boolean,
+): Promise<UnfinishedCommand | undefined> {
+  const { limit, executed } = delivered;
   const { backoff } = stored.receipt;
   if (backoff && !executed) checkWaitIsOver(backoff, service.context.runtime.clock.now());
   // After a wait the receipt is read again, since a compensation may have come, with nothing to undo.
@@ -192,9 +214,21 @@ async function execute(
     return readAndAttempt(service, delivered, reloads);
   // A call is noted in the receipt before it begins. For a repeated command that note conflicts, so no call is made.
   const isOutdated = watchReceipts(service);
-  const called = await callWorker(service, delivered, stored, reloads);
+  const called = await callWorker(service, delivered, await admit(service, delivered, stored), reloads);
   if (isOutdated()) return readAndAttempt(service, delivered, true);
   return void (await commit(service, toExecutedStep(service, delivered, called.stored, called.execution)));
+}
+
+/** @throws as `Suspects.admit`. A call that was recorded early, and does not begin, must not look like a death. */
+async function admit(service: Service, delivered: Delivered, stored: StoredReceipt): Promise<StoredReceipt> {
+  if (delivered.executed || !delivered.executor.actsOutside) return stored;
+  try {
+    return await service.suspects.admit(delivered, stored);
+  } catch (error) {
+    if (stored === delivered.begun)
+      await service.receipts.save(delivered.receiptId, stored, {}).catch(() => recordEnd(service, delivered.receiptId));
+    throw error;
+  }
 }
 
 /**

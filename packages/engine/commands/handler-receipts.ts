@@ -7,17 +7,23 @@ import type { Delivery } from '@tradewind/tasks/port.ts';
 import { explainUnseenStep } from './moved-steps.ts';
 import { receiptLevels } from './receipt-store.ts';
 
-/** No person ends a step sooner than this after its command was sent, so a younger first delivery needs no look-up. */
+/** No person ends a step sooner than this after its command was sent, so a younger first delivery needs a look-up only after a cancellation. */
 const WITHDRAWN_AFTER_MS = 10_000;
 
 /** Reads the receipts for a hand-written handler, which writes none. An operator, or a part that had its commands before, has written them. */
 export class HandlerReceipts {
   readonly #context: PartContext;
   readonly #handlings: ReadonlyMap<string, Handling>;
+  #cancelledAt = -Infinity;
 
   constructor(context: PartContext) {
     this.#context = context;
     this.#handlings = handlingsOf(context);
+  }
+
+  /** Notes that a saga was cancelled, whose command may be among the young ones in the queue. */
+  noteCancellation(): void {
+    this.#cancelledAt = this.#context.runtime.clock.now();
   }
 
   /**
@@ -26,7 +32,8 @@ export class HandlerReceipts {
    */
   async covers({ envelope, attempt }: Delivery): Promise<boolean> {
     const { store, runtime } = this.#context;
-    if (attempt > 1 || runtime.clock.now() - Date.parse(envelope.time) >= WITHDRAWN_AFTER_MS) {
+    const sentAt = Date.parse(envelope.time);
+    if (attempt > 1 || runtime.clock.now() - sentAt >= WITHDRAWN_AFTER_MS || sentAt <= this.#cancelledAt) {
       const { answer, by } = (await receiptLevels.read(store, envelope.id)).data;
       if (answer && (answer.withdrawn || by)) return true;
     }

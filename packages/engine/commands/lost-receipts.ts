@@ -2,6 +2,7 @@ import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import { workerErrors } from '../workers/errors.ts';
+import { isUntouched } from './cancellation.ts';
 import type { Delivered, DispatchContext } from './delivered.ts';
 import type { Receipt } from './receipt.ts';
 
@@ -32,7 +33,7 @@ export async function assumeLostReceipt(
   receipt: Receipt,
 ): Promise<Receipt> {
   const { context } = service;
-  const command = isBlank(receipt) && findOutsideCommand(service, delivered);
+  const command = isUntouched(receipt) && findOutsideCommand(service, delivered);
   if (!command) return receipt;
   const { at, except } = (await lostReceiptsLevel.read(context.store)).data;
   const isKnown = except.some((name) => sourceOf(name) === delivered.undone?.source);
@@ -40,10 +41,6 @@ export async function assumeLostReceipt(
   if (!delivered.executed && (await mayStillCome(service, command, Date.parse(delivered.time), at)))
     throw workerErrors.error('worker-unavailable', `the compensation waits for ${delivered.receiptId}`);
   return { ...receipt, answer: { outcome: 'accepted' } };
-}
-
-function isBlank({ begun, answer, undone }: Receipt): boolean {
-  return !begun && !answer && !undone;
 }
 
 /** Finds the command that a compensation undoes, if its effect can outlast the loss of its commit. */

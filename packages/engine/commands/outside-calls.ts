@@ -56,6 +56,7 @@ async function run(
   const { command, executor, compensation, receiptId, limit } = delivered;
   const onEnd = async () => void (compensation ?? (await recordEnd(service, receiptId)));
   delivered.confined = confined;
+  delivered.watch.wasCalled = true;
   try {
     const call = () => executor.execute(command, { ...context, confined, onLateEnd: () => void onEnd() });
     return (delivered.executed = await (limit ? limit.run(call) : call()));

@@ -4,6 +4,7 @@ import type { Backoff } from '../workers/retries.ts';
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
 import type { Handling } from '@tradewind/declaration/commands/handling.ts';
 import type { Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
+import type { Deaths } from './deaths.ts';
 
 /** The recorded outcome of a command. */
 export type Answer = DataOf<typeof CommandAnswered>;
@@ -33,6 +34,12 @@ export interface Receipt {
   by?: Handling | undefined;
   /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
   undone?: Record<string, RecordedAnswer>;
+  /** The calls that never ended: for the command while it has no answer, and then for its compensation. */
+  deaths?: Deaths | undefined;
+  /** When the saga of a command that had not begun was cancelled, if a compensation will follow. In epoch milliseconds. */
+  cancelledAt?: number;
+  /** Set once it was reported that the command of a cancelled saga ran, and has no compensation. */
+  reported?: true;
 }
 
 /** A command that undoes another. */
@@ -78,7 +85,7 @@ export function hadEffect(answer: Answer, unless: string[]): boolean {
 
 /** Returns the receipt of a command for which a process begins a call. */
 export function recordBegun(
-  { begun, confined, runners, backoff }: Receipt,
+  { begun, confined, runners, backoff, deaths }: Receipt,
   command: WireMessage,
   runner: { process: string; at: number; isConfined?: boolean | undefined; by?: Handling | undefined },
 ): Receipt {
@@ -87,6 +94,7 @@ export function recordBegun(
     begun: begun ?? command,
     runners: { ...runners, [runner.process]: runner.at },
     ...(backoff && { backoff }),
+    ...(deaths && { deaths }),
     ...(runner.isConfined && (!begun || confined) && { confined: true }),
   };
 }
@@ -100,7 +108,7 @@ export function withoutRunner(receipt: Receipt, process: string): Receipt {
 
 /** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
 export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensation?: Compensation): Receipt {
-  const { answer: first, undone, runners, backoff, by } = receipt;
+  const { answer: first, undone, runners, by } = receipt;
   const kept = by && { by };
   if (!compensation)
     return {
@@ -108,9 +116,15 @@ export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensat
       ...kept,
       ...(undone && { undone }),
       ...(runners && { runners }),
-      ...(first && backoff && { backoff }),
+      ...(first && keptAtRepeat(receipt)),
+      ...(receipt.reported && { reported: true }),
     };
   return { ...(first && { answer: first }), ...kept, undone: { ...undone, [compensation.id]: answer } };
+}
+
+/** The answer to a repeated command leaves what its receipt has about the calls for its compensation. */
+function keptAtRepeat({ backoff, deaths }: Receipt): Receipt {
+  return { ...(backoff && { backoff }), ...(deaths && { deaths }) };
 }
 
 /**

@@ -1,15 +1,19 @@
 import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
-import type { Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
+import type { Cancelled, Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { recordCancellation, type LeftEffect } from './cancellation.ts';
 import type { Executors } from './executor.ts';
 import { ReceiptStore } from './receipt-store.ts';
 import { recordWithdrawal } from './receipt.ts';
 
 type Context = Pick<PartContext, 'store'> & { runtime: Pick<PartContext['runtime'], 'clock' | 'random'> };
 
-/** Records in the receipts that an operator has ended a command's step, so that no copy of the command begins any more. */
+/**
+ * Records in the receipts that an operator has ended a command's step, or that its saga is cancelled, so that no copy of the
+ * command begins any more.
+ */
 export class Withdrawals {
   readonly #context: Context;
   readonly #receipts: ReceiptStore;
@@ -34,6 +38,26 @@ export class Withdrawals {
       const receipt = recordWithdrawal(stored.receipt, { ...withdrawn, actsOutside: actsOutside || wasBegun });
       if (receipt !== stored.receipt) await this.#receipts.save(id, stored, receipt);
     });
+  }
+
+  /**
+   * Withdraws a command of a cancelled saga, unless its compensation will deal with it.
+   * @returns what the command has left behind, if nothing will undo that
+   */
+  async cancel(queue: string, commandType: string, cancelled: Cancelled): Promise<LeftEffect | undefined> {
+    const { commandId, hasUndo } = cancelled;
+    const isDeclared = this.#executors.has(commandType);
+    // A hand-written handler leaves no receipt that says how far it has come, and deals with its compensations itself.
+    if (hasUndo && !isDeclared) return undefined;
+    const { runtime, store } = this.#context;
+    const isHandled = !isDeclared && (await store.findHandled?.(queue, [commandId]))?.length === 1;
+    const result = await retryOnConflict(runtime, async () => {
+      const stored = await this.#receipts.find(commandId);
+      const { receipt, left } = recordCancellation(stored.receipt, cancelled, isHandled);
+      if (receipt !== stored.receipt) await this.#receipts.save(commandId, stored, receipt);
+      return left;
+    });
+    return result === 'already-handled' ? undefined : result;
   }
 
   /** A compensation has a queue of its own, and may overtake the notice about its command. So it repeats that notice. */

@@ -4,7 +4,7 @@ import type { CommandReport } from '@tradewind/declaration/commands/report.ts';
 /** The reasons why a command is superseded, in words. A browser can import this file. */
 export const SUPERSEDED: Record<NonNullable<CommandReport['superseded']>, string> = {
   answered: 'another copy of the command was answered',
-  withdrawn: 'an operator has ended its step by hand',
+  withdrawn: 'an operator has ended its step by hand, or its saga was cancelled',
   undone: 'its step was undone before it ran',
 };
 

@@ -1,5 +1,6 @@
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import { CallGate } from '@tradewind/declaration/runtime/call-gate.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { Gauge } from 'prom-client';
@@ -10,7 +11,7 @@ import { isRecent, joinByWorker, slowCallsLevel, type OverdueWorker } from './sl
 const HEARTBEAT_EVERY_MS = 5_000;
 /** A call without a deadline is overdue after this time, or sooner if its saga sends the command again. */
 const OVERDUE_AFTER_MS = 30_000;
-/** A process that stops waits for a call until the call is this old. */
+/** A service that stops without `finishCalls`, as for a pause, waits for a call until the call is this old. */
 const STOP_PATIENCE_MS = 10_000;
 
 export interface CallRequest {
@@ -31,6 +32,8 @@ interface Call extends CallRequest {
   /** Aborts the call's signal, and stops waiting for the call. */
   giveUp(error: Error): void;
   timers: (() => void)[];
+  /** What waits for the end of the user's code. */
+  atEnd: (() => void)[];
 }
 
 /**
@@ -38,6 +41,8 @@ interface Call extends CallRequest {
  * at a stop, names the calls that are overdue, and tells the other processes that slow calls still run.
  */
 export class WorkerCalls {
+  /** Counts the calls of all services in this process. */
+  readonly gate: CallGate;
   readonly #context: Pick<PartContext, 'runtime' | 'store'>;
   readonly #workers = new Set<string>();
   readonly #calls = new Map<string, Set<Call>>();
@@ -45,8 +50,10 @@ export class WorkerCalls {
   #cancelHeartbeat: (() => void) | undefined;
   #hasHeartbeat = false;
   #isStopping = false;
+  #patienceMs = STOP_PATIENCE_MS;
 
-  constructor(context: Pick<PartContext, 'runtime' | 'store'>) {
+  constructor(context: Pick<PartContext, 'runtime' | 'store' | 'sharedProcess'>) {
+    this.gate = context.sharedProcess?.calls ?? new CallGate();
     this.#context = context;
   }
 
@@ -71,7 +78,15 @@ export class WorkerCalls {
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
     const controller = new AbortController();
     const giveUp = (error: Error) => (reject(error), controller.abort(error));
-    const call: Call = { ...request, since: clock.now(), began: clock.elapsed(), isOverdue: false, giveUp, timers: [] };
+    const call: Call = {
+      ...request,
+      since: clock.now(),
+      began: clock.elapsed(),
+      isOverdue: false,
+      giveUp,
+      timers: [],
+      atEnd: [this.gate.count(clock.elapsed())],
+    };
     const passDeadline = () => {
       this.#markOverdue(call);
       giveUp(
@@ -93,6 +108,12 @@ export class WorkerCalls {
   /** Whether the user's code still runs for a command in this process, even past its deadline. */
   isRunning(commandId: string): boolean {
     return this.#calls.has(commandId);
+  }
+
+  /** Resolves when the calls that now run for a command in this process have ended, which may be never. */
+  async untilEnded(commandId: string): Promise<void> {
+    const calls = [...(this.#calls.get(commandId) ?? [])];
+    await Promise.all(calls.map(({ atEnd }) => new Promise<void>((resolve) => atEnd.push(resolve))));
   }
 
   /**
@@ -122,10 +143,11 @@ export class WorkerCalls {
     this.#isStopping = false;
   }
 
-  /** Limits the wait for all calls, so that the consumers can stop. */
-  stop(): void {
+  /** Limits the wait for all calls, so that the consumers can stop. A call is aborted once it is `patienceMs` old. */
+  stop(patienceMs = STOP_PATIENCE_MS): void {
     if (this.#isStopping) return;
     this.#isStopping = true;
+    this.#patienceMs = patienceMs;
     this.#cancelHeartbeat?.();
     this.#cancelHeartbeat = undefined;
     for (const call of this.#all()) this.#giveUpSoon(call);
@@ -137,7 +159,7 @@ export class WorkerCalls {
       call.timers.forEach((cancel) => cancel());
       call.giveUp(workerErrors.error('worker-unavailable', `the process of the worker ${call.worker} stops`));
     };
-    call.timers.push(clock.after(call.isOverdue ? 0 : STOP_PATIENCE_MS - (clock.elapsed() - call.began), giveUp));
+    call.timers.push(clock.after(call.isOverdue ? 0 : this.#patienceMs - (clock.elapsed() - call.began), giveUp));
   }
 
   #end(call: Call, isLate: boolean): void {
@@ -145,6 +167,7 @@ export class WorkerCalls {
     const ofCommand = this.#calls.get(causationid);
     call.timers.forEach((cancel) => cancel());
     if (ofCommand?.delete(call) && ofCommand.size === 0) this.#calls.delete(causationid);
+    call.atEnd.forEach((tell) => tell());
     if (isLate && !this.#isStopping) call.onLateEnd?.();
   }
 

@@ -1,5 +1,6 @@
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { outcomeChannel } from '@tradewind/declaration/routes/prefer-wait.ts';
 import { joinTimers } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
@@ -9,6 +10,7 @@ import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import { aboutScoped } from '@tradewind/messages/tenant.ts';
 import type { SagaDefinition, SagaSubject } from '../definition.ts';
+import { abandonedSteps } from '../domain/abandoned-steps.ts';
 import type { EngineEvent } from '../domain/events.ts';
 import { underway, type SagaState } from '../domain/state.ts';
 import { transition, type SagaInput, type Transition } from '../domain/transition.ts';
@@ -42,7 +44,7 @@ export interface Change {
 
 export interface ChangeParts {
   definition: SagaDefinition;
-  context: Pick<PartContext, 'contract' | 'runtime' | 'wakeup'>;
+  context: Pick<PartContext, 'contract' | 'runtime' | 'wakeup' | 'sharedProcess'>;
   journal: Journal;
   states: Aggregates<SagaState, JournalEntry>;
   commands: SagaCommands;
@@ -80,7 +82,8 @@ export class SagaChanges {
     const concluded = result.conclusion && subject?.conclude(result.conclusion, lineage);
     const mended = input.type === 'mend' ? underway(before.state) : undefined;
     const withdrawals = mended ? commands.withdrawalsFor(id, mended, result.events, writer) : [];
-    const asked = [...withdrawals, ...this.#commandsOf(result, lineage)];
+    const cancellations = this.#cancellationsOf(input, before.state, result, { id, writer });
+    const asked = [...withdrawals, ...cancellations, ...this.#commandsOf(result, lineage)];
     const after = states.evolve(before, entries);
     return {
       write: { stream: before.stream, expected: before.version, events },
@@ -91,6 +94,7 @@ export class SagaChanges {
       committed: () => {
         states.cacheCommitted(before, after);
         concluded?.committed();
+        this.#handOver(cancellations);
         const answered = timers.learn(id, input, before.state, result);
         count(result.events, { before: before.state, after: result.after, answered, traceparent: cause.traceparent });
         if (result.conclusion) context.wakeup?.wake(outcomeChannel(context.contract.service, before.stream));
@@ -107,6 +111,28 @@ export class SagaChanges {
     const { cancelledFor } = subject ?? {};
     if (cancelledFor === undefined) return { result, subject };
     return { subject, result: transition(input, before, { ...rules, cancelledFor }) };
+  }
+
+  #cancellationsOf(
+    input: SagaInput,
+    before: SagaState,
+    result: Transition,
+    { id, writer }: { id: string; writer: EventWriter },
+  ): OutgoingTask[] {
+    const { commands, context } = this.#parts;
+    const [saga, steps] = [underway(before), abandonedSteps(input, before, result)];
+    return saga && steps.length > 0
+      ? commands.cancellationsFor(id, saga, steps, { writer, at: context.runtime.clock.now() })
+      : [];
+  }
+
+  /** Gives committed notices to their receivers in this process at once. If that fails, they still come by their queues. */
+  #handOver(notices: OutgoingTask[]): void {
+    const takers = this.#parts.context.sharedProcess?.noticeTakers;
+    for (const { routingKey, envelope } of notices)
+      void takers
+        ?.get(routingKey)?.(envelope.data as Withdrawal)
+        .catch(() => undefined);
   }
 
   #timersOf(result: Transition, before: VersionedState<SagaState>, { id, cause: { traceparent }, timer }: Occasion) {

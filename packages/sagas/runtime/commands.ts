@@ -1,12 +1,13 @@
 import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
 import { checkMadeData, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
-import { CommandWithdrawn, type Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
+import { CommandWithdrawn, toCancelledNotice, type Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
 import { isPatient, type Defaults } from '@tradewind/declaration/defaults.ts';
 import { toTask } from '@tradewind/declaration/runtime/command-task.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
+import type { AbandonedStep } from '../domain/abandoned-steps.ts';
 import { endedByHand, type EngineEvent } from '../domain/events.ts';
 import { suffixOf, withoutItem } from '../domain/instance.ts';
 import {
@@ -172,6 +173,33 @@ export class SagaCommands {
     });
   }
 
+  /**
+   * Builds the notices that take back the commands of a saga which is cancelled.
+   * @param saga the state before the cancellation.
+   */
+  cancellationsFor(
+    id: string,
+    saga: Underway,
+    steps: AbandonedStep[],
+    { writer, at }: { writer: EventWriter; at: number },
+  ): OutgoingTask[] {
+    return steps.flatMap(({ hasUndo, ...pending }) => {
+      // After a rollback, a step may be unknown here, and its saga must still be cancelled.
+      const step = findStep(this.#steps, pending.step);
+      if (step?.kind !== 'command') return [];
+      const { id: commandId, subject, isOwn } = this.#addressOf(id, saga, pending);
+      // A compensation in a custom format does not name its command, so its receiver must see both.
+      if (hasUndo && !isOwn) return [];
+      const notice = toCancelledNotice(step.send.definition.type, {
+        commandId,
+        at,
+        hasUndo,
+        unless: withoutEffect(step),
+      });
+      return [toTask(step.send, writer.message(CommandWithdrawn, notice), subject)];
+    });
+  }
+
   #addressOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): Address {
     const { step, resumed } = pending;
     const formatted = this.#definition.format?.command(step, this.inputOf(saga) as never, resumed);
@@ -195,7 +223,7 @@ export class SagaCommands {
       ...(mended && { undoeseffect: effectOf(mended) }),
       undoes: this.idOf(id, saga, { step: undone, resumed: 0 }),
       undoestype: step.send.definition.type,
-      undoesunless: [...step.rejected, ...(step.tolerated ?? [])].map(({ definition }) => definition.type).join(' '),
+      undoesunless: withoutEffect(step).join(' '),
     };
   }
 }
@@ -204,6 +232,11 @@ function withoutDefaultLimits(steps: SagaDefinition['steps']): SagaDefinition['s
   const lift = (step: StepDefinition) =>
     step.kind === 'command' && step.hasDefaultLimit ? { ...step, attempts: Infinity } : step;
   return new Map([...steps].map(([name, step]) => [name, lift(step)]));
+}
+
+/** Returns the wire types of the answers which mean that a step's command had no effect. */
+function withoutEffect({ rejected, tolerated = [] }: CommandStep): string[] {
+  return [...rejected, ...tolerated].map(({ definition }) => definition.type);
 }
 
 function effectOf({ byHand, tolerated }: Pick<DoneStep, 'byHand' | 'tolerated'>): Withdrawal['effect'] {

@@ -50,7 +50,10 @@ export function serviceEnvironment(
     ...defaultsVariables(all.system),
     ...pickVariables(
       env,
-      (name) => name in settings || (log !== undefined && name in { ...topicsConfig, ...sharingConfig }),
+      (name) =>
+        name in settings ||
+        name === 'STOP_WITHIN_MS' ||
+        (log !== undefined && name in { ...topicsConfig, ...sharingConfig }),
     ),
     NODE_ENV: 'production',
     PORT: String(port),

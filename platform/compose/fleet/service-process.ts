@@ -4,10 +4,12 @@ import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync, statS
 import { setTimeout as sleep } from 'node:timers/promises';
 import { backoffMs, deathsInARow } from '@tradewind/host/backoff.ts';
 import { readHolder } from '@tradewind/service-runner/active-passive/holder.ts';
+import { processConfig } from '@tradewind/service-runner/config.ts';
 import type { ErrorInjection } from '@tradewind/service-runner/injected-errors.ts';
 import type { ReplicaAction, ReplicaCondition } from '@tradewind/console/status.ts';
 
-const STOP_WITHIN_MS = 30_000;
+/** A process is killed this long after the time that its own settings give to a stop. */
+const KILL_AFTER_MS = 5_000;
 const READY_EVERY_MS = 50;
 const LOG_LIMIT = 10_000_000;
 const SLOW_CYCLE_MS = 50;
@@ -32,6 +34,12 @@ export interface ServiceProcessOptions {
   say(line: string): void;
   /** Called with each message that the process sends over its IPC channel. */
   onMessage?(message: unknown): void;
+}
+
+/** Returns how long a process with these variables may take to stop. With an invalid one it has not started. */
+function stopTimeOf(env: Record<string, string>): number {
+  const read = (name: 'DRAIN_MS' | 'STOP_WITHIN_MS') => processConfig[name].safeParse(env[name]).data ?? 0;
+  return read('DRAIN_MS') + read('STOP_WITHIN_MS');
 }
 
 /** Supervises a service's child process, and restarts it whenever it dies, until it is told to stop. */
@@ -167,7 +175,7 @@ export class ServiceProcess {
     const gone = once(stopping, 'exit');
     stopping.kill('SIGTERM');
     stopping.kill('SIGCONT'); // A paused process is continued, or it would not handle the signal to stop.
-    const late = setTimeout(() => stopping.kill('SIGKILL'), STOP_WITHIN_MS);
+    const late = setTimeout(() => stopping.kill('SIGKILL'), stopTimeOf(this.#options.env) + KILL_AFTER_MS);
     await gone;
     clearTimeout(late);
   }

@@ -1,0 +1,40 @@
+/** The right of one call to keep the others of its process from beginning. */
+export interface Closure {
+  /** Resolves when the next of the other calls ends. */
+  untilCallEnds(): Promise<void>;
+  /** Lets other calls begin again. It must be called once. */
+  open(): void;
+}
+
+/** Counts the calls of all workers of a process, and lets one call keep new ones from beginning. Times are monotonic. */
+export class CallGate {
+  readonly #calls = new Set<{ beganAt: number }>();
+  #closed: { at: number; wake?: () => void } | undefined;
+
+  /** When the gate was closed; undefined while it is open. */
+  get closedAt(): number | undefined {
+    return this.#closed?.at;
+  }
+
+  /** When the youngest of the running calls began; undefined if none runs. */
+  get lastBeganAt(): number | undefined {
+    return [...this.#calls].at(-1)?.beganAt;
+  }
+
+  /** Counts a call, until the returned function is called. */
+  count(beganAt: number): () => void {
+    const call = { beganAt };
+    this.#calls.add(call);
+    return () => void (this.#calls.delete(call) && this.#closed?.wake?.());
+  }
+
+  /** @returns undefined if another call has closed the gate */
+  close(at: number): Closure | undefined {
+    if (this.#closed) return undefined;
+    const closed: { at: number; wake?: () => void } = (this.#closed = { at });
+    return {
+      untilCallEnds: () => new Promise((resolve) => (closed.wake = resolve)),
+      open: () => void (this.#closed = undefined),
+    };
+  }
+}
