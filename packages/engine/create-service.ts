@@ -11,7 +11,6 @@ import { isPort } from '@tradewind/declaration/parts/port.ts';
 import { isSettings } from '@tradewind/declaration/parts/settings.ts';
 import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import { defaultsOf, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
-import { SharedProcess } from '@tradewind/declaration/runtime/shared-process.ts';
 import { warningsIn, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { pinSpread } from '@tradewind/event-store/pin-spread.ts';
@@ -256,7 +255,7 @@ function createPartsOn(
     isTenantDeleted: gate && ((tenant) => gate.refresh().then(() => gate.isDeleted(tenant))),
     sagaDirectory: ports.sagaDirectory,
     outboxOf: (service) => (service === name ? ofRuntime.store : ports.sagaDirectory?.outboxes.get(service)),
-    sharedProcess: ports.sharedProcess ?? new SharedProcess(),
+    sharedProcess: ports.sharedProcess,
     // A hand-written wrapper of `append` may not expect a commit that spans services.
     get sharedCommits() {
       return isWrapped ? undefined : ports.sharedCommits;

@@ -2,6 +2,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { takesOwnSteps } from '@tradewind/declaration/access.ts';
 import type { CreatedPart } from '@tradewind/declaration/part.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
+import { SharedProcess } from '@tradewind/declaration/runtime/shared-process.ts';
 import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { createPersonalData } from '@tradewind/privacy/personal-data.ts';
@@ -47,7 +48,7 @@ export function wrapPorts(
     sealing,
     /** The relay, pruning and the feed move what is stored as it is. */
     ofRuntime: checked,
-    ofParts: { ...sealed, store: hooked?.store },
+    ofParts: { ...sealed, store: hooked?.store, sharedProcess: given.sharedProcess ?? new SharedProcess() },
     /** Puts on the `aroundAppend` of a hand-written part. The parts get their store before their hooks exist. */
     addHooksOf: (part: CreatedPart) => hooked?.add(part),
   };

@@ -137,12 +137,7 @@ function createComponents<M extends RunnableService>({
     readinessDetails: async () =>
       state === 'up' ? { ...(limited && { load: limited.load() }), ...(await service?.readinessDetails?.()) } : {},
   };
-  // Readiness is cached for callers: each probes up to four times a second, and most of a probe's cost would be the database
-  // ping.
-  const healthForCallers: Health = {
-    ...health,
-    unreadyReasons: () => readiness.unreadyReasons({ readyForMs: state === 'up' ? READY_FOR_MS : 0 }),
-  };
+  const healthForCallers = withCachedReadiness(health, readiness, () => state === 'up');
   let handler: Handler = () => Promise.reject(new Error('the service has not started'));
   const http = listener(
     'http',
@@ -203,6 +198,14 @@ function createComponents<M extends RunnableService>({
     },
     shared ? standBy(http, shared, (error) => exitWithError(name, error)) : http,
   ];
+}
+
+/**
+ * Readiness is cached for callers: each probes up to four times a second, and most of a probe's cost would be the database
+ * ping.
+ */
+function withCachedReadiness(health: Health, readiness: Readiness, isUp: () => boolean): Health {
+  return { ...health, unreadyReasons: () => readiness.unreadyReasons({ readyForMs: isUp() ? READY_FOR_MS : 0 }) };
 }
 
 function openRetryWindow(

@@ -425,10 +425,10 @@ describe('a dead letter', () => {
 
   test('that was never answered stays until an operator archives it, and the ledger names who and why', async () => {
     before = { hold: fail };
-    await start(begin().step(bank.Hold, { done: bank.Held }));
+    await start(begin().step(bank.Hold, { done: bank.Held }).undo(bank.Free, { done: bank.Freed }));
     await pass(150);
     const ids = (await letters('hold')).map(({ id }) => id);
-    expect([(await story()).state, ids.length]).toEqual(['cancelled', 3]);
+    expect([(await story()).state, ids.length]).toEqual(['compensating', 3]);
     const post = async (body: object) =>
       (
         await bed.request(banks, 'POST /dead-letters/bank/archive', {

@@ -6,7 +6,7 @@ import { DyingProcess } from './dying-process.ts';
 import { ending, expectLedgerToHold } from './endings.ts';
 
 const job = z.object({ jobId: id });
-const desk = contract('desk', { events: { Noted: job } });
+const desk = contract('desk', {});
 const prints = contract('prints', { commands: { Render: job, Shred: job }, events: { Rendered: job, Shredded: job } });
 const posts = contract('posts', { commands: { Send: job }, events: { Sent: job } });
 const settings = { TRADEWIND_DEFAULTS: '0.8' };
@@ -150,7 +150,7 @@ test('rollouts that abort a call which ignores its signal make no suspect of it'
   await start('/mails', 'slow');
   for (let rollouts = 0; rollouts < 6; rollouts += 1) {
     await supervise(60_000, () => calls.length > rollouts);
-    await Promise.all(running.map((each) => each.finishCalls?.(1_000).then(() => each.stop())));
+    await Promise.all(running.map((each) => each.finishCalls!(1_000).then(() => each.stop())));
     void current.kill();
     await startProcess();
   }

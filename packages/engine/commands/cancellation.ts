@@ -32,7 +32,12 @@ export function recordCancellation(
  * @param sentAt the time of the copy's envelope
  */
 export function isCancelledBeforeUndo(receipt: Receipt, sentAt: string): boolean {
-  return receipt.cancelledAt !== undefined && Date.parse(sentAt) <= receipt.cancelledAt && isUntouched(receipt);
+  return isOnlyCancelled(receipt) && Date.parse(sentAt) <= Number(receipt.cancelledAt);
+}
+
+/** Whether a receipt has nothing but the mark of a cancellation, which does not show what a restore may have lost. */
+export function isOnlyCancelled(receipt: Receipt): boolean {
+  return receipt.cancelledAt !== undefined && isUntouched(receipt);
 }
 
 /** Whether a receipt shows neither a call, nor an answer, nor a compensation. */

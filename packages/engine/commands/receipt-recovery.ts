@@ -5,7 +5,7 @@ import type { DoubtfulCommand, EventCause, Implied } from '@tradewind/declaratio
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
-import { isUntouched } from './cancellation.ts';
+import { isOnlyCancelled } from './cancellation.ts';
 import { inboxRowOf, type DispatchContext, type InboxRow } from './delivered.ts';
 import { toWire, receiptLevels } from './receipt-store.ts';
 import { recordEvent, type Receipt } from './receipt.ts';
@@ -41,8 +41,7 @@ export class ReceiptRecovery {
     const executor = this.#parts.executors.get(type)?.executor;
     if (!executor?.actsOutside || executor.isConfined?.()) return false;
     const stored = await this.#parts.receipts.find(id);
-    const isOnlyCancelled = stored.receipt.cancelledAt !== undefined && isUntouched(stored.receipt);
-    if (stored.revision > 0 && !stored.receipt.confined && !isOnlyCancelled) return false;
+    if (stored.revision > 0 && !stored.receipt.confined && !isOnlyCancelled(stored.receipt)) return false;
     const receipt: Receipt = message ? { begun: toWire(message) } : { answer: { outcome: 'accepted' } };
     await this.#parts.receipts.save(id, stored, receipt);
     return true;
