@@ -10,9 +10,8 @@ import type { LocalTestBed } from './harness/test-bed.ts';
 const config = e2eConfig(process.env);
 const { load, keep: kept } = config;
 const VICTIMS = ['kafka', 'rabbitmq', { shop: 'orders', hotel: 'bookings' }[config.system]];
-/** The hotel's saga outlasts three minutes, so its brokers stay off for a while, and still no booking may time out. */
-const PROMISE = { shop: {}, hotel: { givenUp: 0 } }[config.system];
-const OFF_MS = { shop: 0, hotel: 45_000 }[config.system];
+/** The brokers stay off for longer than three attempts of a step, and still no order may time out. */
+const OFF_MS = 45_000;
 const rows: FaultRow[] = [];
 let testBed: LocalTestBed | undefined;
 beforeAll(async () => {
@@ -28,5 +27,5 @@ test.each(VICTIMS)('%s killed: no order is lost, none is done twice', async (nam
   const victim = findTarget(testBed, name);
   const row = await injectAndMeasure(testBed, { victim, how: 'killed', load, offMs: OFF_MS });
   rows.push(row);
-  expect(row).toMatchObject({ lost: 0, unexpected: 0, twice: 0, ...PROMISE });
+  expect(row).toMatchObject({ lost: 0, unexpected: 0, twice: 0, givenUp: 0 });
 });

@@ -199,9 +199,10 @@ async function readCounters(testBed: TestBed, result: CheckResult) {
 }
 
 /** Lists what is wrong in an experiment's result; empty if nothing is. */
-export function findProblems({ counts: { lost, unexpected, twice }, ledger, anomalies }: ExperimentResult): string[] {
+export function findProblems({ counts, givenUp, ledger, anomalies }: ExperimentResult): string[] {
+  const { lost, unexpected, twice } = counts;
   return [
-    ...Object.entries({ lost, unexpected, twice })
+    ...Object.entries({ lost, unexpected, twice, 'timed out': givenUp })
       .filter(([, count]) => count > 0)
       .map(([name, count]) => `${name}: ${count}`),
     ...(ledger.holds && ledger.inFlight === 0 ? [] : [formatCheckResult(ledger)]),

@@ -9,11 +9,8 @@ their orders. \`make e2e\` with \`E2E_KEEP=1\` writes it; [e2e](/e2e/README.md) 
 **No acknowledged order was lost, and none was placed or charged twice.** A fault is listed only if that is true, every
 order has settled, and the [ledger](/packages/ledger/README.md) holds.
 
-**But a fault can cancel orders.** A saga gives up when it gets no answer for [too long](/docs/build/sagas.md#how-long-an-outage-a-saga-outlasts). Its order is then
-cancelled and undone: the ledger holds, and the sale is gone. The column *timed out* counts these orders.
-
-- The shop's saga outlasts 30 s, or longer while answers are slow. Its tests restart a broker at once, since a longer outage cancels orders.
-- The hotel's saga outlasts three minutes, and its brokers stay off for 45 s. A booking that times out fails that test.
+**No fault may cancel an order either.** The shop and the hotel run with [the defaults 0.8](/docs/build/defaults.md), and an order that times out fails its test.
+The column *timed out* counts such orders. Rows that were measured before release 0.8.0 had the former defaults, which cancel an order after 30 s.
 `;
 
 const METHOD = `## Method

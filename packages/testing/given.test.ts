@@ -140,6 +140,17 @@ describe('a saga', () => {
       .thenStatus('ended');
   });
 
+  test('with the defaults 0.8, only a step that declares a limit gives up', () => {
+    given(trip, mine).whenTimePasses('1d').thenCancelled('step-timed-out');
+    given(trip, mine)
+      .withDefaults('0.8')
+      .whenTimePasses('1d')
+      .thenWaitsFor('hold')
+      .when(seats.Held(mine))
+      .whenTimePasses('10s')
+      .thenCancelled('step-timed-out');
+  });
+
   test('a refused compensation waits for an operator', () => {
     paying
       .whenCancelled()

@@ -11,3 +11,11 @@ test('a system with strictTables takes only strict tables', () => {
   expect(assemble({})).toThrow('give tables(…) of desk the option strict: true');
   expect(assemble({ stict: true })).toThrow('did you mean strict?');
 });
+
+test('the defaults 0.8 ask for strict tables, unless the system says otherwise', () => {
+  const services = [service(contract('desk'), [tables({ migrations: {} })])];
+  const assemble = (options: object) => () =>
+    assembleSystem(system('office', { services, defaults: '0.8', ...options }), services);
+  expect(assemble({})).toThrow('has the defaults 0.8, which ask for strict tables');
+  expect(assemble({ strictTables: false })).not.toThrow();
+});

@@ -18,6 +18,8 @@ const OPERATOR = 'tradewind-operator';
 const OPERATOR_IMAGE = 'tradewind/platform';
 /** An older project may have to go back to 0.3.0, which cannot read these receipts. */
 const LEAN_RECEIPTS = '  env: [{ name: RECEIPTS, value: refer }]\n';
+/** Gives the defaults 0.8 to a system that does not declare them, such as the shop. It is kept where it stands, and never added. */
+const PATIENCE = '  env: [{ name: TRADEWIND_DEFAULTS, value: "0.8" }]\n';
 /** An older project may have its data in the chart's own pod. */
 const CLOUDNATIVE_PG = '  postgres: { cloudNativePG: true }\n';
 
@@ -107,15 +109,20 @@ export function productionValues(project: Project): string {
     `${own}console: { replicas: 2, callers: [gateway, operator] }\n`,
     readTemplate('production.yaml', { partitions: String(partitions ?? PARTITIONS) }) +
       postgres +
-      forNewProject(project, LEAN_RECEIPTS) +
+      (hasLine(project, PATIENCE) ? PATIENCE : forNewProject(project, LEAN_RECEIPTS)) +
       (version === undefined ? '' : `  image:\n    # registry: registry.example.org/\n    ${toYaml({ tag: version })}`),
   ].join('\n');
 }
 
 /** Returns a line of the production values, unless the project already has such values without it. */
-function forNewProject({ root, chart }: Project, line: string): string {
+function forNewProject(project: Project, line: string): string {
+  return hasLine(project, line) === false ? '' : line;
+}
+
+/** Whether a project's production values have a line; undefined if it has no such values yet. */
+function hasLine({ root, chart }: Project, line: string): boolean | undefined {
   const file = path.join(root, chart, 'values-production.yaml');
-  return !existsSync(file) || readFileSync(file, 'utf8').includes(line) ? line : '';
+  return existsSync(file) ? readFileSync(file, 'utf8').includes(line) : undefined;
 }
 
 /**

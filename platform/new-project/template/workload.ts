@@ -16,6 +16,4 @@ export default workload({
       await post(`/transfers/${id}/cancel`);
     },
   },
-  // In some seeds a service stays away for longer than a transfer waits, so that timeouts are played too.
-  away: '1h',
 });
