@@ -362,6 +362,9 @@ test('a saga waits for days and for an event, also across a restart, and is canc
   await pause(1);
   expect([await progress('t1'), await progress('t2')]).toMatchObject([{ outcome: 'confirmed' }, { steps: ['signed'] }]);
   await pause(24);
+  // After an outage, the relay of the other service gets 30 s to publish a signature that came in time.
+  expect(await progress('t2')).toMatchObject({ steps: ['signed'] });
+  await bed.clock.sleep(20_000);
   expect(await progress('t2')).toMatchObject({ status: 'ended', reason: 'step-timed-out' });
   await expectLedgerToHold(waiting);
 });
