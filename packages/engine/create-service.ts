@@ -37,6 +37,7 @@ import { createRetention } from './retention/create.ts';
 import { reviewRoute } from './review-route.ts';
 import { scopeRoute } from './tenants/scope-route.ts';
 import { startTenants } from './tenants/stored-data.ts';
+import { createWorkerStates } from './workers/routes.ts';
 import { wrapPorts } from './wrap-ports.ts';
 
 joinEngine(partsEngine);
@@ -74,6 +75,7 @@ export function createService(
     takeUpCommands(declared, ports, runtime),
     searchPeople(declared, ports, runtime),
     createDeadLetters(declared, ports, runtime),
+    createWorkerStates(declared, ports.store, runtime),
   ];
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);

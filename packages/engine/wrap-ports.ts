@@ -7,6 +7,7 @@ import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/servic
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { createPersonalData } from '@tradewind/privacy/personal-data.ts';
 import { attributePorts } from './attribution.ts';
+import { dropCopies } from './commands/copies.ts';
 import { keepOwnCommands } from './commands/own-commands.ts';
 import { keepFailures } from './dead-letters/failures.ts';
 import { makePausable } from './pausable-service.ts';
@@ -35,7 +36,8 @@ export function wrapPorts(
   const sources = withHistory(declared, keeping, runtime.clock);
 
   const queues = declared.needs.handles.filter(hasOwnQueue).map(({ queue }) => queue);
-  const ports = attributePorts(keepFailures(stopDeleted(sources, gate), queues, runtime, gate));
+  const recording = keepFailures(stopDeleted(sources, gate), queues, runtime, gate);
+  const ports = attributePorts(dropCopies(recording, queues, runtime.clock));
 
   // Sealing wraps all of these, so that none of them stores a personal value or an error that quotes one.
   const sealing = messages && createPersonalData({ contract, messages, ports, runtime, settings });

@@ -14,7 +14,7 @@ import { UncertainOutcome, firstLine, flushOutput, type CommandContext, UserErro
  * The built-in commands that a system's commands.ts can extend or replace. Other built-in commands do not load that
  * file, except for help and completion.
  */
-const EXTENSIBLE = ['sagas', 'projections', 'dead-letters', 'parked', 'events', 'import'];
+const EXTENSIBLE = ['sagas', 'projections', 'dead-letters', 'workers', 'parked', 'events', 'import'];
 
 const FAILED = 2;
 const { version: VERSION } = JSON.parse(readFileSync(new URL('./package.json', import.meta.url), 'utf8')) as {

@@ -47,6 +47,7 @@ export function partsIn(routes: readonly RouteName[]) {
   const personal = find('POST', /^\/personal-data\/([^/{]+)\/erasures$/);
   const searchable = find('GET', /^\/personal-data\/([^/{]+)\/events$/);
   const archives = find('POST', /^\/dead-letters\/([^/{]+)\/archive$/);
+  const withWorkers = find('POST', /^\/worker-states\/([^/{]+)\/pause$/);
   const aggregates = find('GET', /^\/aggregates\/([^/{]+\.[^/{]+)\/\{id\}$/);
   const sources = groups.some((name) => name.includes('.source.'))
     ? find('POST', /^\/sources\/([^/{]+)\/records$/)
@@ -59,6 +60,7 @@ export function partsIn(routes: readonly RouteName[]) {
     ...sagas.map((name) => `/sagas/${name}/`),
     ...[...views, ...projections].map((name) => `/views/${name}/`),
     ...archives.map((name) => `/dead-letters/${name}/`),
+    ...withWorkers.map((name) => `/worker-states/${name}/`),
     ...groups.map((name) => `/parked/${name}/`),
   ];
   const isGenerated = ({ path }: RouteName): boolean => roots.some((root) => `${path}/`.startsWith(root));
@@ -73,6 +75,7 @@ export function partsIn(routes: readonly RouteName[]) {
     personal,
     searchable,
     archives,
+    withWorkers,
     isGenerated,
   };
 }

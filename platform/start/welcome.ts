@@ -67,6 +67,7 @@ function isForOperators({ path: own, service }: PublicRoute, { services }: Manif
     `/aggregates/${service}.`,
     `/views/${service}.`,
     `/dead-letters/${service}/`,
+    `/worker-states/${service}/`,
     `/log/${service}/`,
     `/personal-data/${service}/`,
   ].some((prefix) => `${own}/`.startsWith(prefix));

@@ -149,7 +149,7 @@ describe('a skip', () => {
     expect((await skip('void')).status).toBe(200);
     await pass(1);
     before = {};
-    expect(await banks.ports.tasks!.redrive('bank.void')).toBeGreaterThan(2);
+    expect(await banks.ports.tasks!.redrive('bank.void')).toBe(1);
     await pass(60);
     expect(made).toEqual(['hold', 'charge', 'free']);
     expect(await story()).toMatchObject({
@@ -427,8 +427,14 @@ describe('a dead letter', () => {
     before = { hold: fail };
     await start(begin().step(bank.Hold, { done: bank.Held }).undo(bank.Free, { done: bank.Freed }));
     await pass(150);
+    const found = await letters('hold');
+    expect([(await story()).state, found.length]).toEqual(['compensating', 1]);
+    // A relay may publish a message more than once.
+    await banks.ports.tasks!.publish([found[0]!]);
+    await pass(60);
+    await banks.ports.tasks!.publish([found[0]!]);
+    await pass(60);
     const ids = (await letters('hold')).map(({ id }) => id);
-    expect([(await story()).state, ids.length]).toEqual(['compensating', 3]);
     const post = async (body: object) =>
       (
         await bed.request(banks, 'POST /dead-letters/bank/archive', {

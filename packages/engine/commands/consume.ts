@@ -15,6 +15,7 @@ import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
 import { HandlerReceipts } from './handler-receipts.ts';
 import { LeftEffects } from './left-effects.ts';
+import { superviseHandler, type Supervisor } from './supervise.ts';
 import { Withdrawals } from './withdrawals.ts';
 
 type Keeper = Partial<Pick<Withdrawals, 'record' | 'cancel'> & Pick<HandlerReceipts, 'covers'>>;
@@ -22,7 +23,7 @@ type Keeper = Partial<Pick<Withdrawals, 'record' | 'cancel'> & Pick<HandlerRecei
 const notices = new Decoder([CommandWithdrawn]);
 
 /**
- * Starts a consumer on the queue of each command. It decodes each message, and settles it by what `handle` does.
+ * Starts the consumers of a hand-written handler.
  * @param withdrawals keeps the commands whose steps an operator has ended, or whose sagas are cancelled. A service without a store cannot keep them.
  */
 export function consumeCommands<Command extends CommandType>(
@@ -30,6 +31,19 @@ export function consumeCommands<Command extends CommandType>(
   commands: readonly Command[],
   handle: Handle<Command>,
   withdrawals: Keeper = receiptsOfHandler(context),
+): Promise<Consumer[]> {
+  return startConsumers(context, commands, handle, {
+    withdrawals,
+    supervisor: superviseHandler(context, commands, hasStore(context)),
+  });
+}
+
+/** Starts a consumer on the queue of each command. It decodes each message, and settles it by what `handle` does. */
+export function startConsumers<Command extends CommandType>(
+  context: PartContext,
+  commands: readonly Command[],
+  handle: Handle<Command>,
+  { withdrawals, supervisor }: { withdrawals: Keeper; supervisor: Supervisor },
 ): Promise<Consumer[]> {
   const { tasks, runtime } = context;
   const { PREFETCH: prefetch } = context.use(commandSettings);
@@ -53,8 +67,11 @@ export function consumeCommands<Command extends CommandType>(
     commandHandler(
       decode,
       async (command, envelope) => {
+        await supervisor.gates.get(delivery.queue)?.check(envelope);
         if (withdrawals.covers && (await withdrawals.covers(delivery))) return;
-        await inTenant(envelope.tenant, () => handle(command, contextOf(delivery, envelope), envelope));
+        await supervisor.run(delivery, () =>
+          inTenant(envelope.tenant, () => handle(command, contextOf(delivery, envelope), envelope)),
+        );
       },
       runtime.logger,
       tracing,

@@ -7,8 +7,9 @@ import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Consumer } from '@tradewind/tasks/port.ts';
 import { WorkerCalls } from '../workers/calls.ts';
+import { KnownStates } from '../workers/known-states.ts';
 import { Slots } from '../workers/slots.ts';
-import { consumeCommands } from './consume.ts';
+import { startConsumers } from './consume.ts';
 import { toDelivered, type DispatchContext } from './delivered.ts';
 import { EarlyBegins } from './early-begins.ts';
 import type { Executor } from './executor.ts';
@@ -16,6 +17,7 @@ import { handleCommand } from './handle-command.ts';
 import { ReceiptRecovery } from './receipt-recovery.ts';
 import { ReceiptStore } from './receipt-store.ts';
 import { createReceiver } from './receiver.ts';
+import { superviseExecutor } from './supervise.ts';
 import { Suspects } from './suspects.ts';
 import { Withdrawals } from './withdrawals.ts';
 
@@ -23,6 +25,8 @@ import { Withdrawals } from './withdrawals.ts';
 export class CommandDispatcher {
   /** The calls that the service's workers run in this process. */
   readonly calls: WorkerCalls;
+  /** The pauses and outages of the service's workers. */
+  readonly states: KnownStates;
   readonly withdrawals: Withdrawals;
   readonly #context: PartContext;
   readonly #parts: DispatchContext;
@@ -37,6 +41,7 @@ export class CommandDispatcher {
   constructor(context: PartContext) {
     this.#context = context;
     this.calls = new WorkerCalls(context);
+    this.states = new KnownStates(context);
     const receipts = new ReceiptStore(context, receiptFormOf(context));
     const handlings = handlingsOf(context);
     const parts = (this.#parts = { context, executors: this.#executors, handlings, receipts, calls: this.calls });
@@ -63,7 +68,7 @@ export class CommandDispatcher {
       this.calls.start();
       if (executor.actsOutside) this.#suspects.start(commands.map(({ queue }) => queue));
       executor.limited?.limiter.start();
-      const consumers = await consumeCommands(
+      const consumers = await startConsumers(
         this.#context,
         commands,
         async (command, { lineage, inbox, wasUnsettled = false }, envelope) => {
@@ -76,7 +81,7 @@ export class CommandDispatcher {
             inbox.consumer,
           );
         },
-        this.withdrawals,
+{ withdrawals: this.withdrawals, supervisor: superviseExecutor(this.#context, commands, executor) },
       );
       // A shared commit has room for one inbox row, which is its first step's.
       const sharing = commands.filter(({ definition }) => !replacesHandler(service.handlings.get(definition.type)));

@@ -3,6 +3,7 @@ import type { Draft } from '@tradewind/declaration/runtime/shared-commits/draft.
 import type { CommandType, Named } from '@tradewind/messages/contract.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import type { RetryPolicy } from '@tradewind/tasks/port.ts';
+import type { Gate } from '../workers/gate.ts';
 import type { Limited } from '../workers/limiter.ts';
 
 /** Runs the user's code for the commands of one aggregate or worker. */
@@ -15,6 +16,10 @@ export interface Executor {
   readonly limited?: Limited | undefined;
   /** For a worker: the retries that replace those of its queue. */
   readonly retry?: RetryPolicy | undefined;
+  /** For a worker: whether it outlasts any outage, since it has the defaults 0.8 and declares no attempts. */
+  readonly isPatient?: boolean;
+  /** For a worker: what holds its calls back while it is paused, or while its provider is down. */
+  readonly gate?: Gate;
   /**
    * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
    */

@@ -4,8 +4,8 @@ import { commitStep } from '@tradewind/declaration/runtime/shared-commits/shared
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { AggregateExecutor } from '../aggregates/executor.ts';
+import { admitCall } from '../workers/admit-call.ts';
 import { workerErrors } from '../workers/errors.ts';
-import { checkWaitIsOver } from '../workers/retries.ts';
 import type { Slots } from '../workers/slots.ts';
 import { toExecutedStep, toRecordedStep } from './answers.ts';
 import { handleBatch } from './batch.ts';
@@ -16,16 +16,14 @@ import { findReceipt, mayHaveLostReceipt, watchReceipts } from './find-receipt.t
 import { checkNotBegunElsewhere, explainUnseenStep, keepAsDone } from './moved-steps.ts';
 import { callWorker, hasActedOutside, recordEnd, rollBackUnanswered } from './outside-calls.ts';
 import { NO_RECEIPT, type StoredReceipt } from './receipt-store.ts';
-import { decideCommand, decideCompensation, type ReceiptDecision } from './receipt.ts';
+import { decideCommand, decideCompensation, type ReceiptDecision, type RecordedAnswer } from './receipt.ts';
+import { isAnsweredSince, recordRepeat } from './repeats.ts';
 import type { Suspects } from './suspects.ts';
 import { conflictIfHandled, isTakenByHandler, traceStep } from './takeover.ts';
 
 // This file is the way of a command from its queue to its answer, from top to bottom:
 // 1. receive, 2. look for a receipt, 3. load, 4. decide, 5. commit, 6. answer.
 // A compensation goes the same way, with the receipt of the command that it undoes. docs/start/glossary.md has the terms.
-
-/** A compensation that has to wait goes back to its queue until it is this old. Its saga has sent another by then. */
-const WAITS_IN_QUEUE_MS = 300_000;
 
 /** With shared commits, `early` has the calls whose beginning the sender's commit has already put into their receipts. */
 type Service = DispatchContext & { slots: Slots; suspects: Suspects; early: EarlyBegins | undefined };
@@ -70,7 +68,7 @@ async function handleWithOthers(service: Service, executor: AggregateExecutor, d
  * of its turn, so that a worker that hangs holds up no aggregate.
  */
 async function handleInTurn(service: Service, delivered: Delivered, queue: string): Promise<void> {
-  const { command, executor, lineage, receiptId, time } = delivered;
+  const { command, executor, lineage, receiptId } = delivered;
   for (;;) {
     const unfinished = await executor.inTurn(command, lineage, () => withReceipt(service, delivered));
     if (!unfinished) return;
@@ -85,8 +83,7 @@ async function handleInTurn(service: Service, delivered: Delivered, queue: strin
     };
     if (!(await service.slots.lend(queue, receiptId, finish)) || isSetAside) break;
   }
-  if (service.context.runtime.clock.now() - Date.parse(time) < WAITS_IN_QUEUE_MS)
-    throw workerErrors.error('worker-unavailable', `the compensation waits for the worker that runs for ${receiptId}`);
+  throw workerErrors.error('worker-unavailable', `the compensation waits for the worker that runs for ${receiptId}`);
 }
 
 /**
@@ -159,8 +156,16 @@ async function attempt(
   if (decision.type === 'finish') return decision;
   // A call that was running when its command was withdrawn may have had its effect. Its result is recorded then.
   if (decision.type === 'answer' && !(decision.answer.withdrawn && hasActedOutside(delivered)))
-    return void (await commit(service, await toRecordedStep(service, delivered, stored, decision.answer)));
+    return void (await answerAsRecorded(service, delivered, stored, decision.answer));
   return execute(service, delivered, stored, reloads);
+}
+
+/** Commits the answer that follows from a receipt. The copies that have piled up get one answer together. */
+async function answerAsRecorded(service: Service, delivered: Delivered, stored: StoredReceipt, answer: RecordedAnswer) {
+  const [id, now] = [delivered.lineage.causationid, service.context.runtime.clock.now()];
+  if (!delivered.executed && isAnsweredSince(stored.receipt, { id, time: delivered.time }, now)) return;
+  const stamped = { ...stored, receipt: recordRepeat(stored.receipt, id, now) };
+  await commit(service, await toRecordedStep(service, delivered, stamped, answer));
 }
 
 /**
@@ -206,11 +211,8 @@ async function call(
   stored: StoredReceipt,
   reloads: boolean,
 ): Promise<UnfinishedCommand | undefined> {
-  const { limit, executed } = delivered;
-  const { backoff } = stored.receipt;
-  if (backoff && !executed) checkWaitIsOver(backoff, service.context.runtime.clock.now());
   // After a wait the receipt is read again, since a compensation may have come, with nothing to undo.
-  if (limit && !executed && (await limit.admit(stored.receipt)) === 'waited')
+  if (!delivered.executed && (await admitCall(service, delivered, stored.receipt)) === 'waited')
     return readAndAttempt(service, delivered, reloads);
   // A call is noted in the receipt before it begins. For a repeated command that note conflicts, so no call is made.
   const isOutdated = watchReceipts(service);

@@ -1,7 +1,7 @@
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { WorkerCalls } from '../workers/calls.ts';
 import { isAfterEffect, workerErrors } from '../workers/errors.ts';
-import { afterFailure } from '../workers/retries.ts';
+import { afterFailure, backoffFor } from '../workers/retries.ts';
 import type { Execution, ExecutionContext } from '@tradewind/declaration/commands/execution.ts';
 import type { Delivered, DispatchContext } from './delivered.ts';
 import { recordBegun, withoutRunner, type Receipt } from './receipt.ts';
@@ -53,17 +53,26 @@ async function run(
   { backoff, confined }: Receipt,
   context: ExecutionContext,
 ): Promise<Execution> {
-  const { command, executor, compensation, receiptId, limit } = delivered;
+  const { command, executor, compensation, receiptId, limit, lineage, time } = delivered;
+  const copy = { id: lineage.causationid, time, tenant: lineage.tenant };
   const onEnd = async () => void (compensation ?? (await recordEnd(service, receiptId)));
   delivered.confined = confined;
   delivered.watch.wasCalled = true;
   try {
-    const call = () => executor.execute(command, { ...context, confined, onLateEnd: () => void onEnd() });
+    const execute = () => executor.execute(command, { ...context, confined, onLateEnd: () => void onEnd() });
+    const call = () => executor.gate?.watch(copy, execute) ?? execute();
     return (delivered.executed = await (limit ? limit.run(call) : call()));
   } catch (error) {
     if (delivered.isBeingUndone && isAfterEffect(error)) return (delivered.executed = {});
     const { clock, random } = service.context.runtime;
-    const next = afterFailure(error, backoff ?? {}, { policy: executor.retry, now: clock.now(), random });
+    const { retry: policy, isPatient } = executor;
+    const next = afterFailure(error, backoffFor(backoff, time) ?? {}, {
+      policy,
+      isPatient,
+      copy,
+      now: clock.now(),
+      random,
+    });
     await (next ? recordEnd(service, receiptId, { backoff: next.backoff }) : onEnd());
     throw next?.error ?? error;
   }

@@ -40,6 +40,8 @@ export interface Receipt {
   cancelledAt?: number;
   /** Set once it was reported that the command of a cancelled saga ran, and has no compensation. */
   reported?: true;
+  /** When a repeat was last answered, in epoch milliseconds by the id of the command or compensation. Releases up to 0.7.0 drop it. */
+  answeredAgain?: Record<string, number>;
 }
 
 /** A command that undoes another. */
@@ -108,8 +110,8 @@ export function withoutRunner(receipt: Receipt, process: string): Receipt {
 
 /** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
 export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensation?: Compensation): Receipt {
-  const { answer: first, undone, runners, by } = receipt;
-  const kept = by && { by };
+  const { answer: first, undone, runners, by, answeredAgain } = receipt;
+  const kept = { ...(by && { by }), ...(answeredAgain && { answeredAgain }) };
   if (!compensation)
     return {
       answer,

@@ -49,6 +49,7 @@ export function createReceiver(
     async prepare(envelope: Envelope & UndoAttributes, draft) {
       // A compensation depends on its command's receipt, and so do a worker's limits and its own waits between calls.
       if (envelope.undoes !== undefined || executor.limited || executor.retry) return undefined;
+      if (executor.gate?.isOpen === false) return undefined;
       const delayMs = tasks.delayOf?.(type.queue) ?? Infinity;
       if (executor.actsOutside)
         return early.prepare(envelope, delayMs, { isConfined: executor.isConfined?.(), by: handling });

@@ -3,8 +3,11 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 import { Gauge } from 'prom-client';
+import { isFatal } from '../commands/copies.ts';
+import { isSentOnce } from '../commands/senders.ts';
 import type { TenantGate } from '../tenants/gate.ts';
 
 /** A failure is kept from this attempt on, or once its message is this old. Most failures have passed before that. */
@@ -20,27 +23,34 @@ interface Failure {
   at: number;
   /** The command's tenant as messages name it, or `.` for the first. The id of a reaction's command does not tell it. */
   tenant?: string;
+  /** When the copy of the command was sent that has become a dead letter. */
+  dead?: string;
 }
+
+type Failed = { delivery: Delivery; outcome: DeliveryOutcome; lasts: boolean };
 
 export const failureLevels = new TypedLevels<Failure | undefined>('failure', undefined);
 
 /**
  * Wraps a service's work queue so that the last error of a command that goes on failing is kept in the event store, and
- * that of each queue in a metric.
+ * that of each queue in a metric. A command has one dead letter at most: the copies that its saga sends later get one try each.
  * @param queues the service's command queues
  */
 export function keepFailures<Ports extends { store?: EventStore | undefined; tasks?: Tasks | undefined }>(
   ports: Ports,
   queues: string[],
-  { clock, logger, metrics }: ServiceRuntime,
+  runtime: ServiceRuntime,
   gate?: TenantGate,
 ): Ports {
   const { store, tasks } = ports;
   if (!store || !tasks || queues.length === 0) return ports;
+  const { clock, logger, metrics } = runtime;
   const lastByQueue = new Map<string, Failure>();
   registerLastFailures(metrics, lastByQueue);
   const keep = async (delivery: Delivery, outcome: DeliveryOutcome): Promise<DeliveryOutcome> => {
-    if (outcome.type === 'done' || !isLasting(delivery, outcome, clock.now())) return outcome;
+    if (outcome.type === 'done' || (outcome.type === 'retry' && outcome.postponed)) return outcome;
+    const lasts = isLasting(delivery, outcome, clock.now());
+    if (!lasts && isSentOnce(delivery.envelope.id)) return outcome;
     if (gate) await gate.refresh();
     if (gate?.hides(delivery.envelope)) return outcome;
     const failure = {
@@ -48,12 +58,12 @@ export function keepFailures<Ports extends { store?: EventStore | undefined; tas
       at: clock.now(),
       ...(gate && { tenant: delivery.envelope.tenant ?? '.' }),
     };
-    lastByQueue.set(delivery.queue, failure);
-    if (!outcome.reason.startsWith('store-'))
-      await write(store, delivery.envelope.id, failure).catch((error: unknown) =>
-        logger.debug({ cause: errorMessage(error) }, 'the last error of a command was not recorded'),
-      );
-    return outcome;
+    if (lasts) lastByQueue.set(delivery.queue, failure);
+    if (outcome.reason.startsWith('store-')) return outcome;
+    const isSurplus = await retryOnConflict(runtime, () => record(store, { delivery, outcome, lasts }, failure)).catch(
+      (error: unknown) => logger.debug({ cause: errorMessage(error) }, 'the last error of a command was not recorded'),
+    );
+    return isSurplus === true ? { type: 'done' } : outcome;
   };
   const consume: Tasks['consume'] = (queue, options, handle) =>
     tasks.consume(
@@ -65,14 +75,28 @@ export function keepFailures<Ports extends { store?: EventStore | undefined; tas
 }
 
 function isLasting({ attempt, envelope }: Delivery, outcome: DeliveryOutcome, now: number): boolean {
-  if (outcome.type !== 'retry') return true;
-  return !outcome.postponed && (attempt >= FROM_ATTEMPT || now - Date.parse(envelope.time) >= FROM_AGE_MS);
+  return outcome.type !== 'retry' || attempt >= FROM_ATTEMPT || now - Date.parse(envelope.time) >= FROM_AGE_MS;
 }
 
-async function write(store: EventStore, commandId: string, failure: Failure): Promise<void> {
-  const { revision, data: last } = await failureLevels.read(store, commandId);
-  if (last?.error === failure.error && Math.abs(failure.at - last.at) < AGAIN_AFTER_MS) return;
-  await failureLevels.write(store, revision, failure, commandId);
+/** @returns whether the failed copy is to be dropped, since another copy of its command is a dead letter. */
+async function record(store: EventStore, failed: Failed, failure: Failure): Promise<boolean> {
+  const { id, time } = failed.delivery.envelope;
+  const { revision, data: last } = await failureLevels.read(store, id);
+  const dead = deadCopyAfter(failed, last?.dead);
+  const isNews = last?.error !== failure.error || Math.abs(failure.at - last.at) >= AGAIN_AFTER_MS;
+  if (dead !== last?.dead || (isNews && (failed.lasts || dead !== undefined)))
+    await failureLevels.write(store, revision, { ...failure, ...(dead !== undefined && { dead }) }, id);
+  // A copy that has only met an outage has not had its try.
+  const wasTried = isFatal(failed.delivery, failed.outcome) || !/^[a-z-]+-unavailable:/.test(failure.error);
+  return dead !== undefined && dead !== time && wasTried;
+}
+
+/** Returns the copy that is a dead letter after this failure. One that fails and lives on has been redriven. */
+function deadCopyAfter({ delivery, outcome }: Failed, before: string | undefined): string | undefined {
+  const { id, time } = delivery.envelope;
+  if (isSentOnce(id)) return undefined;
+  if (isFatal(delivery, outcome)) return before ?? time;
+  return before === time ? undefined : before;
 }
 
 function registerLastFailures(registry: ServiceRuntime['metrics'], lastByQueue: Map<string, Failure>): void {

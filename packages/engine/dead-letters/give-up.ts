@@ -12,22 +12,21 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { isStorableText } from '@tradewind/messages/storable-text.ts';
 import { receiptLevels } from '../commands/receipt-store.ts';
 import { recordAnswer, type Receipt } from '../commands/receipt.ts';
+import { isSentOnce } from '../commands/senders.ts';
 
 type Context = Pick<PartContext, 'contract' | 'runtime' | 'store'>;
 
 const GIVEN_UP = { outcome: 'rejected', detail: 'an operator has archived its dead letter' } as const;
-/** The id of a reaction's or a schedule's command. A saga sends its command again on purpose, so that one is never given up. */
-const UNAWAITED = /^([^.:]+\.on\.[^:]+|schedule:[^:]+):/;
 const AT_ONCE = 50;
 
 /**
  * Answers commands that an operator has archived and that no saga waits for, so that each later copy counts as a repeat.
- * The answer is an event, so a recovery brings the decision back.
+ * A saga sends its command again on purpose, so that one is never given up. The answer is an event, so a recovery brings the decision back.
  */
 export async function giveUp(context: Context, commands: Envelope[]): Promise<void> {
   const unawaited = commands.filter(
     ({ id, correlationid }) =>
-      UNAWAITED.test(id) && [id, correlationid].every((text) => typeof text === 'string' && isStorableText(text)),
+      isSentOnce(id) && [id, correlationid].every((text) => typeof text === 'string' && isStorableText(text)),
   );
   await mapInBatches(unawaited, AT_ONCE, (command) =>
     retryOnConflict(context.runtime, () => answer(context, command)).catch((error: unknown) => {

@@ -9,6 +9,8 @@ import { isRecent, joinByWorker, slowCallsLevel, type OverdueWorker } from './sl
 
 /** How often a process with slow calls sends a heartbeat. */
 const HEARTBEAT_EVERY_MS = 5_000;
+/** A call that still runs at this age is in a heartbeat. */
+const IN_HEARTBEAT_AFTER_MS = 8_000;
 /** A call without a deadline is overdue after this time, or sooner if its saga sends the command again. */
 const OVERDUE_AFTER_MS = 30_000;
 /** A service that stops without `finishCalls`, as for a pause, waits for a call until the call is this old. */
@@ -125,13 +127,22 @@ export class WorkerCalls {
   }
 
   /** Whether another of these processes may still run a call that it began after `since`. */
-  async mayRunElsewhere(runners: Record<string, number> = {}, since = 0): Promise<boolean> {
+  async mayRunElsewhere(runners: Record<string, number> = {}, since = 0, graceMs = Infinity): Promise<boolean> {
     const { runtime, store } = this.#context;
     const others = Object.entries(runners).filter(([process, at]) => process !== this.#process && at > since);
-    if (others.some(([, at]) => isRecent(at, runtime.clock.now()))) return true;
+    const now = runtime.clock.now();
+    if (others.some(([, at]) => isRecent(at, now) && now - at < graceMs)) return true;
     if (others.length === 0) return false;
     const { data: heartbeats } = await slowCallsLevel.read(store);
     return others.some(([process]) => isRecent(heartbeats[process]?.at, runtime.clock.now()));
+  }
+
+  /**
+   * Like `mayRunElsewhere`, but waits less long for a first heartbeat. So the first copy that a saga sends takes over from a
+   * process that has died.
+   */
+  isCalledElsewhere(runners: Record<string, number> | undefined, since: number | undefined): Promise<boolean> {
+    return this.mayRunElsewhere(runners, since, IN_HEARTBEAT_AFTER_MS);
   }
 
   /** Notes that a saga has stopped waiting for a command, and has sent it again. */

@@ -1,5 +1,6 @@
 import { inTenant } from '@tradewind/chassis/tenant.ts';
 import { checkEvents, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { isPatient } from '@tradewind/declaration/defaults.ts';
 import type { PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
 import { commandSettings } from '@tradewind/declaration/parts/handler.ts';
 import type { WorkContext, Worked, WorkerDefinition, DeclaredWorker } from '@tradewind/declaration/parts/worker.ts';
@@ -14,6 +15,7 @@ import { scopedText } from '@tradewind/messages/tenant.ts';
 import { dispatcherPart } from '../commands/dispatcher.ts';
 import type { Executor } from '../commands/executor.ts';
 import { Confinement } from './confinement.ts';
+import { Gate } from './gate.ts';
 import { Limiter } from './limiter.ts';
 
 /** Creates the executor that calls a worker's code, and turns its result into the write of its answer. */
@@ -22,7 +24,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
   context: PartContext,
 ): CreatedPart<undefined> {
   const { contract, runtime, http, use } = context;
-  const { calls } = use(dispatcherPart);
+  const { calls, states } = use(dispatcherPart);
   const { limits } = definition;
   const keyOf = ({ data }: Pick<Named, 'data'>, { tenant }: Lineage) =>
     keyIn ? scopedText(tenant, keyIn(data), context.tenants !== undefined) : '';
@@ -37,6 +39,8 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     isConfined: () => confinement.holds,
     limited,
     retry,
+    isPatient: isPatient(context) && definition.retries?.attempts === undefined,
+    gate: new Gate(context, states, command.queue),
     inTurn: (_command, _lineage, work) => work(),
     async execute({ data }, { lineage, undoes, confined, onLateEnd }) {
       const { correlationid, causationid: key, tenant = firstOf(context.tenants) } = lineage;

@@ -4,7 +4,7 @@ import type { Lineage } from '@tradewind/messages/envelope.ts';
 import type { Receipt } from '../commands/receipt.ts';
 import type { WorkerCalls } from './calls.ts';
 import type { Limited, Permit } from './limiter.ts';
-import { postponedForLimit } from './retries.ts';
+import { postponedFor } from './retries.ts';
 
 /** A command as it was delivered. `time` is when its message was sent. */
 type Delivered = { command: Named; lineage: Lineage; time: string };
@@ -50,6 +50,6 @@ export class LimitedCall {
   /** Returns the error that sends the command back to its queue. */
   postponed(): Error {
     const { delivered, runtime } = this.#parts;
-    return postponedForLimit(runtime.clock.now() - Date.parse(delivered.time), runtime.random);
+    return postponedFor('a limit of its worker', runtime.clock.now() - Date.parse(delivered.time), runtime.random);
   }
 }

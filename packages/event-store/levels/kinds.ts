@@ -34,6 +34,8 @@ export const LEVEL_KINDS = {
     lives: 'for-good',
     isWrittenAtStart: true,
   },
+  // Releases up to 0.7.0 take this level for the shares of a worker that does not exist, and so know its field `key`.
+  workerState: { name: 'limits:state:', schema: 'WorkerState', tenant: 'in-data', lives: 'for-good' },
   workerShares: { name: 'limits:', schema: 'Share[]', tenant: 'in-data', lives: 'with-processes' },
   slowCalls: { name: 'slow-calls', schema: 'SlowCalls', tenant: 'in-data', lives: 'with-processes' },
   roster: { name: 'sagas:roster', schema: 'Roster', tenant: 'none', lives: 'with-processes', isWrittenAtStart: true },

@@ -18,7 +18,7 @@ export function routes(program: Command, context: CommandContext): void {
   })
     .option(
       '--all',
-      'also list the routes for operators and listeners, under /sagas, /views, /parked, /dead-letters, /log and /personal-data',
+      'also list the routes for operators and listeners, under /sagas, /views, /parked, /dead-letters, /worker-states, /log and /personal-data',
     )
     .action(({ all, json }: { all?: true; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {

@@ -1,0 +1,7 @@
+/** The id of a reaction's or a schedule's command. */
+const SENT_ONCE = /^([^.:]+\.on\.[^:]+|schedule:[^:]+):/;
+
+/** Whether no saga waits for a command, so that nothing sends it again if it is dropped or becomes a dead letter. */
+export function isSentOnce(commandId: string): boolean {
+  return SENT_ONCE.test(commandId);
+}

@@ -1,0 +1,91 @@
+import type { WorkerReport } from '@tradewind/engine/workers/schemas.ts';
+import { Argument, type Command } from 'commander';
+import { withApi, type OperatorApi } from '../api.ts';
+import { addCommand, addCommandGroup } from '../command-help.ts';
+import { suggest } from '../completion/suggest.ts';
+import { fetchRoutes } from '../served-routes.ts';
+import { partsIn } from '../system-names.ts';
+import { formatTable } from '../table.ts';
+import { UserError, writeResult, type CommandContext } from '../terminal.ts';
+
+/** `tradewind workers`: lists, pauses and resumes workers. */
+export function workers(program: Command, context: CommandContext): void {
+  const parent = addCommandGroup(program, 'workers', {
+    summary: 'see which workers wait for a provider; pause and resume them',
+    examples: ['workers list', `workers pause ${someWorker(context)}`, `workers resume ${someWorker(context)}`],
+  });
+  for (const add of [list, pause, resume]) add(parent, context);
+}
+
+const someWorker = ({ system }: CommandContext) => system.names.queues[0] ?? 'WORKER';
+
+function list(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'list', {
+    summary: 'list the workers: running, probing a provider that is down, or paused',
+    examples: ['workers list', 'workers list --json'],
+    exits: { 0: 'the list was printed, even if it is empty' },
+  }).action(({ json }: { json?: true }, command: Command) =>
+    withApi(command, context, async (api) => {
+      const { withWorkers } = partsIn(await fetchRoutes(api));
+      const ofService = (service: string) =>
+        api.request<{ workers: WorkerReport[] }>({ method: 'GET', path: `/worker-states/${service}` });
+      const all = (await Promise.all(withWorkers.map(ofService))).flatMap((each) => each.workers);
+      writeResult(context, json, all, () =>
+        all.length === 0
+          ? 'The system has no worker.'
+          : formatTable(['WORKER', 'STATE', 'SINCE', 'BY', 'WHY'], all.map(toRow)),
+      );
+    }),
+  );
+}
+
+function toRow({ worker, status, since = '', by = '', reason, lastError }: WorkerReport): string[] {
+  return [worker, status, since, by, reason ?? lastError ?? ''];
+}
+
+function pause(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'pause', {
+    summary: 'stop the calls of a worker in all processes, until it is resumed',
+    description:
+      'Within 5 s, no process begins a further call of the worker. Its commands wait in their queue, also over a restart. ' +
+      'A step that has a time limit can run out meanwhile.',
+    examples: [`workers pause ${someWorker(context)} --reason "maintenance at the provider"`],
+    changes: true,
+    exits: { 0: 'the worker is paused' },
+  })
+    .addArgument(workerArgument(context))
+    .option('--reason <text>', 'why it is paused')
+    .action((worker: string, { reason, json }: { reason?: string; json?: true }, command: Command) =>
+      withApi(command, context, async (api) => {
+        const state = await send(api, 'pause', { worker, reason });
+        writeResult(context, json, state, () => `${worker} is paused, by ${state.by} since ${state.since}`);
+      }),
+    );
+}
+
+function resume(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'resume', {
+    summary: 'let a paused worker go on',
+    examples: [`workers resume ${someWorker(context)}`],
+    changes: true,
+    exits: { 0: 'the worker is not paused any more' },
+  })
+    .addArgument(workerArgument(context))
+    .action((worker: string, { json }: { json?: true }, command: Command) =>
+      withApi(command, context, async (api) => {
+        const state = await send(api, 'resume', { worker });
+        writeResult(context, json, state, () => `${worker} is ${state.status}`);
+      }),
+    );
+}
+
+function workerArgument({ system }: CommandContext): Argument {
+  return suggest(new Argument('<worker>', "name of the worker's queue, as `list` shows it"), system.names.queues);
+}
+
+async function send(api: OperatorApi, verb: string, body: { worker: string; reason?: string | undefined }) {
+  const service = partsIn(await fetchRoutes(api)).withWorkers.find((each) => body.worker.startsWith(`${each}.`));
+  if (service === undefined)
+    throw new UserError(`no service has the worker ${body.worker}; \`tradewind workers list\` shows the names`);
+  return api.request<WorkerReport>({ method: 'POST', path: `/worker-states/${service}/${verb}`, body });
+}
