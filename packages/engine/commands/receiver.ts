@@ -47,9 +47,8 @@ export function createReceiver(
   return {
     answers: !executor.actsOutside,
     async prepare(envelope: Envelope & UndoAttributes, draft) {
-      // A compensation depends on its command's receipt, and so do a worker's limits and its own waits between calls.
-      if (envelope.undoes !== undefined || executor.limited || executor.retry) return undefined;
-      if (executor.gate?.isOpen === false) return undefined;
+      // A compensation depends on its command's receipt, and so does a call that may be held back.
+      if (envelope.undoes !== undefined || mayHoldBack(executor)) return undefined;
       const delayMs = tasks.delayOf?.(type.queue) ?? Infinity;
       if (executor.actsOutside)
         return early.prepare(envelope, delayMs, { isConfined: executor.isConfined?.(), by: handling });
@@ -57,4 +56,8 @@ export function createReceiver(
       return actAs(principalOf(envelope), () => inTenant(envelope.tenant, () => answer(envelope, draft)));
     },
   };
+}
+
+function mayHoldBack({ limited, retry, gate }: Executor): boolean {
+  return Boolean(limited ?? retry) || gate?.isOpen === false;
 }

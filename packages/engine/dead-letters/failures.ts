@@ -24,10 +24,10 @@ interface Failure {
   /** The command's tenant as messages name it, or `.` for the first. The id of a reaction's command does not tell it. */
   tenant?: string;
   /** When the copy of the command was sent that has become a dead letter. */
-  dead?: string;
+  dead?: string | undefined;
 }
 
-type Failed = { delivery: Delivery; outcome: DeliveryOutcome; lasts: boolean };
+type Failed = { delivery: Delivery; outcome: Exclude<DeliveryOutcome, { type: 'done' }>; lasts: boolean };
 
 export const failureLevels = new TypedLevels<Failure | undefined>('failure', undefined);
 
@@ -47,23 +47,25 @@ export function keepFailures<Ports extends { store?: EventStore | undefined; tas
   const { clock, logger, metrics } = runtime;
   const lastByQueue = new Map<string, Failure>();
   registerLastFailures(metrics, lastByQueue);
+  /** @returns whether the failed copy is to be dropped. */
+  const note = async (failed: Failed): Promise<boolean> => {
+    const { queue, envelope } = failed.delivery;
+    if (gate) await gate.refresh();
+    if (gate?.hides(envelope)) return false;
+    const error = toDetail(failed.outcome.reason);
+    const failure = { error, at: clock.now(), ...(gate && { tenant: envelope.tenant ?? '.' }) };
+    if (failed.lasts) lastByQueue.set(queue, failure);
+    if (error.startsWith('store-')) return false;
+    const isSurplus = await retryOnConflict(runtime, () => record(store, failed, failure)).catch((cause: unknown) =>
+      logger.debug({ cause: errorMessage(cause) }, 'the last error of a command was not recorded'),
+    );
+    return isSurplus === true;
+  };
   const keep = async (delivery: Delivery, outcome: DeliveryOutcome): Promise<DeliveryOutcome> => {
     if (outcome.type === 'done' || (outcome.type === 'retry' && outcome.postponed)) return outcome;
     const lasts = isLasting(delivery, outcome, clock.now());
     if (!lasts && isSentOnce(delivery.envelope.id)) return outcome;
-    if (gate) await gate.refresh();
-    if (gate?.hides(delivery.envelope)) return outcome;
-    const failure = {
-      error: toDetail(outcome.reason),
-      at: clock.now(),
-      ...(gate && { tenant: delivery.envelope.tenant ?? '.' }),
-    };
-    if (lasts) lastByQueue.set(delivery.queue, failure);
-    if (outcome.reason.startsWith('store-')) return outcome;
-    const isSurplus = await retryOnConflict(runtime, () => record(store, { delivery, outcome, lasts }, failure)).catch(
-      (error: unknown) => logger.debug({ cause: errorMessage(error) }, 'the last error of a command was not recorded'),
-    );
-    return isSurplus === true ? { type: 'done' } : outcome;
+    return (await note({ delivery, outcome, lasts })) ? { type: 'done' } : outcome;
   };
   const consume: Tasks['consume'] = (queue, options, handle) =>
     tasks.consume(
@@ -83,12 +85,19 @@ async function record(store: EventStore, failed: Failed, failure: Failure): Prom
   const { id, time } = failed.delivery.envelope;
   const { revision, data: last } = await failureLevels.read(store, id);
   const dead = deadCopyAfter(failed, last?.dead);
-  const isNews = last?.error !== failure.error || Math.abs(failure.at - last.at) >= AGAIN_AFTER_MS;
-  if (dead !== last?.dead || (isNews && (failed.lasts || dead !== undefined)))
-    await failureLevels.write(store, revision, { ...failure, ...(dead !== undefined && { dead }) }, id);
-  // A copy that has only met an outage has not had its try.
-  const wasTried = isFatal(failed.delivery, failed.outcome) || !/^[a-z-]+-unavailable:/.test(failure.error);
-  return dead !== undefined && dead !== time && wasTried;
+  const isKept = failed.lasts || dead !== undefined;
+  if (dead !== last?.dead || (isKept && isNews(failure, last)))
+    await failureLevels.write(store, revision, { ...failure, dead }, id);
+  return dead !== undefined && dead !== time && hasHadTry(failed);
+}
+
+function isNews({ error, at }: Failure, last: Failure | undefined): boolean {
+  return last?.error !== error || Math.abs(at - last.at) >= AGAIN_AFTER_MS;
+}
+
+/** A copy that has only met an outage has not had its try. */
+function hasHadTry({ delivery, outcome }: Failed): boolean {
+  return isFatal(delivery, outcome) || !/^[a-z-]+-unavailable:/.test(outcome.reason);
 }
 
 /** Returns the copy that is a dead letter after this failure. One that fails and lives on has been redriven. */

@@ -9,17 +9,21 @@ import { backoffFor, checkWaitIsOver, postponedFor } from './retries.ts';
  */
 export async function admitCall(
   { context, calls }: DispatchContext,
-  { executor, lineage, limit, time, compensation, isBeingUndone, isRedelivered }: Delivered,
+  delivered: Delivered,
   receipt: Receipt,
 ): Promise<'admitted' | 'waited'> {
+  const { executor, lineage, limit, time } = delivered;
   const { clock, random } = context.runtime;
   const backoff = backoffFor(receipt.backoff, time);
   if (backoff) checkWaitIsOver(backoff, clock.now());
   if (limit && (await limit.admit(receipt)) === 'waited') return 'waited';
-  // A compensation has waited for the calls already, and a queue redelivers only what a dead process has had.
-  const mayBeCopy = receipt.runners && !(limit ?? compensation ?? isBeingUndone ?? isRedelivered);
-  if (mayBeCopy && (await calls.isCalledElsewhere(receipt.runners, receipt.backoff?.at)))
+  if (receipt.runners && mayBeCopy(delivered) && (await calls.isCalledElsewhere(receipt.runners, receipt.backoff?.at)))
     throw postponedFor('its call in another process', clock.now() - Date.parse(time), random);
   await executor.gate?.admit({ id: lineage.causationid, time }, backoff !== undefined);
   return 'admitted';
+}
+
+/** A limit and a compensation have waited for the other calls already, and a queue redelivers only what a dead process has had. */
+function mayBeCopy({ limit, compensation, isBeingUndone, isRedelivered }: Delivered): boolean {
+  return !limit && !compensation && !isBeingUndone && !isRedelivered;
 }
