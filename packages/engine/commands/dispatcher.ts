@@ -81,7 +81,7 @@ export class CommandDispatcher {
             inbox.consumer,
           );
         },
-{ withdrawals: this.withdrawals, supervisor: superviseExecutor(this.#context, commands, executor) },
+        { withdrawals: this.withdrawals, supervisor: superviseExecutor(this.#context, commands, executor) },
       );
       // A shared commit has room for one inbox row, which is its first step's.
       const sharing = commands.filter(({ definition }) => !replacesHandler(service.handlings.get(definition.type)));

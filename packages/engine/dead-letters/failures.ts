@@ -88,15 +88,16 @@ async function record(store: EventStore, failed: Failed, failure: Failure): Prom
   const isKept = failed.lasts || dead !== undefined;
   if (dead !== last?.dead || (isKept && isNews(failure, last)))
     await failureLevels.write(store, revision, { ...failure, dead }, id);
-  return dead !== undefined && dead !== time && hasHadTry(failed);
+  return dead !== undefined && dead !== time && canBeDropped(failed);
 }
 
 function isNews({ error, at }: Failure, last: Failure | undefined): boolean {
   return last?.error !== error || Math.abs(at - last.at) >= AGAIN_AFTER_MS;
 }
 
-/** A copy that has only met an outage has not had its try. */
-function hasHadTry({ delivery, outcome }: Failed): boolean {
+/** A copy that has only met an outage has not had its try. One that is set aside must stay, since only its redrive revives the command. */
+function canBeDropped({ delivery, outcome }: Failed): boolean {
+  if (outcome.reason.startsWith('command-set-aside:')) return false;
   return isFatal(delivery, outcome) || !/^[a-z-]+-unavailable:/.test(outcome.reason);
 }
 

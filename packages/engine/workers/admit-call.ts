@@ -24,6 +24,6 @@ export async function admitCall(
 }
 
 /** A limit and a compensation have waited for the other calls already, and a queue redelivers only what a dead process has had. */
-function mayBeCopy({ limit, compensation, isBeingUndone, isRedelivered }: Delivered): boolean {
-  return !limit && !compensation && !isBeingUndone && !isRedelivered;
+function mayBeCopy({ limit, compensation, isBeingUndone, copy }: Delivered): boolean {
+  return !limit && !compensation && !isBeingUndone && !copy.redelivered;
 }
