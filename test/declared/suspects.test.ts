@@ -1,5 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import type { Service } from '@tradewind/chassis/service.ts';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
 import { contract, get, id, post, saga, service, worker, z } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 import { DyingProcess } from './dying-process.ts';
@@ -86,6 +89,18 @@ test('a command that kills its process is set aside, five beside it end, and onl
   expect(bed.logged.filter((line) => line.includes('"command-set-aside"'))).toHaveLength(1);
 
   await redrive('prints.render');
+  await untilSetAside();
+  expect([deaths, deadLetters().length]).toEqual([6, 1]);
+
+  const handler = createServiceHandler(running[0]!, {
+    clock: bed.clock,
+    random: bed.random,
+    logger: pino({ level: 'silent' }),
+    metrics: new Registry(),
+  });
+  const body = { queue: 'prints.render', all: true, reason: 'by mistake' };
+  await bed.request({ ...front, handler }, 'POST /dead-letters/prints/archive', { body });
+  expect(deadLetters()).toEqual([]);
   await untilSetAside();
   expect([deaths, deadLetters().length]).toEqual([6, 1]);
 

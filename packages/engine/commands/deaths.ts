@@ -14,6 +14,9 @@ const LIFE_FOR_EACH_DEATH_MS = 15_000;
 /** A suspect keeps other calls out for this long at most. It doubles with each further death, for a call that kills slowly. */
 const ALONE_MS = { first: 30_000, longest: 1_800_000 };
 
+/** The code of the log line, and the beginning of the dead letter's reason. */
+export const SET_ASIDE = 'command-set-aside';
+
 /** When each process began a call, in epoch milliseconds by the process's id. */
 type Begins = Record<string, number>;
 

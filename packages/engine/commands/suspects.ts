@@ -12,6 +12,7 @@ import {
   explainSettingAside,
   judge,
   mayBeSuspect,
+  SET_ASIDE,
   without,
   type Deaths,
 } from './deaths.ts';
@@ -141,7 +142,7 @@ export class Suspects {
     const { id, time } = delivered.copy;
     await this.#save(delivered, stored, { ...deaths, setAside: { id, time } });
     this.#setAside.inc({ queue: delivered.copy.queue });
-    this.#log('error', 'command-set-aside', delivered, explainSettingAside(delivered.lineage.causationid));
+    this.#log('error', SET_ASIDE, delivered, explainSettingAside(delivered.lineage.causationid));
     throw deadLetter(delivered);
   }
 
@@ -241,5 +242,5 @@ export class Suspects {
 }
 
 function deadLetter({ lineage }: Delivered): OutcomeError {
-  return new OutcomeError({ type: 'dead', reason: `command-set-aside: ${explainSettingAside(lineage.causationid)}` });
+  return new OutcomeError({ type: 'dead', reason: `${SET_ASIDE}: ${explainSettingAside(lineage.causationid)}` });
 }

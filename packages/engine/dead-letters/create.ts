@@ -12,6 +12,7 @@ import { SUPERSEDED } from './describe.ts';
 import { giveUp } from './give-up.ts';
 import { reportOn } from './reports.ts';
 import { deadLetterProblems, deadLetterRoutes, MAX_READ, type DeadLetterPorts } from './routes.ts';
+import { forgetSetAside } from './set-aside.ts';
 
 const SWEEP_INTERVAL_MS = 30_000;
 /** Each dead letter that a sweep has read delays the next sweep by this much, since a broker moves each to show it. */
@@ -37,6 +38,7 @@ export function createDeadLetters(
     runtime,
     archive: new Archive(store, tasks as Required<Tasks>, runtime),
     giveUp: (commands) => giveUp({ contract: declared.contract, runtime, store }, commands),
+    forgetSetAside: (letters) => forgetSetAside({ runtime, store }, letters),
     reportOn: (command) => reportOn(command, store, sagaDirectory),
   };
   const queues = needs.handles.filter(hasOwnQueue).map(({ queue }) => queue);

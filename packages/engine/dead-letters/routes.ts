@@ -22,6 +22,7 @@ export interface DeadLetterPorts {
   runtime: ServiceRuntime;
   archive: Archive;
   giveUp(commands: Envelope[]): Promise<void>;
+  forgetSetAside(letters: DeadLetter[]): Promise<void>;
   reportOn(command: { id: string; undoes?: string }): Promise<CommandReport>;
 }
 
@@ -116,7 +117,10 @@ export function deadLetterRoutes(service: string, ports: DeadLetterPorts): Route
         // A command is not given up while the operator keeps another copy of it, perhaps for a redrive.
         const kept = new Set(others.map(({ envelope }) => envelope.id));
         const commands = chosen.map(({ letter }) => letter.envelope).filter(({ id }) => !kept.has(id));
-        const count = await ports.archive.add('byHand', queue, chosen, () => ports.giveUp(commands));
+        const count = await ports.archive.add('byHand', queue, chosen, async () => {
+          await ports.giveUp(commands);
+          await ports.forgetSetAside(chosen.map(({ letter }) => letter));
+        });
         ports.runtime.logger.info(
           { queue, letters: count, by, reason, ...traceFields(traceparent) },
           'dead letters were archived',
