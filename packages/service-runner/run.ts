@@ -125,7 +125,7 @@ function createComponents<M extends RunnableService>({
   registerActivity(runtime.metrics, () => state === 'up');
   const started = new AbortController();
   let service: M | undefined;
-  let drainEndsAt: number | undefined;
+  let drainEndsAt = Infinity;
   let limited: LimitedHandler | undefined;
   const readiness = new Readiness(
     { unreadyReasons: () => (state === 'up' && service ? service.unreadyReasons() : Promise.resolve([state])) },
@@ -191,8 +191,7 @@ function createComponents<M extends RunnableService>({
         handler = withInjectedErrors(service.handler ?? limited?.handler ?? handler);
       },
       async stop() {
-        const usedMs = drainEndsAt === undefined ? 0 : clock.elapsed() - drainEndsAt;
-        await service?.finishCalls?.(timeForCalls(settings.STOP_WITHIN_MS, usedMs));
+        await service?.finishCalls?.(timeForCalls(settings.STOP_WITHIN_MS, clock.elapsed() - drainEndsAt));
         await service?.stop().finally(() => resources.close());
       },
     },

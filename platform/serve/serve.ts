@@ -63,7 +63,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
     closing.push(() => admin?.stop());
     const running = await runSystem({ system, env, tokens, logger, metrics, signal, collect: console?.collect });
     own.running = running;
-    closing.push(() => running.stop(Math.max(0, clock.elapsed() - drainEndsAt)));
+    closing.push(() => running.stop(clock.elapsed() - drainEndsAt));
     if (signal.aborted) return;
     const front = frontOf(
       running,
