@@ -67,6 +67,20 @@ describe('a command that its saga keeps sending', () => {
     expect(bed.calls).toHaveLength(20);
   });
 
+  test('has one call at a time if it is an undo, too', async () => {
+    const declared = service(carrier, [
+      worker(carrier.Ship, { run: (data) => pass(1_000).then(() => carrier.Shipped(data)) }),
+      worker(carrier.Recall, { run: (data) => bed.callProvider(data).then(() => carrier.Recalled(data)) }),
+    ]);
+    await startTwo(declared);
+    bed.takesMs = 5 * MINUTE;
+    await bed.place(10);
+    await pass(500);
+    for (let n = 0; n < 10; n += 1) await bed.cancel(`o${n}`);
+    await expectEnd(declared, { cancelled: 10 }, 6 * MINUTE);
+    expect(bed.calls).toHaveLength(10);
+  });
+
   test('becomes one dead letter after its declared attempts, and each resend is one more try', async () => {
     const declared = bed.carrierService({ retries: { attempts: 3 } });
     await startTwo(declared);

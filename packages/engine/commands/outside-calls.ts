@@ -6,6 +6,7 @@ import type { Execution, ExecutionContext } from '@tradewind/declaration/command
 import type { Delivered, DispatchContext } from './delivered.ts';
 import { recordBegun, withoutRunner, type Receipt } from './receipt.ts';
 import type { StoredReceipt } from './receipt-store.ts';
+import { recordIfSlow } from './slow-undos.ts';
 
 /**
  * Calls a worker, and records in the receipt when the call begins and when it has ended.
@@ -17,7 +18,7 @@ export async function callWorker(service: DispatchContext, delivered: Delivered,
   // A hand-written executor may have no effect outside, and then needs no such record.
   if (!executor.actsOutside) return { stored: found, execution: await executor.execute(command, context) };
   const stored = compensation || executed || found === begun ? found : await begin(service, delivered, found);
-  const execution = executed ?? (await run(service, delivered, stored.receipt, context));
+  const execution = executed ?? (await (compensation ? runUndo : run)(service, delivered, stored.receipt, context));
   if (execution.refusal && !compensation) await checkRefusalIsFinal(service, delivered, stored);
   return { stored, execution };
 }
@@ -45,6 +46,18 @@ function begin(
   const { calls, context } = service;
   const runner = { process: calls.process, at: context.runtime.clock.now(), isConfined: executor.isConfined?.(), by };
   return service.receipts.save(receiptId, stored, recordBegun(stored.receipt, wire, runner));
+}
+
+/** The answer of a compensation takes its process off the receipt, and so must its failure. */
+async function runUndo(...given: Parameters<typeof run>): Promise<Execution> {
+  const [service, { receiptId }] = given;
+  const end = recordIfSlow(service, receiptId);
+  try {
+    return await run(...given).finally(end);
+  } catch (error) {
+    if (await end()) await recordEnd(service, receiptId);
+    throw error;
+  }
 }
 
 async function run(
