@@ -74,11 +74,11 @@ describe('a command that its saga keeps sending', () => {
     ]);
     await startTwo(declared);
     bed.takesMs = 5 * MINUTE;
-    await bed.place(10);
+    await bed.place(20);
     await pass(500);
-    for (let n = 0; n < 10; n += 1) await bed.cancel(`o${n}`);
-    await expectEnd(declared, { cancelled: 10 }, 6 * MINUTE);
-    expect(bed.calls).toHaveLength(10);
+    for (let n = 0; n < 20; n += 1) await bed.cancel(`o${n}`);
+    await expectEnd(declared, { cancelled: 20 }, 6 * MINUTE);
+    expect(bed.calls).toHaveLength(20);
   });
 
   test('becomes one dead letter after its declared attempts, and each resend is one more try', async () => {
