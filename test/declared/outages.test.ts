@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { handler } from '@tradewind/declaration/parts/handler.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { programErrors } from '@tradewind/engine/programs/errors.ts';
+import { readAnswer, toRequest } from '@tradewind/engine/programs/messages.ts';
 import { RetryAfter, service, worker } from 'tradewind';
 import type { Replica } from '../system-test-bed.ts';
 import { billingService, carrier, CarrierBed, ordersService } from './carrier/bed.ts';
@@ -133,12 +133,20 @@ describe('a command that its saga keeps sending', () => {
 });
 
 describe('with the defaults 0.8', () => {
-  const unreachable = () => programErrors.error('program-unavailable', 'the carrier answers 503');
+  const errorOfProgram = (status: number) => {
+    try {
+      readAnswer(toRequest('/commands', {}, 'secret'), { status, headers: {}, body: Buffer.from('') }, 'secret');
+    } catch (error) {
+      return error as Error;
+    }
+    throw new Error(`the status ${status} was taken for an answer`);
+  };
 
   test.each<[string, () => DeclaredService, (() => Error) | undefined]>([
     ['a worker', () => bed.carrierService(), undefined],
     ['a worker with limits', () => bed.carrierService({ limits: { atOnce: 5 } }), undefined],
-    ["a remote service's program", () => bed.carrierService(), unreachable],
+    ['a program that answers 503', () => bed.carrierService(), () => errorOfProgram(503)],
+    ['a program that answers 502', () => bed.carrierService(), () => errorOfProgram(502)],
     ['a hand-written handler', handWritten, undefined],
   ])(
     'the provider of %s gets probes in turn while it is down, and all sagas end after it',
@@ -157,7 +165,7 @@ describe('with the defaults 0.8', () => {
       const { waiting, dead } = await bed.depthOf();
       expect(dead).toBe(0);
       expect(waiting).toBeLessThan(110);
-      expect(await stateOf(replica)).toMatchObject({ status: 'probing', lastError: expect.stringContaining('503') });
+      expect(await stateOf(replica)).toMatchObject({ status: 'probing', lastError: expect.stringMatching(/50[23]/) });
       expect(await replica.metrics.metrics()).toContain('worker_state{worker="carrier.ship",state="probing"} 1');
       expect(bed.warnings.filter((each) => each.includes('in a row'))).toHaveLength(1);
       bed.comeBack();

@@ -17,6 +17,7 @@ import { Refusal } from '@tradewind/messages/decider.ts';
 import { CONTENT_TYPE } from '@tradewind/messages/envelope.ts';
 import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import { z } from 'zod';
+import { RetryAfterOutage } from '../workers/errors.ts';
 import { fitTo, fromDialect } from './dialects.ts';
 import { programErrors } from './errors.ts';
 import { reasonIn } from './reason.ts';
@@ -80,8 +81,9 @@ function checkStatus(path: string, { status, headers, body }: HttpResponse, find
   if (status === 200 || status === 201) return;
   const told = `the program answers POST ${path} with ${status}`;
   const explained = [told, reasonIn(body, findPersonal())].filter(Boolean).join(': ');
+  const Wait = status === 503 ? RetryAfterOutage : RetryAfter;
   if (LATER.includes(status))
-    throw Object.assign(new RetryAfter(headers['retry-after'] ?? '1s', { cause: new Error(told) }), {
+    throw Object.assign(new Wait(headers['retry-after'] ?? '1s', { cause: new Error(told) }), {
       message: explained,
     });
   if (status === 401) throw programErrors.error('program-unavailable', `${told}: give both sides the same secret`);

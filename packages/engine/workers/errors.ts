@@ -1,3 +1,4 @@
+import { RetryAfter } from '@tradewind/declaration/workers/retries.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
 
@@ -19,3 +20,6 @@ export function afterEffect(error: unknown): unknown {
 export function isAfterEffect(error: unknown): boolean {
   return AFTER_EFFECT in asRecord(error);
 }
+
+/** A wait that a provider asks for because it is down, and not because it is busy with this command or this caller. */
+export class RetryAfterOutage extends RetryAfter {}

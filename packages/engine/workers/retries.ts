@@ -5,6 +5,7 @@ import { DEFAULT_RETRY, type RetryPolicy } from '@tradewind/tasks/port.ts';
 import { retryDelay } from '@tradewind/tasks/routing.ts';
 import { LONGEST_WAIT_MS, RetryAfter } from '@tradewind/declaration/workers/retries.ts';
 import { isSentOnce } from '../commands/senders.ts';
+import { RetryAfterOutage } from './errors.ts';
 
 /** An outside that asks for no wait at all must not be called in a tight loop. */
 const SHORTEST_WAIT_MS = 100;
@@ -117,6 +118,7 @@ export function withPatience(cause: unknown, { id, time }: Copy, now: number, ra
 export function blamesProvider(cause: unknown): boolean {
   const outcome = outcomeOfError(cause);
   if (outcome.type !== 'retry' || outcome.postponed) return false;
+  if (cause instanceof RetryAfterOutage) return true;
   return !OWN_FAILURE.test(outcome.reason) && Number.isNaN(askedWaitOf(cause, 0));
 }
 
