@@ -134,6 +134,7 @@ test('an order that is short is refused at the first look, though others buy the
       ...store,
       async findLevels(wanted) {
         const found = await store.findLevels(wanted);
+        if (!wanted.includes(streamName.product('tea'))) return found;
         const bought = { name: streamName.product('tea'), expected: 'any' as const, free: -1, held: 1 };
         if (othersBuy) await store.append([], { levels: [bought] });
         return found;
@@ -158,6 +159,7 @@ test('an order is not refused for want of units that arrive at that moment', asy
       ...store,
       async findLevels(wanted) {
         const found = await store.findLevels(wanted);
+        if (!wanted.includes(streamName.product('tea'))) return found;
         const arrives = { name: streamName.product('tea'), expected: 'any' as const, free: 20 };
         if (isLate) await store.append([], { levels: [arrives] });
         isLate = false;

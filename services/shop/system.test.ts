@@ -59,6 +59,11 @@ const addedRoutes: PublicRoute[] = [
     { method: 'GET', path: `/dead-letters/${service}/archive`, service },
     { method: 'POST', path: `/dead-letters/${service}/archive`, service },
   ]),
+  ...['customers', 'inventory', 'payments'].flatMap((service): PublicRoute[] => [
+    { method: 'GET', path: `/worker-states/${service}`, service },
+    { method: 'POST', path: `/worker-states/${service}/pause`, service },
+    { method: 'POST', path: `/worker-states/${service}/resume`, service },
+  ]),
   { method: 'PATCH', path: '/products/{productId}', service: 'inventory', idempotent: true },
   { method: 'POST', path: '/products/{productId}/write-offs', service: 'inventory', idempotent: true },
   { method: 'GET', path: '/personal-data/customers/events', service: 'customers', priority: -1 },
