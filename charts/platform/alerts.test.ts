@@ -191,6 +191,24 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     { '26m': ['TradewindSagaOverdue warning'], '44m': [] },
   ],
   [
+    'commands time out, and so do waits for an event',
+    {
+      ...busy,
+      [`sagas_timed_out_total{${ofPod('orders')}, saga="saga", step="take-payment", waits_for="answer"}`]: '0x4 3x240',
+      [`sagas_timed_out_total{${ofPod('orders')}, saga="saga", step="paid", waits_for="event"}`]: '0+1x250',
+    },
+    { '8m': [], '14m': ['TradewindSagasTimeOut warning'], '44m': [] },
+  ],
+  [
+    'a provider is down, and a worker stays paused',
+    {
+      ...busy,
+      [`worker_state{${ofPod('payments')}, worker="payments.take-payment", state="probing"}`]: meanwhile(0, 1),
+      [`worker_state{${ofPod('payments')}, worker="payments.refund-payment", state="paused"}`]: meanwhile(0, 1),
+    },
+    { '14m': [], '26m': ['TradewindProviderDown warning', 'TradewindWorkerPaused warning'], '44m': [] },
+  ],
+  [
     'a canary is aborted',
     {
       ...busy,

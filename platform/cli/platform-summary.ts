@@ -9,13 +9,14 @@ import { formatNeed } from './commands/sagas/format.ts';
 import { formatNumber } from './number-format.ts';
 import { formatPostgres, listPostgresTroubles, type PostgresSummary } from './postgres-summary.ts';
 import { formatProcessReports, type ServiceProcessReport } from './process-reports.ts';
+import { formatDelays, listDelayTroubles, type Delays } from './saga-delays.ts';
 import { formatFields, formatTable } from './table.ts';
 
 /** An outbox whose oldest row is older than this counts as trouble, as it does for the alert. */
 const OUTBOX_LATE_SECONDS = 60;
 
 /** The data that `tradewind status` prints. The fields of a component that does not answer are missing. */
-export interface PlatformSummary extends Partners {
+export interface PlatformSummary extends Partners, Delays {
   gateway?: string;
   /** The process id, if the platform runs on this machine. */
   pid?: number;
@@ -103,6 +104,7 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     ...(releases ? [formatReleases(releases)] : []),
     ...(postgres ? [formatPostgres(postgres, now)] : []),
     ...(services ? [formatTable(['SERVICE', 'STATE'], Object.entries(services))] : []),
+    ...formatDelays(summary, now),
     ...(queues ? [formatQueues(queues)] : []),
     ...(groups ? [formatGroups(groups)] : []),
     ...(processes ? [formatProcessReports(processes, now)] : []),
@@ -179,6 +181,7 @@ function formatVerdict(summary: PlatformSummary, now: number): string {
       ...(releases ? describeMissing(missing) : describePartners({ missing })),
       ...describeGaps(summary, true),
       ...postgres.flatMap((each) => listPostgresTroubles(each, now)),
+      ...listDelayTroubles(summary, now),
       ...listTroubles(summary),
     ],
   ];

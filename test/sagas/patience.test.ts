@@ -95,3 +95,26 @@ test('patient sagas that wait their turn at a slow worker are all confirmed', as
   await bed.clock.sleep(60_000);
   await expectLedgerToHold(bed, baking, selling);
 });
+
+test('people are told what sagas wait for, and how many have timed out', async () => {
+  const { baking, selling } = bakery({ defaults: '0.8', step: { timeout: '1m', attempts: 1 } });
+  await (await bed.start(baking)).stop();
+  let pod = await bed.start(selling);
+  const [since, read] = [new Date(bed.clock.now()).toISOString(), () => bed.request(pod, 'GET /sagas/order?limit=0')];
+  for (const cakeId of ['a', 'b']) await bed.request(pod, 'POST /cakes', { body: { cakeId } });
+  await bed.clock.sleep(30_000);
+  await bed.request(pod, 'POST /cakes', { body: { cakeId: 'c' } });
+  expect((await read()).body).toMatchObject({
+    waiting: [{ step: 'bake', for: 'answer', message: 'kitchen.Bake', sagas: 3, since }],
+    timedOut: [],
+  });
+  await bed.clock.sleep(30_500);
+  expect(await pod.metrics.metrics()).toContain('sagas_timed_out_total{saga="order",step="bake",waits_for="answer"} 2');
+  expect(bed.warnings).toContain('the order a has timed out, and is cancelled (bake: no answer to one attempt)');
+  await pod.stop();
+  pod = await bed.start(selling);
+  await bed.clock.sleep(32_000);
+  expect((await read()).body).toMatchObject({ waiting: [], timedOut: [{ step: 'bake', for: 'answer', sagas: 3 }] });
+  await bed.start(baking);
+  await expectLedgerToHold(bed, baking, selling);
+});

@@ -76,5 +76,24 @@ export const sagas = dashboard({
         queries: { '{{step}}': shared(['step'], 'sagas_overdue') },
       },
     ],
+    'Given up and held': [
+      {
+        title: 'Timed out',
+        about:
+          "Sagas a second that a step's limit has cancelled. A step that waited for an answer had a service that was away or slow.",
+        unit: 'ops',
+        queries: {
+          '{{saga}}: {{step}} {{waits_for}}': `sum by (saga, step, waits_for) (${rate('sagas_timed_out_total')})`,
+        },
+      },
+      {
+        title: 'Workers that are held',
+        about: '1 while a worker is paused, or probes a provider that is down: `tradewind workers list`.',
+        unit: 'short',
+        queries: {
+          '{{worker}} {{state}}': `max by (worker, state) (${select('worker_state', 'state!="running"')}) or on () vector(0)`,
+        },
+      },
+    ],
   },
 });

@@ -36,7 +36,24 @@
     unless on (step) max by (step) (sagas_in_progress{ {{- $here }}, waits_for="operator"}) > 0
   for: 1m
   labels: { severity: warning }
-  annotations: { summary: "A saga has waited for {{ "{{ $labels.step }}" }} for {{ "{{ $value | humanizeDuration }}" }}" }
+  annotations:
+    summary: >-
+      A saga has waited for {{ "{{ $labels.step }}" }} for {{ "{{ $value | humanizeDuration }}" }}
+      {{ "{{-" }} with printf `max(sagas_in_progress{ {{- $here }}, step=%q, waits_for="answer"})` $labels.step | query {{ "}}" }}. Sagas at that step: {{ "{{ . | first | value }}{{ end }}" }}
+- alert: TradewindSagasTimeOut
+  expr: sum by (saga, step) (increase(sagas_timed_out_total{ {{- $here }}, waits_for="answer"}[15m])) > 0
+  labels: { severity: warning }
+  annotations: { summary: "About {{ "{{ $value | printf `%.0f` }}" }} of the saga {{ "{{ $labels.saga }}" }} were cancelled in 15 minutes, since {{ "{{ $labels.step }}" }} had no answer in time" }
+- alert: TradewindProviderDown
+  expr: max by (worker) (worker_state{ {{- $here }}, state="probing"}) > 0
+  for: 5m
+  labels: { severity: warning }
+  annotations: { summary: "The calls of {{ "{{ $labels.worker }}" }} fail, and its commands wait: tradewind workers list" }
+- alert: TradewindWorkerPaused
+  expr: max by (worker) (worker_state{ {{- $here }}, state="paused"}) > 0
+  for: 15m
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.worker }}" }} is still paused: tradewind workers list" }
 - alert: TradewindSagaParked
   expr: increase(sagas_parked_total{ {{- $here }}}[15m]) > 0
   labels: { severity: warning }

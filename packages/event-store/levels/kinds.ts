@@ -39,6 +39,7 @@ export const LEVEL_KINDS = {
   workerShares: { name: 'limits:', schema: 'Share[]', tenant: 'in-data', lives: 'with-processes' },
   slowCalls: { name: 'slow-calls', schema: 'SlowCalls', tenant: 'in-data', lives: 'with-processes' },
   roster: { name: 'sagas:roster', schema: 'Roster', tenant: 'none', lives: 'with-processes', isWrittenAtStart: true },
+  sagaTimeouts: { name: 'sagas:timeouts:', schema: 'Timeouts', tenant: 'none', lives: 'for-good' },
   tenantsDeleted: { name: 'store:deleted:tenants', schema: 'object', tenant: 'none', lives: 'for-good' },
   owner: { name: 'store:owner', schema: 'Owner', tenant: 'none', lives: 'for-good', isWrittenAtStart: true },
   history: { name: 'store:declaration', schema: 'History', tenant: 'none', lives: 'for-good', isWrittenAtStart: true },

@@ -6,6 +6,7 @@ import { endedByHand } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
 import type { Sagas } from '../runtime/sagas.ts';
+import { timeoutLevels } from '../runtime/timeouts.ts';
 import { countNeeds, isNudge, findTimer, type TimerData } from '../runtime/timer.ts';
 import { matches } from './filter.ts';
 import { summarise, traceOf, type Moment } from './history.ts';
@@ -18,7 +19,7 @@ import {
   type SagaSummary,
 } from './schemas.ts';
 import { progressOf } from './progress.ts';
-import { mendableOf, needOf, waitsOf, type SeenTimer } from './waits.ts';
+import { kindOfWait, mendableOf, needOf, waitingAt, waitsOf, type SeenTimer } from './waits.ts';
 
 /** The most open sagas that are read for one response. They are found by their timers, since each has one. */
 const MAX_OPEN = 10_000;
@@ -90,6 +91,8 @@ export class SagaInspector {
       counts: { running: 0, completing: 0, compensating: 0, 'compensation-failed': 0, ...countBy(open, 'state') },
       needOperator: open.filter(isMarked).length,
       atSteps: countBy(open, 'step'),
+      waiting: waitingAt(open, definition.steps),
+      timedOut: await this.#listTimedOut(),
       complete: timers.length < MAX_OPEN,
       ...(query.countEnded && { ended: await this.#countEnded() }),
       ...(await (isOpen ? this.#listOpen(open, query) : this.#listById(open, query))),
@@ -155,6 +158,14 @@ export class SagaInspector {
       searched += this.#openAmong(timers).length;
     }
     return { found, next: { id, since: 0 }, progress: { searched, ...(!after && { of: await this.#countOpen() }) } };
+  }
+
+  async #listTimedOut(): Promise<SagaList['timedOut']> {
+    const { name, steps } = this.#sagas.definition;
+    const { data } = await timeoutLevels.read(this.#store, name);
+    return Object.entries(data).map(([step, { sagas, lastAt }]) => {
+      return { step, for: kindOfWait(steps.get(step)).for, sagas, lastAt: new Date(lastAt).toISOString() };
+    });
   }
 
   async #countOpen(): Promise<number> {

@@ -73,6 +73,16 @@ export const listSchema = z
     counts: z.record(z.enum(openStates), count),
     needOperator: count.optional().meta({ description: 'The open sagas that have `needsOperator`, in any state.' }),
     atSteps: z.record(z.string(), count).meta({ description: 'Open sagas, by the first step that they are at.' }),
+    waiting: z
+      .array(waitSchema.pick({ step: true, for: true, message: true }).extend({ sagas: count, since: instant }))
+      .optional()
+      .meta({ description: 'What the sagas at each step wait for, and since when the oldest has.' }),
+    timedOut: z
+      .array(waitSchema.pick({ step: true, for: true }).extend({ sagas: count, lastAt: instant }))
+      .optional()
+      .meta({
+        description: 'The sagas that a timeout has cancelled, by step. Releases before 0.8.0 have counted none.',
+      }),
     complete: z.boolean().meta({ description: 'False where more may be open than are counted.' }),
     ended: z.strictObject({ confirmed: count, cancelled: count, complete: z.boolean() }).optional(),
     sagas: z.array(summarySchema),

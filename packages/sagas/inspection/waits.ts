@@ -6,7 +6,7 @@ import { findStep } from '../find-step.ts';
 import { possibleAnswersOf } from '../mending/answers.ts';
 import { answersTo } from '../needs.ts';
 import type { AwaitedStep, TimerData } from '../runtime/timer.ts';
-import type { SagaStory, SagaSummary, Wait } from './schemas.ts';
+import type { SagaList, SagaStory, SagaSummary, Wait } from './schemas.ts';
 
 /** The data of a saga's timer. `isLate` is set if the timer has long been due, since its handling fails. */
 export type SeenTimer = TimerData & { isLate?: boolean };
@@ -38,6 +38,30 @@ export function waitsOf(
       ...reasonOf(declared, attempt + resent, dueAt === undefined ? {} : { until: new Date(dueAt).toISOString() }),
     };
   });
+}
+
+/** Sums up the open sagas by the first step that they are at, beginning with the longest wait. */
+export function waitingAt(
+  open: { step: string; state: string; since: number }[],
+  steps: SagaDefinition['steps'],
+): NonNullable<SagaList['waiting']> {
+  const hasFailed = ({ state }: (typeof open)[number]) => state === 'compensation-failed';
+  const byAge = open.filter(({ step }) => step !== '').toSorted((a, b) => a.since - b.since);
+  return [...Map.groupBy(byAge, (each) => `${each.step} ${hasFailed(each)}`).values()].flatMap((all) =>
+    all.slice(0, 1).map((oldest) => ({
+      step: oldest.step,
+      ...(hasFailed(oldest) ? { for: 'operator' as const } : kindOfWait(findStep(steps, oldest.step))),
+      sagas: all.length,
+      since: new Date(oldest.since).toISOString(),
+    })),
+  );
+}
+
+/** Says what any saga waits for at a step. */
+export function kindOfWait(step: StepDefinition | undefined): Pick<Wait, 'for' | 'message'> {
+  if (step?.kind === 'child' || step?.kind === 'parent') return { for: step.kind };
+  const { for: what, message } = reasonOf(step, 1, {});
+  return { for: what, ...(message !== undefined && { message }) };
 }
 
 function findAwaited({ awaited }: TimerData, { step, attempt }: PendingStep): Partial<AwaitedStep> {

@@ -96,7 +96,13 @@ export class SagaChanges {
         concluded?.committed();
         this.#handOver(cancellations);
         const answered = timers.learn(id, input, before.state, result);
-        count(result.events, { before: before.state, after: result.after, answered, traceparent: cause.traceparent });
+        count(result.events, {
+          id,
+          before: before.state,
+          after: result.after,
+          answered,
+          traceparent: cause.traceparent,
+        });
         if (result.conclusion) context.wakeup?.wake(outcomeChannel(context.contract.service, before.stream));
         this.#reportFailure(result, occasion);
       },

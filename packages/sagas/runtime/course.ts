@@ -10,6 +10,7 @@ const BUCKETS = [0.005, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10, 60, 600];
 
 /** A committed transition of a saga. */
 export interface Move {
+  id: string;
   before: SagaState;
   after: SagaState;
   /** The step whose answer caused the transition, if this process knows when its command was sent. */

@@ -13,6 +13,7 @@ import { createSagaMetrics, registerOverdueSagas, registerSagaProgress } from '.
 import { Presence } from './presence.ts';
 import { Sagas } from './sagas.ts';
 import { sagaSettings } from './settings.ts';
+import { TimeoutReports } from './timeouts.ts';
 import { startTimerPoller } from './timer-poller.ts';
 import { longestTimeoutOf } from './timer.ts';
 
@@ -35,6 +36,7 @@ export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
   );
   const countEvents = createSagaMetrics(runtime.metrics, steps);
   const reporterOf = reportCourse(runtime);
+  const timeouts = new TimeoutReports(context, definitions);
   const readCensus = createCensus(store, runtime.clock);
   registerSagaProgress(runtime, steps, readCensus);
   registerOverdueSagas(runtime, steps, readCensus);
@@ -52,6 +54,7 @@ export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
           count(events, move) {
             countEvents(events);
             report(move);
+            timeouts.note(definition, events, move);
           },
           stepTimeoutMs,
           reminderMs,
@@ -62,7 +65,7 @@ export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
       },
       addSchedule: (name, handle) => void schedules.set(name, handle),
     },
-    start: async () => [await presence.start(), startTimers(context, all, schedules)],
+    start: async () => [{ stop: () => timeouts.save() }, await presence.start(), startTimers(context, all, schedules)],
   };
 }
 

@@ -1,5 +1,6 @@
 import { partnersOf, type Partners } from '@tradewind/declaration/system/partners.ts';
 import type { Grace } from '@tradewind/engine/retention/grace.ts';
+import type { WorkerReport } from '@tradewind/engine/workers/schemas.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { readHealth } from '@tradewind/kubernetes/postgres/health.ts';
 import { readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
@@ -26,6 +27,7 @@ import {
 import { summarizePostgres } from '../postgres-summary.ts';
 import { readProcessReports } from '../process-reports.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
+import { toDelays } from '../saga-delays.ts';
 import { fetchRoutes } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
 import { resolveTarget, type PlatformTarget } from '../target.ts';
@@ -38,7 +40,7 @@ export function status(program: Command, context: CommandContext): void {
   addCommand(program, 'status', {
     summary: 'show whether the services are ready, with queue depths and consumer lag',
     description:
-      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), queue depths, consumer lag, and the state of each process. In a cluster it shows all releases of the namespace, and the age of the last backup. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
+      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), what sagas wait for and how many have timed out, queue depths, consumer lag, and the state of each process. In a cluster it shows all releases of the namespace, and the age of the last backup. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
     examples: ['status', 'status --json | jq .services', 'status && echo all ready'],
     exits: { 0: 'every service is ready', 1: 'a service is not ready' },
   }).action((_: object, command: Command) => {
@@ -81,10 +83,12 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
     command,
     context,
     async (api) => {
-      const [services, counts, needOperator = [], sources = [], pendingRetention, gaps] = await Promise.all([
+      const lists = readSagaLists(api).catch(() => []);
+      const [services, counts, needOperator = [], workers, sources = [], pendingRetention, gaps] = await Promise.all([
         fetchReadiness(api),
         describeCounts(api, place, context),
-        findNeeds(api).catch(() => undefined),
+        lists.then((all) => findNeeds(api, all)).catch(() => undefined),
+        fetchWorkers(api).catch(() => []),
         fetchSources(api).catch(() => undefined),
         fetchPendingRetention(api).catch(() => undefined),
         fetchGaps(api).catch(() => []),
@@ -96,6 +100,7 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
         ...counts,
         ...(await findPartners(place, context)),
         ...(needOperator.length > 0 && { needOperator }),
+        ...toDelays(await lists, workers),
         ...(sources.length > 0 && { sources }),
         ...(pendingRetention && { pendingRetention }),
         ...(gaps.length > 0 && { gaps }),
@@ -178,11 +183,26 @@ async function countOpenSagas(api: OperatorApi): Promise<PlatformSummary['openSa
   return Object.fromEntries(await Promise.all(counted));
 }
 
-/** Counts the sagas of each kind that need an operator, and says why the one that has waited longest does. */
-async function findNeeds(api: OperatorApi): Promise<PlatformSummary['needOperator']> {
+/** Reads the counts of each kind of saga whose service answers, with the saga that has needed an operator longest. */
+async function readSagaLists(api: OperatorApi): Promise<SagaList[]> {
   const found = partsIn(await fetchRoutes(api)).sagas.map(async (saga) => {
     const { status, body } = await api.send({ method: 'GET', path: `/sagas/${saga}?needsOperator=true&limit=1` });
-    const { needOperator: count = 0, sagas: [oldest] = [] } = status === 200 ? (body as SagaList) : {};
+    return status === 200 ? [body as SagaList] : [];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+async function fetchWorkers(api: OperatorApi): Promise<WorkerReport[]> {
+  const found = partsIn(await fetchRoutes(api)).withWorkers.map(async (service) => {
+    const { status, body } = await api.send({ method: 'GET', path: `/worker-states/${service}` });
+    return status === 200 ? (body as { workers: WorkerReport[] }).workers : [];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+/** Counts the sagas of each kind that need an operator, and says why the one that has waited longest does. */
+async function findNeeds(api: OperatorApi, lists: SagaList[]): Promise<PlatformSummary['needOperator']> {
+  const found = lists.map(async ({ name: saga, needOperator: count = 0, sagas: [oldest] }) => {
     if (!oldest) return [];
     const told = await withLastErrors(api, oldest);
     const why = (told.failure ?? told.lastErrors) ? formatWhy(told) : undefined;

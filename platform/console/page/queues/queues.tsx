@@ -5,8 +5,9 @@ import { Badge, Panel, ServiceLink } from '../parts/layout.tsx';
 import { Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 import { SagaLinks } from '../sagas/links.tsx';
+import { Workers } from './workers.tsx';
 
-/** The page with the workers that hang, the depth of each queue, the lag of each consumer group, and the rows in each outbox. */
+/** The page with the workers that hang, the depth of each queue, the state of each worker, the lag of each consumer group, and the rows in each outbox. */
 export function QueuesPage() {
   const { status } = usePlatform();
   return (
@@ -44,6 +45,7 @@ export function QueuesPage() {
           empty="No service handles commands."
         />
       </Panel>
+      <Workers />
       <div class="columns">
         <Panel title="Consumer groups" aside="Readers of the log">
           <Table

@@ -10,6 +10,7 @@ import { Empty, Failure, Panel, ServiceLink, Tabs, Unknown } from '../parts/layo
 import { Pager, Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
+import { Delays } from './delays.tsx';
 import { Flow, type Mark } from './flow.tsx';
 import { Intervene } from './intervene.tsx';
 import { OneSaga } from './one-saga.tsx';
@@ -86,6 +87,7 @@ function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }
           outcomes={{ confirmed: endedMark('good', ended?.confirmed), cancelled: endedMark('quiet', ended?.cancelled) }}
         />
       </Panel>
+      <Delays list={open} />
       <Search name={name} open={open} query={query} />
     </>
   );
