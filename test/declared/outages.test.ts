@@ -3,9 +3,9 @@ import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { handler } from '@tradewind/declaration/parts/handler.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { readAnswer, toRequest } from '@tradewind/engine/programs/messages.ts';
-import { RetryAfter, service, worker } from 'tradewind';
+import { contract, on, RetryAfter, service, worker } from 'tradewind';
 import type { Replica } from '../system-test-bed.ts';
-import { billingService, carrier, CarrierBed, ordersService } from './carrier/bed.ts';
+import { billingService, carrier, CarrierBed, order, orders, ordersService } from './carrier/bed.ts';
 import { expectLedgerToHold } from './endings.ts';
 
 const MINUTE = 60_000;
@@ -251,6 +251,27 @@ describe('a reaction whose provider is down', () => {
     expect(await depth()).toEqual({ waiting: 1, dead: 0 });
     await pass(75 * MINUTE);
     expect(await depth()).toEqual({ waiting: 0, dead: 1 });
+  });
+
+  test('is tried for a day by a hand-written handler too', async () => {
+    const mails = contract('mails', { commands: { Tell: order } });
+    const tell = handler([mails.Tell], {
+      create:
+        () =>
+        ({ data }) =>
+          bed.callProvider(data),
+    });
+    const declared = service(mails, [tell, on(orders.Placed, { from: 'beginning' }).send(mails.Tell)]);
+    await start(declared);
+    await pass(MINUTE);
+    await bed.stop();
+    await pass(24 * HOUR - 10 * MINUTE);
+    await bed.open();
+    await bed.startWith(declared);
+    await pass(8 * MINUTE);
+    expect(await bed.depthOf('mails.tell')).toEqual({ waiting: 1, dead: 0 });
+    await pass(6 * MINUTE);
+    expect(await bed.depthOf('mails.tell')).toEqual({ waiting: 0, dead: 1 });
   });
 
   test('runs once the provider is back', async () => {

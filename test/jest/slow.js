@@ -30,6 +30,7 @@ export const SLOW = [
   'test/declared/limits',
   'test/declared/live',
   'test/declared/moves',
+  'test/declared/outages',
   'test/declared/types',
   'test/declared/unchanged-parts',
   'test/explore/',

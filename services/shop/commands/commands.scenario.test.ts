@@ -345,6 +345,15 @@ test('a read model is rebuilt while its orders stay readable, and there is a way
   await until(async () => (await tradewind('projections', 'list')).out.includes(' done '));
 });
 
+test('a worker is paused, listed with who paused it and why, and resumed', async () => {
+  const worker = commandQueues.RefundPayment;
+  expect(await json('workers', 'pause', worker, '--reason', 'audit')).toMatchObject({ worker, status: 'paused' });
+  expect(await tradewind('workers', 'list')).toEqual(
+    done(expect.stringMatching(new RegExp(`\n${worker} +paused .* operator\\S* +audit`))),
+  );
+  expect(await tradewind('workers', 'resume', worker)).toEqual(done(`${worker} is running`));
+});
+
 test('a dead letter is listed, shown and put back', async () => {
   const queue = commandQueues.ReserveCredit;
   const brokers = await openBrokers({ topology: 'embedded', databases: running.databases });
@@ -559,6 +568,7 @@ const wrong: [string, string[], RegExp][] = [
   ['a delivery of nothing', ['products', 'receive', 'p-1', '0'], /from 1 to/],
   ['a delivery of an unknown product', ['products', 'receive', 'p-nowhere', '1'], /product-unknown/],
   ['a projection that there is not', ['projections', 'rebuild', 'nothing'], /order-history/],
+  ['a worker of an unknown service', ['workers', 'pause', 'nowhere.send'], /no service has the worker nowhere.send/],
   ['an unknown queue', ['dead-letters', 'list', '--queue', 'nowhere'], /nowhere/],
   ['an unknown dead letter', ['dead-letters', 'show', commandQueues.ReserveCredit, '12'], /no dead letter 12/],
   [

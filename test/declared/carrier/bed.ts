@@ -8,7 +8,7 @@ import { SystemTestBed, type Replica } from '../../system-test-bed.ts';
 
 const POLL_MS = 30_000;
 
-const order = z.object({ orderId: id });
+export const order = z.object({ orderId: id });
 export type Order = z.infer<typeof order>;
 
 export const carrier = contract('carrier', {
@@ -16,7 +16,7 @@ export const carrier = contract('carrier', {
   events: { Shipped: order, Recalled: order },
 });
 export const billing = contract('billing', { commands: { Bill: order }, events: { Billed: order } });
-const orders = contract('orders', { events: { Placed: order } });
+export const orders = contract('orders', { events: { Placed: order } });
 
 const ordering = saga(orders, 'order', { input: order, id: 'orderId', started: orders.Placed })
   .step(carrier.Ship, { done: carrier.Shipped })
