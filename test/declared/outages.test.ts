@@ -135,7 +135,11 @@ describe('a command that its saga keeps sending', () => {
 describe('with the defaults 0.8', () => {
   const errorOfProgram = (status: number) => {
     try {
-      readAnswer(toRequest('/commands', {}, 'secret'), { status, headers: {}, body: Buffer.from('') }, 'secret');
+      readAnswer(
+        toRequest('/commands', { type: 'ship' }, 'secret'),
+        { status, headers: {}, body: Buffer.from('') },
+        'secret',
+      );
     } catch (error) {
       return error as Error;
     }
