@@ -1,6 +1,7 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { decodeMessage } from '@tradewind/log/message.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
@@ -108,8 +109,7 @@ export class TimeoutWatch {
 
 /** Finds the waits for an answer or an event that have expired, and that an append of a saga's timer ends. */
 function findTimeout(service: DeclaredService, timers: Map<string, Timer>, [writes, effects]: Append, now: number) {
-  if (!writes.some(({ events }) => events.some(({ causationid }) => causationid.endsWith(':timeout'))))
-    return undefined;
+  if (!writes.some(({ events }) => events.some(givesUp))) return undefined;
   const { set = [], clear = [] } = effects?.timers ?? {};
   const [before] = [...set.map(({ id }) => id), ...clear].flatMap((id) => timers.get(id) ?? []);
   const { saga = '', id = '' } = (before?.data ?? {}) as TimerData;
@@ -124,6 +124,12 @@ function findTimeout(service: DeclaredService, timers: Map<string, Timer>, [writ
     );
   });
   return definition && steps.length > 0 ? { service: service.name, definition, id, steps } : undefined;
+}
+
+/** A timer may still list steps that are done, so only the events tell a timeout from a resend. */
+function givesUp({ type, causationid, data }: Pick<Envelope, 'type' | 'causationid' | 'data'>): boolean {
+  const isEnd = asRecord(data)['reason'] === 'step-timed-out' || type.includes('saga-step-tolerated');
+  return isEnd && causationid.endsWith(':timeout');
 }
 
 function awaitedBy({ data }: Timer): AwaitedStep[] {
