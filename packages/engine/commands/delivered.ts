@@ -9,14 +9,27 @@ import type { Lineage, Envelope } from '@tradewind/messages/envelope.ts';
 import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
 import { isOld, type CausedAt } from '../retention/late-messages.ts';
 import type { WorkerCalls } from '../workers/calls.ts';
+import type { Trial } from './trial.ts';
 import { LimitedCall } from '../workers/limited-call.ts';
 import type { Copy } from './deaths.ts';
 import type { Executor, Executors } from './executor.ts';
 import { toWire, type ReceiptStore, type StoredReceipt } from './receipt-store.ts';
 import type { Compensation } from './receipt.ts';
-import type { Watch } from './suspects.ts';
 
 export type InboxRow = NonNullable<AppendEffects['inbox']>;
+
+/** What this process holds for one delivery of a worker's command. */
+export interface Watch {
+  /** Set for a suspect: how long it may keep other calls out. */
+  aloneForMs?: number | undefined;
+  /** Takes an ordinary call off the count of the gate. */
+  uncount?: () => void;
+  trial?: Trial;
+  /** Whether the receipt has a record of this call besides `runners`. */
+  isRecorded?: boolean;
+  /** Whether the worker's code was called. */
+  wasCalled?: boolean;
+}
 
 /** A command on its way through handle-command.ts. */
 export interface Delivered {

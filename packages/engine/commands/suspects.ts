@@ -16,7 +16,7 @@ import {
   without,
   type Deaths,
 } from './deaths.ts';
-import type { Delivered } from './delivered.ts';
+import type { Delivered, Watch } from './delivered.ts';
 import type { ReceiptStore, StoredReceipt } from './receipt-store.ts';
 import type { Receipt } from './receipt.ts';
 import { Trial } from './trial.ts';
@@ -25,19 +25,6 @@ import { Trial } from './trial.ts';
 const POSTPONED_MS = { shortest: 250, longest: 5_000 };
 /** A record that the database did not take is tried again at this interval, since it would count as a death. */
 const RECORD_AGAIN_MS = 2_000;
-
-/** What this process holds for one delivery of a worker's command. */
-export interface Watch {
-  /** Set for a suspect: how long it may keep other calls out. */
-  aloneForMs?: number | undefined;
-  /** Takes an ordinary call off the count of the gate. */
-  uncount?: () => void;
-  trial?: Trial;
-  /** Whether the receipt has a record of this call besides `runners`. */
-  isRecorded?: boolean;
-  /** Whether the worker's code was called. */
-  wasCalled?: boolean;
-}
 
 /**
  * Keeps one command from killing process after process. It lets a suspect run alone, records that in the receipt, and sets

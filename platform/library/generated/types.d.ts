@@ -1030,6 +1030,11 @@ declare module 'tradewind/chassis/service.ts' {
     start(retry?: <T>(what: string, step: () => Promise<T>) => Promise<T>): Promise<void>;
     /** Accepts no new work, finishes what is in progress, and releases leases. */
     stop(): Promise<void>;
+    /**
+     * Lets the workers take no more commands, and waits for their running calls. Those that take longer than `withinMs` are
+     * aborted. A process calls this for all its services before it stops any, since a call may need another service.
+     */
+    finishCalls?(withinMs: number): Promise<void>;
     /** Ends pending long polls, so that they do not delay closing the service's port. */
     interruptWaits?(): void;
     /** Returns the reasons why the service is not ready; empty if it is. */
@@ -1602,6 +1607,8 @@ declare module 'tradewind/declaration/outline-types.ts' {
     attempts?: number;
     /** Absent if a command waits for `STEP_TIMEOUT_MS`, or if a deadline is computed. */
     timeoutMs?: number;
+    /** Set if the step declares no limit. It then has none under the defaults 0.8. */
+    isDefault?: true;
     /** What becomes of the saga when the step gives up. */
     outcome: 'cancelled' | 'child-cancelled' | 'goes-on';
   }
@@ -1652,6 +1659,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { ServiceRuntime, Stoppable } from 'tradewind/chassis/service.ts';
   import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
   import type { Continuity } from 'tradewind/event-store/continuity/port.ts';
+  import type { Outbox } from 'tradewind/event-store/outbox.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { PartsOf } from 'tradewind/event-store/relay/publish.ts';
   import type { ParkingLot } from 'tradewind/log/parking/port.ts';
@@ -1665,6 +1673,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
   import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
+  import type { Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
   import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
   import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
@@ -1672,6 +1681,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
   import type { ChangeSource } from 'tradewind/internal/declaration/runtime/live/change-source.ts';
   import type { SagaDirectory } from 'tradewind/internal/declaration/runtime/saga-directory.ts';
+  import type { SharedProcess } from 'tradewind/internal/declaration/runtime/shared-process.ts';
   import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import type { Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
@@ -1750,6 +1760,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly storedAs?: string;
     /** For an aggregate or a worker: how receipts and records name the part. */
     readonly handling?: Handling;
+    /** For a worker: whether it declares `retries` or `limits`, for which a simulation allows longer waits. */
+    readonly isPaced?: boolean;
     /**
      * Other parts that this part gets from `context.use`. They belong to the service without being listed, and start
      * first.
@@ -1788,6 +1800,8 @@ declare module 'tradewind/declaration/part.ts' {
     problems?: ProblemKinds;
     /** Starts the part's subscriptions and workers. The service stops them in reverse order. */
     start?(): Promise<Stoppable[]> | Stoppable[];
+    /** See `Service.finishCalls`. */
+    finishCalls?(withinMs: number): Promise<void>;
     /** Returns the reasons why the service is not ready; empty if it is. The event store is always checked. */
     unreadyReasons?(): Promise<string[]>;
     /** The messages that the relay derives from a stored event, and publishes with it. */
@@ -1839,6 +1853,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly http: HttpClient | undefined;
     /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
     readonly personal?: Personal | undefined;
+    /** The set of defaults that applies to the service. */
+    readonly defaults?: Defaults | undefined;
     /** The tenants that the service declares, if any. */
     readonly tenants?: Tenants | undefined;
     /** The retention that the service declares, if any. Only then has it `expiries`. */
@@ -1854,6 +1870,10 @@ declare module 'tradewind/declaration/part.ts' {
     readonly sharedCommits?: SharedCommits | undefined;
     /** Tells the services what has become of a saga's commands, if all services run in this process. */
     readonly sagaDirectory?: SagaDirectory | undefined;
+    /** Finds the outbox of this service, or of another one that runs in this process. */
+    readonly outboxOf?: ((service: string) => Pick<Outbox, 'backlog'> | undefined) | undefined;
+    /** What the service shares with the others of its process. */
+    readonly sharedProcess?: SharedProcess | undefined;
     /** All parts of the service, for a part that serves others. */
     readonly parts: readonly Part[];
     /** Returns the value of another part, such as a port's adapter or the values of settings. */
@@ -2053,6 +2073,8 @@ declare module 'tradewind/declaration/parts/handler.ts' {
     };
     /** The command may have been handled before, at least in part. */
     redelivered: boolean;
+    /** A process died or was cut off while it had this message. A redrive forgets that. */
+    wasUnsettled?: boolean;
   }
   export type Handle<Command extends CommandType> = (command: ReturnType<Command>, context: CommandContext, envelope: Envelope) => Promise<unknown>;
   /**
@@ -2462,6 +2484,7 @@ declare module 'tradewind/declaration/service.ts' {
   import { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
   import type { z } from 'zod';
   import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
+  import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
   import type { Program } from 'tradewind/internal/declaration/programs/program.ts';
   import type { Endpoints } from 'tradewind/internal/declaration/routes/endpoint.ts';
@@ -2500,6 +2523,8 @@ declare module 'tradewind/declaration/service.ts' {
     readonly needs: ServiceNeeds;
     readonly ports: readonly Port[];
     readonly remote?: Remote;
+    /** The `defaults` of the system that the service was loaded with. */
+    readonly defaults?: Defaults;
     /** The schemas of the environment variables that the service's parts declare. */
     readonly settings: z.ZodRawShape;
     /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
@@ -2537,6 +2562,7 @@ declare module 'tradewind/declaration/service.ts' {
 declare module 'tradewind/declaration/system.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
   import type { Duration } from 'tradewind/messages/duration.ts';
+  import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { Objective } from 'tradewind/declaration/objective.ts';
   import type { Upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
   import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
@@ -2558,6 +2584,10 @@ declare module 'tradewind/declaration/system.ts' {
      * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
      */
     services: readonly (string | DeclaredService)[];
+    /**
+     * The release whose defaults the system has. With `'0.8'`, an outage delays a saga and never cancels it. Default: `'0.7'`.
+     */
+    defaults?: Defaults;
     /** The existing HTTP services that stand behind the gateway, each made by `upstream(…)`. */
     upstreams?: readonly Upstream[];
     invariants?: readonly SystemInvariant[];
@@ -2572,7 +2602,7 @@ declare module 'tradewind/declaration/system.ts' {
      * option, a token reaches all tenants by naming none.
      */
     platformRole?: string;
-    /** Requires the option `strict` of each `tables(…)`. A pod loads its own service only, so the tables must say it too. */
+    /** Requires the option `strict` of each `tables(…)`. A pod loads its own service only, so the tables must say it too. Default: true with the defaults 0.8. */
     strictTables?: boolean;
     /**
      * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
@@ -2634,6 +2664,10 @@ declare module 'tradewind/declaration/system.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function assembleSystem(declaration: Omit<System, 'services'> & SystemDeclaration, services: readonly DeclaredService[]): System;
+  /** Gives a service the defaults of its system. */
+  export function withDefaultsOf({ defaults }: {
+    defaults?: Defaults | undefined;
+  }, service: DeclaredService): DeclaredService;
 }
 
 declare module 'tradewind/declaration/workload.ts' {
@@ -3638,8 +3672,8 @@ declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
   import { type DataOf } from 'tradewind/messages/contract.ts';
   import { z } from 'zod';
   /**
-   * The notice by which a saga takes back a command, since an operator has ended its step by hand. It travels through the
-   * command's own queue, and is stored in no stream.
+   * The notice by which a saga takes back a command, since an operator has ended its step by hand or the saga is cancelled. It
+   * travels through the command's own queue, and is stored in no stream.
    */
   export const CommandWithdrawn: import("tradewind/messages/contract.ts").EventType<"CommandWithdrawn", {
     commandId: string;
@@ -3648,6 +3682,12 @@ declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
     undoes?: {
       id: string;
       type: string;
+    } | undefined;
+    cancelled?: {
+      commandId: string;
+      at: number;
+      hasUndo: boolean;
+      unless: string[];
     } | undefined;
   }, "engine"> & {
     readonly definition: {
@@ -3663,10 +3703,55 @@ declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
           id: z.ZodString;
           type: z.ZodString;
         }, z.core.$strip>>;
+        cancelled: z.ZodOptional<z.ZodObject<{
+          commandId: z.ZodString;
+          at: z.ZodNumber;
+          hasUndo: z.ZodBoolean;
+          unless: z.ZodArray<z.ZodString>;
+        }, z.core.$strip>>;
       }, z.core.$strip>;
     };
   };
   export type Withdrawal = DataOf<typeof CommandWithdrawn>;
+  export type Cancelled = NonNullable<Withdrawal['cancelled']>;
+  /**
+   * Returns the notice about a command of a cancelled saga. Release 0.7.0 would undo a begun command without finishing it
+   * first, so for a command with a compensation it is given an id that no command has.
+   */
+  export function toCancelledNotice(commandType: string, cancelled: Cancelled): Withdrawal;
+}
+
+declare module 'tradewind/internal/declaration/defaults.ts' {
+  import { z } from 'zod';
+  /** The sets of defaults, each named by its release. A set never changes after that release. */
+  const SETS: readonly ["0.7", "0.8"];
+  /** A set of defaults. `0.7` is how a system behaves that names none. */
+  export type Defaults = (typeof SETS)[number];
+  export const defaultsConfig: {
+    TRADEWIND_DEFAULTS: z.ZodOptional<z.ZodEnum<{
+      0.7: "0.7";
+      0.8: "0.8";
+    }>>;
+  };
+  /** Returns the defaults of a service: those of its setting, or else those of its system. */
+  export function defaultsIn(declared: {
+    defaults?: Defaults | undefined;
+  }, settings?: object): Defaults;
+  /** Whether steps, workers and reactions that declare no limit wait out an outage, instead of giving up. */
+  export function isPatient({ defaults }: {
+    defaults?: Defaults | undefined;
+  }): boolean;
+  /** Returns the variables by which a process that loads only its own service learns the defaults of its system. */
+  export function defaultsVariables({ defaults }: {
+    defaults?: Defaults | undefined;
+  }): Record<string, string>;
+  /** @throws CodedError `declaration-invalid` */
+  export function checkDefaults(system: string, { defaults, tenants, platformRole }: {
+    defaults?: Defaults;
+    tenants?: unknown;
+    platformRole?: string;
+  }): void;
+  export {};
 }
 
 declare module 'tradewind/internal/declaration/programs/program.ts' {
@@ -4033,6 +4118,28 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
   }
 }
 
+declare module 'tradewind/internal/declaration/runtime/call-gate.ts' {
+  /** The right of one call to keep the others of its process from beginning. */
+  export interface Closure {
+    /** Resolves when the next of the other calls ends. */
+    untilCallEnds(): Promise<void>;
+    /** Lets other calls begin again. It must be called once. */
+    open(): void;
+  }
+  /** Counts the calls of all workers of a process, and lets one call keep new ones from beginning. Times are monotonic. */
+  export class CallGate {
+    #private;
+    /** When the gate was closed; undefined while it is open. */
+    get closedAt(): number | undefined;
+    /** When the youngest of the running calls began; undefined if none runs. */
+    get lastBeganAt(): number | undefined;
+    /** Counts a call, until the returned function is called. */
+    count(beganAt: number): () => void;
+    /** @returns undefined if another call has closed the gate */
+    close(at: number): Closure | undefined;
+  }
+}
+
 declare module 'tradewind/internal/declaration/runtime/left-out.ts' {
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
@@ -4080,6 +4187,7 @@ declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
 }
 
 declare module 'tradewind/internal/declaration/runtime/saga-directory.ts' {
+  import type { Outbox } from 'tradewind/event-store/outbox.ts';
   /** What a saga knows of a command that it has sent. */
   export interface SentCommand {
     saga: {
@@ -4097,6 +4205,8 @@ declare module 'tradewind/internal/declaration/runtime/saga-directory.ts' {
   /** Lets the services of one process ask its sagas about their commands. Services that run apart have no directory. */
   export class SagaDirectory {
     #private;
+    /** The outboxes by service, from which the sagas learn whether an answer still waits to be published. */
+    readonly outboxes: Map<string, Pick<Outbox, "backlog">>;
     add(finder: Finder): void;
     find(commandId: string): Promise<SentCommand | undefined>;
   }
@@ -4155,6 +4265,8 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
     sharedCommits?: PartContext['sharedCommits'];
     /** The same for all services of the process, if it runs the whole system. */
     sagaDirectory?: PartContext['sagaDirectory'];
+    /** The same for all services of the process. A service without it counts as the only one. */
+    sharedProcess?: PartContext['sharedProcess'];
     /** The adapter of each of the service's own ports. */
     adapters?: ReadonlyMap<Port, unknown>;
   }
@@ -4282,6 +4394,18 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
   }, step: Step): Promise<void>;
   export function commitAlone({ store, writes, effects, committed }: Step): Promise<void>;
   export {};
+}
+
+declare module 'tradewind/internal/declaration/runtime/shared-process.ts' {
+  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
+  import { CallGate } from 'tradewind/internal/declaration/runtime/call-gate.ts';
+  /** What the services that run in one process share. */
+  export class SharedProcess {
+    /** A call that ends the process ends those of all its services, so they have one gate. */
+    readonly calls: CallGate;
+    /** By queue: the consumer's way to take a notice at once, which in the queue would wait behind a backlog. */
+    readonly noticeTakers: Map<string, (withdrawal: Withdrawal) => Promise<void>>;
+  }
 }
 
 declare module 'tradewind/internal/declaration/sources/source.ts' {
@@ -4740,6 +4864,94 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/engine/commands/cancellation.ts' {
+  import type { Cancelled } from 'tradewind/internal/declaration/commands/withdrawal.ts';
+  import { type Receipt } from 'tradewind/internal/engine/commands/receipt.ts';
+  /** What is known of a command that nothing will undo: it is `done`, or it has `begun` and its outcome is unknown. */
+  export type LeftEffect = 'done' | 'begun';
+  /**
+   * Returns the receipt of a command whose saga is cancelled; the same receipt if nothing changes. `left` is returned once.
+   * A command with a compensation gets no answer here, since an answer would tell the compensation that there is nothing to
+   * undo, even if a restore has lost the true receipt.
+   * @param isHandled whether a hand-written handler has left the command's inbox row
+   */
+  export function recordCancellation(receipt: Receipt, { at, hasUndo, unless }: Cancelled, isHandled: boolean): {
+    receipt: Receipt;
+    left?: LeftEffect;
+  };
+  /**
+   * Whether a copy of a command must not begin, since its compensation will come. A copy that was sent after the cancellation
+   * comes from a saga whose database was restored, and which waits for an answer again.
+   * @param sentAt the time of the copy's envelope
+   */
+  export function isCancelledBeforeUndo(receipt: Receipt, sentAt: string): boolean;
+  /** Whether a receipt has nothing but the mark of a cancellation, which does not show what a restore may have lost. */
+  export function isOnlyCancelled(receipt: Receipt): boolean;
+  /** Whether a receipt shows neither a call, nor an answer, nor a compensation. */
+  export function isUntouched({ begun, answer, undone }: Receipt): boolean;
+}
+
+declare module 'tradewind/internal/engine/commands/deaths.ts' {
+  import { type SlowCalls } from 'tradewind/internal/engine/workers/slow-calls.ts';
+  /** The code of the log line, and the beginning of the dead letter's reason. */
+  export const SET_ASIDE = "command-set-aside";
+  /** When each process began a call, in epoch milliseconds by the process's id. */
+  type Begins = Record<string, number>;
+  /** A message as it was delivered. `time` tells it from the other copies of its command. */
+  export interface Copy {
+    id: string;
+    time: string;
+    redelivered: boolean;
+  }
+  /** What a receipt keeps of calls that never ended, besides its `runners`. */
+  export interface Deaths {
+    /** The calls for a compensation, which has no `runners`. They are recorded once a delivery has come back unsettled. */
+    undoing?: Begins | undefined;
+    /** The calls that ran alone in their process. */
+    alone?: Begins | undefined;
+    /** The processes that do not count: they stopped in order, or a later call has ended without harm. */
+    excused?: string[] | undefined;
+    /** The message that has become the dead letter. */
+    setAside?: Pick<Copy, 'id' | 'time'> | undefined;
+  }
+  export type Verdict = {
+    type: 'run';
+  }
+  /** It is too early to tell whether a process has died, or whether this one would live without the command. */
+   | {
+    type: 'wait';
+    ms: number;
+  } | {
+    type: 'run-alone';
+    forMs: number;
+  } | {
+    type: 'set-aside';
+  };
+  /** The process that is about to call. */
+  export interface Judge {
+    process: string;
+    now: number;
+    livedMs: number;
+    heartbeats: SlowCalls;
+  }
+  /** Whether the calls that have not ended are enough for a suspicion, so that the heartbeats must be read. */
+  export function mayBeSuspect(begins: Begins, deaths: Deaths, process: string): boolean;
+  /** @param begins the `runners` of a command, or the `undoing` of a compensation */
+  export function judge(begins: Begins, deaths: Deaths, { process, now, livedMs, heartbeats }: Judge): Verdict;
+  /**
+   * Tells what a delivery of a command that is set aside is. A redrive delivers the dead letter as if it had never been tried.
+   * If that message comes back unsettled instead, its process has died before it became a dead letter.
+   */
+  export function classifyCopy({ id, time }: Pick<Copy, 'id' | 'time'>, copy: Copy): 'other' | 'unsettled' | 'redriven';
+  /** A redriven command gets one more call alone. If that process dies too, the command is set aside again. */
+  export function afterRedrive(deaths: Deaths, process: string): Deaths;
+  /** Returns the deaths without a call of this process that has ended, or that no longer runs alone. */
+  export function without(deaths: Deaths, field: 'alone' | 'undoing', process: string): Deaths;
+  /** Says why a command is set aside, and what an operator can do. */
+  export function explainSettingAside(commandId: string): string;
+  export {};
+}
+
 declare module 'tradewind/internal/engine/commands/delivered.ts' {
   import type { UndoAttributes } from 'tradewind/declaration/commands/engine-events.ts';
   import type { Execution } from 'tradewind/internal/declaration/commands/execution.ts';
@@ -4751,11 +4963,25 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
   import type { Lineage, Envelope } from 'tradewind/messages/envelope.ts';
   import { type CausedAt } from 'tradewind/internal/engine/retention/late-messages.ts';
   import type { WorkerCalls } from 'tradewind/internal/engine/workers/calls.ts';
+  import type { Trial } from 'tradewind/internal/engine/commands/trial.ts';
   import { LimitedCall } from 'tradewind/internal/engine/workers/limited-call.ts';
+  import type { Copy } from 'tradewind/internal/engine/commands/deaths.ts';
   import type { Executor, Executors } from 'tradewind/internal/engine/commands/executor.ts';
   import { type ReceiptStore, type StoredReceipt } from 'tradewind/internal/engine/commands/receipt-store.ts';
   import type { Compensation } from 'tradewind/internal/engine/commands/receipt.ts';
   export type InboxRow = NonNullable<AppendEffects['inbox']>;
+  /** What this process holds for one delivery of a worker's command. */
+  export interface Watch {
+    /** Set for a suspect: how long it may keep other calls out. */
+    aloneForMs?: number | undefined;
+    /** Takes an ordinary call off the count of the gate. */
+    uncount?: () => void;
+    trial?: Trial;
+    /** Whether the receipt has a record of this call besides `runners`. */
+    isRecorded?: boolean;
+    /** Whether the worker's code was called. */
+    wasCalled?: boolean;
+  }
   /** A command on its way through handle-command.ts. */
   export interface Delivered {
     command: Named;
@@ -4787,6 +5013,11 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
     time: string;
     /** The time by which retention judges the message, if it is so old that its receipt may be gone. */
     oldSince?: string | undefined;
+    /** The delivered message and its queue. For a command that runs only to be undone, those are its compensation's. */
+    copy: Copy & {
+      queue: string;
+    };
+    watch: Watch;
     /** Set for a worker with limits. */
     limit: LimitedCall | undefined;
   }
@@ -4800,9 +5031,9 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
     calls: WorkerCalls;
   }
   /** Describes a message of a queue, which has been decoded as `command`. */
-  export function toDelivered(service: DispatchContext, decoded: Pick<Delivered, 'command' | 'executor' | 'lineage'>, envelope: Envelope & UndoAttributes & CausedAt): Delivered;
+  export function toDelivered(service: DispatchContext, decoded: Pick<Delivered, 'command' | 'executor' | 'lineage' | 'copy'>, envelope: Envelope & UndoAttributes & CausedAt): Delivered;
   /** Describes the command that a compensation has found begun in its receipt. */
-  export function begunCommandOf(service: DispatchContext, { receiptId, lineage, time }: Delivered, wire: WireMessage): Delivered;
+  export function begunCommandOf(service: DispatchContext, { receiptId, lineage, time, copy }: Delivered, wire: WireMessage): Delivered;
   /** Names a begun command in its error, which would otherwise be shown as the error of the compensation. */
   export function blameBegun({ command }: Delivered, error: unknown): unknown;
   /** Returns the inbox row that a handler writes for a command, which has this wire type. */
@@ -4816,6 +5047,7 @@ declare module 'tradewind/internal/engine/commands/dispatcher.ts' {
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { Consumer } from 'tradewind/tasks/port.ts';
   import { WorkerCalls } from 'tradewind/internal/engine/workers/calls.ts';
+  import { KnownStates } from 'tradewind/internal/engine/workers/known-states.ts';
   import type { Executor } from 'tradewind/internal/engine/commands/executor.ts';
   import { Withdrawals } from 'tradewind/internal/engine/commands/withdrawals.ts';
   /** Consumes the queues of a service's aggregates and workers, and sends each command on its way through handle-command.ts. */
@@ -4823,6 +5055,8 @@ declare module 'tradewind/internal/engine/commands/dispatcher.ts' {
     #private;
     /** The calls that the service's workers run in this process. */
     readonly calls: WorkerCalls;
+    /** The pauses and outages of the service's workers. */
+    readonly states: KnownStates;
     readonly withdrawals: Withdrawals;
     constructor(context: PartContext);
     /**
@@ -4834,6 +5068,8 @@ declare module 'tradewind/internal/engine/commands/dispatcher.ts' {
     impliedBy(event: Envelope, cause: EventCause): Implied;
     /** See `ReceiptRecovery.doubt`. */
     doubt(command: DoubtfulCommand): Promise<boolean>;
+    /** See `Service.finishCalls`. The heartbeats go on meanwhile, so that no compensation overtakes a call. */
+    finishCalls(withinMs: number): Promise<void>;
   }
   /** The declared part, with the type of its value. */
   export const dispatcherPart: Part<CommandDispatcher, never>;
@@ -4846,6 +5082,7 @@ declare module 'tradewind/internal/engine/commands/executor.ts' {
   import type { CommandType, Named } from 'tradewind/messages/contract.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { RetryPolicy } from 'tradewind/tasks/port.ts';
+  import type { Gate } from 'tradewind/internal/engine/workers/gate.ts';
   import type { Limited } from 'tradewind/internal/engine/workers/limiter.ts';
   /** Runs the user's code for the commands of one aggregate or worker. */
   export interface Executor {
@@ -4857,6 +5094,10 @@ declare module 'tradewind/internal/engine/commands/executor.ts' {
     readonly limited?: Limited | undefined;
     /** For a worker: the retries that replace those of its queue. */
     readonly retry?: RetryPolicy | undefined;
+    /** For a worker: whether it outlasts any outage, since it has the defaults 0.8 and declares no attempts. */
+    readonly isPatient?: boolean;
+    /** For a worker: what holds its calls back while it is paused, or while its provider is down. */
+    readonly gate?: Gate;
     /**
      * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
      */
@@ -4919,6 +5160,7 @@ declare module 'tradewind/internal/engine/commands/receipt.ts' {
   import { CommandAnswered } from 'tradewind/declaration/commands/engine-events.ts';
   import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
   import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
+  import type { Deaths } from 'tradewind/internal/engine/commands/deaths.ts';
   /** The recorded outcome of a command. */
   export type Answer = DataOf<typeof CommandAnswered>;
   /** An answer as a receipt keeps it. With a `place`, its events have no data, and are those that follow there. */
@@ -4948,6 +5190,14 @@ declare module 'tradewind/internal/engine/commands/receipt.ts' {
     by?: Handling | undefined;
     /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
     undone?: Record<string, RecordedAnswer>;
+    /** The calls that never ended: for the command while it has no answer, and then for its compensation. */
+    deaths?: Deaths | undefined;
+    /** When the saga of a command that had not begun was cancelled, if a compensation will follow. In epoch milliseconds. */
+    cancelledAt?: number;
+    /** Set once it was reported that the command of a cancelled saga ran, and has no compensation. */
+    reported?: true;
+    /** When a repeat was last answered, in epoch milliseconds by the id of the command or compensation. Releases up to 0.7.0 drop it. */
+    answeredAgain?: Record<string, number>;
   }
   /** A command that undoes another. */
   export interface Compensation {
@@ -4975,7 +5225,7 @@ declare module 'tradewind/internal/engine/commands/receipt.ts' {
   export function decideCompensation({ begun, confined, answer, undone }: Receipt, { id, unless }: Compensation): ReceiptDecision;
   export function hadEffect(answer: Answer, unless: string[]): boolean;
   /** Returns the receipt of a command for which a process begins a call. */
-  export function recordBegun({ begun, confined, runners, backoff }: Receipt, command: WireMessage, runner: {
+  export function recordBegun({ begun, confined, runners, backoff, deaths }: Receipt, command: WireMessage, runner: {
     process: string;
     at: number;
     isConfined?: boolean | undefined;
@@ -4999,21 +5249,55 @@ declare module 'tradewind/internal/engine/commands/receipt.ts' {
   export function recordEvent(receipt: Receipt, event: WireMessage, compensation?: Compensation): Receipt;
 }
 
+declare module 'tradewind/internal/engine/commands/trial.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { CallGate, Closure } from 'tradewind/internal/declaration/runtime/call-gate.ts';
+  interface TrialParts {
+    clock: Clock;
+    gate: CallGate;
+    closure: Closure;
+    /** Called once, when other calls may begin again. */
+    onEnd(): void;
+  }
+  /** The time in which a suspect keeps the other calls of its process from beginning. */
+  export class Trial {
+    #private;
+    constructor(parts: TrialParts);
+    get isOver(): boolean;
+    /**
+     * Waits until each other call has ended, or is `forMs` old and so seems to hang. The trial then lasts for `forMs` at most,
+     * so that a suspect that hangs does not hold up its process either.
+     */
+    begin(forMs: number): Promise<void>;
+    end(): void;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/engine/commands/withdrawals.ts' {
   import type { UndoAttributes } from 'tradewind/declaration/commands/engine-events.ts';
-  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
+  import type { Cancelled, Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import { type LeftEffect } from 'tradewind/internal/engine/commands/cancellation.ts';
   import type { Executors } from 'tradewind/internal/engine/commands/executor.ts';
   type Context = Pick<PartContext, 'store'> & {
     runtime: Pick<PartContext['runtime'], 'clock' | 'random'>;
   };
-  /** Records in the receipts that an operator has ended a command's step, so that no copy of the command begins any more. */
+  /**
+   * Records in the receipts that an operator has ended a command's step, or that its saga is cancelled, so that no copy of the
+   * command begins any more.
+   */
   export class Withdrawals {
     #private;
     /** @param executors those of the dispatcher. A hand-written handler has none. */
     constructor(context: Context, executors?: Executors);
     record({ commandId, commandType, effect, undoes }: Withdrawal): Promise<void>;
+    /**
+     * Withdraws a command of a cancelled saga, unless its compensation will deal with it.
+     * @returns what the command has left behind, if nothing will undo that
+     */
+    cancel(queue: string, commandType: string, cancelled: Cancelled): Promise<LeftEffect | undefined>;
     /** A compensation has a queue of its own, and may overtake the notice about its command. So it repeats that notice. */
     recordCarriedBy({ undoes, undoestype, undoeseffect: effect }: Envelope & UndoAttributes): Promise<void>;
   }
@@ -5160,6 +5444,7 @@ declare module 'tradewind/internal/engine/unique/unique-values.ts' {
 
 declare module 'tradewind/internal/engine/workers/calls.ts' {
   import type { PartContext } from 'tradewind/declaration/part.ts';
+  import { CallGate } from 'tradewind/internal/declaration/runtime/call-gate.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   export interface CallRequest {
     /** The worker's queue. */
@@ -5176,7 +5461,9 @@ declare module 'tradewind/internal/engine/workers/calls.ts' {
    */
   export class WorkerCalls {
     #private;
-    constructor(context: Pick<PartContext, 'runtime' | 'store'>);
+    /** Counts the calls of all services in this process. */
+    readonly gate: CallGate;
+    constructor(context: Pick<PartContext, 'runtime' | 'store' | 'sharedProcess'>);
     /** The id by which a receipt names this process. */
     get process(): string;
     /** Adds a worker to the metrics. */
@@ -5188,19 +5475,86 @@ declare module 'tradewind/internal/engine/workers/calls.ts' {
     run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result>;
     /** Whether the user's code still runs for a command in this process, even past its deadline. */
     isRunning(commandId: string): boolean;
+    /** Resolves when the calls that now run for a command in this process have ended, which may be never. */
+    untilEnded(commandId: string): Promise<void>;
     /**
      * Whether the user's code may still run for a command, here or elsewhere.
      * @param runners when each process began its last call, as the command's receipt has it.
      */
     mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean>;
     /** Whether another of these processes may still run a call that it began after `since`. */
-    mayRunElsewhere(runners?: Record<string, number>, since?: number): Promise<boolean>;
+    mayRunElsewhere(runners?: Record<string, number>, since?: number, graceMs?: number): Promise<boolean>;
+    /**
+     * Like `mayRunElsewhere`, but waits less long for a first heartbeat. So the first copy that a saga sends takes over from a
+     * process that has died.
+     */
+    isCalledElsewhere(runners: Record<string, number> | undefined, since: number | undefined): Promise<boolean>;
     /** Notes that a saga has stopped waiting for a command, and has sent it again. */
     noteResent(commandId: string): void;
     start(): void;
-    /** Limits the wait for all calls, so that the consumers can stop. */
-    stop(): void;
+    /** Limits the wait for all calls, so that the consumers can stop. A call is aborted once it is `patienceMs` old. */
+    stop(patienceMs?: number): void;
   }
+}
+
+declare module 'tradewind/internal/engine/workers/gate.ts' {
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { KnownStates } from 'tradewind/internal/engine/workers/known-states.ts';
+  /** A command, with the time at which its delivered message was sent. */
+  interface Asking {
+    id: string;
+    time: string;
+    tenant?: string | undefined;
+  }
+  /**
+   * Holds the commands of one worker in their queue while it is paused, or while its provider is down. Such a provider gets the
+   * first call of each command, since poison looks like an outage. Of the other calls it gets one a second, as a probe. Any
+   * success ends that.
+   */
+  export class Gate {
+    #private;
+    /** @param worker the worker's queue. */
+    constructor(context: Pick<PartContext, 'runtime' | 'defaults'>, states: KnownStates, worker: string);
+    /** Whether nothing is known to hold a command back. */
+    get isOpen(): boolean;
+    hasFailed(commandId: string): boolean;
+    /**
+     * Turns a delivery away before it costs a statement, if it would not be admitted.
+     * @throws OutcomeError that sends the command back to its queue
+     */
+    check(command: Asking, hasFailed?: boolean): Promise<void>;
+    /**
+     * Lets a call begin.
+     * @throws OutcomeError that sends the command back to its queue
+     */
+    admit(command: Asking, hasFailed: boolean): Promise<void>;
+    /** Makes a call, and learns from its end whether the provider is up. */
+    watch<Result>(command: Omit<Asking, 'time'>, call: () => Promise<Result>): Promise<Result>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/engine/workers/known-states.ts' {
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import { type WorkerState } from 'tradewind/internal/engine/workers/state.ts';
+  type Context = Pick<PartContext, 'runtime' | 'store'>;
+  /** Keeps the states of some workers in memory. One statement reads them all, and only when a command asks. */
+  export class KnownStates {
+    #private;
+    constructor(context: Context);
+    add(worker: string): void;
+    of(worker: string): WorkerState;
+    /** Reads the states again if they are too old for a command of a worker that runs or is held. @returns undefined if they are not */
+    refresh(isHeld: boolean): Promise<void> | undefined;
+    /** See `changeState`. @returns whether this call has changed the state */
+    change(worker: string, decide: (state: WorkerState) => WorkerState | undefined): Promise<boolean>;
+  }
+  /** Changes the stored state of a worker. @param decide returns undefined to leave the state as it is. */
+  export function changeState({ runtime, store }: Context, worker: string, decide: (state: WorkerState) => WorkerState | undefined): Promise<{
+    state: WorkerState;
+    isChanged: boolean;
+  }>;
+  export {};
 }
 
 declare module 'tradewind/internal/engine/workers/limited-call.ts' {
@@ -5293,26 +5647,110 @@ declare module 'tradewind/internal/engine/workers/retries.ts' {
     /** When the wait began, in epoch milliseconds. */
     at: number;
     waitMs: number;
+    /** How many calls have met an outage, which uses up no attempt. */
+    outages?: number;
+    /** When the first attempt failed, in epoch milliseconds. */
+    since?: number;
+    /** When the copy was sent that has become a dead letter. If that copy comes again, it was redriven. */
+    dead?: string;
   }
-  /**
-   * Decides what follows a failed call. The retries are uncounted for the queue, whose policy cannot change once it exists.
-   * @returns the error to throw, and the receipt's next backoff; undefined if the policy of the queue applies.
-   */
-  export function afterFailure(cause: unknown, { failed: before }: Partial<Backoff>, { policy, now: at, random }: {
+  /** A command, with the time at which its delivered copy was sent. */
+  type Copy = {
+    id: string;
+    time: string;
+  };
+  interface Circumstances {
+    /** The worker's own retries. Without them, the queue counts the attempts too. */
     policy: RetryPolicy | undefined;
+    /** Whether the worker declares no attempts, and has the defaults 0.8. */
+    isPatient: boolean | undefined;
+    copy: Copy;
     now: number;
     random: Random;
-  }): {
+  }
+  type Next = {
     error: OutcomeError;
-    backoff: Backoff | undefined;
-  } | undefined;
+    backoff: Backoff;
+  };
+  /** Returns the backoff that holds for a copy of its command. A redriven copy begins anew. */
+  export function backoffFor(backoff: Backoff | undefined, time: string): Backoff | undefined;
+  /**
+   * Decides what follows a failed call. A worker's own retries are uncounted for the queue, whose policy cannot change once it
+   * exists.
+   * @returns the error to throw, and the receipt's next backoff; undefined if the error allows no retry.
+   */
+  export function afterFailure(cause: unknown, before: Partial<Backoff>, given: Circumstances): Next | undefined;
+  /**
+   * Returns the error of a command that has no backoff in a receipt, under the defaults 0.8. The wait grows with the command's
+   * age. Once a command that nothing sends again is a day old, its queue counts the attempts.
+   */
+  export function withPatience(cause: unknown, { id, time }: Copy, now: number, random: Random): unknown;
+  /** Whether the error of a call suggests that the provider is down. One that names a wait is there, and is obeyed. */
+  export function blamesProvider(cause: unknown): boolean;
   /** @throws OutcomeError that sends the command back to its queue, if its wait is not over */
   export function checkWaitIsOver({ at, waitMs }: Backoff, now: number): void;
   /**
-   * Returns the error that sends a command back to its queue, to wait for a limit. The wait grows with the command's age,
-   * so a long backlog comes by only a few times.
+   * Returns the error that sends a command back to its queue, to wait for something whose end is not known. The wait grows with
+   * the command's age, so a long backlog comes by only a few times.
    */
-  export function postponedForLimit(ageMs: number, random: Random): OutcomeError;
+  export function postponedFor(what: string, ageMs: number, random: Random): OutcomeError;
+  export {};
+}
+
+declare module 'tradewind/internal/engine/workers/slow-calls.ts' {
+  import { TypedLevels } from 'tradewind/internal/event-store/levels/typed.ts';
+  /** A process that has given no heartbeat for this long counts as dead, and so do its calls. */
+  export const HEARTBEAT_LASTS_MS = 15000;
+  /** The calls of one worker that should have returned by now. */
+  export interface OverdueWorker {
+    /** The worker's queue, such as `billing.charge`. */
+    worker: string;
+    calls: number;
+    /** When the oldest of these calls began, in epoch milliseconds. */
+    since: number;
+    /** The id of the oldest call's saga. */
+    oldest: string;
+  }
+  /** The last heartbeat of each process that has slow calls, by the process's id. */
+  export type SlowCalls = Record<string, {
+    at: number;
+    overdue: OverdueWorker[];
+  }>;
+  /** Whether a process was alive a moment ago. A time far ahead comes from a wrong clock, and must not hold for ever. */
+  export function isRecent(at: number | undefined, now: number): boolean;
+  export const slowCallsLevel: TypedLevels<SlowCalls>;
+  /** Lists the workers that have overdue calls in any living process of a service. */
+  export function overdueIn(heartbeats: SlowCalls, now: number): OverdueWorker[];
+  export function joinByWorker(all: OverdueWorker[]): OverdueWorker[];
+}
+
+declare module 'tradewind/internal/engine/workers/state.ts' {
+  import { TypedLevels } from 'tradewind/internal/event-store/levels/typed.ts';
+  /** All processes together make one probe in this time. */
+  export const PROBE_EVERY_MS = 1000;
+  /** What holds the calls of a worker back in all processes. Its times are in epoch milliseconds. */
+  export interface WorkerState {
+    paused?: {
+      by: string;
+      since: number;
+      reason?: string;
+    } | undefined;
+    probing?: Probing | undefined;
+  }
+  export interface Probing {
+    since: number;
+    probedAt: number;
+    /**
+     * The id of a command that has failed lately, as a scoped text. The error stays with that command, since it may quote a
+     * tenant's data.
+     */
+    key: string;
+  }
+  /** The states of a service's workers, by their queues. */
+  export const stateLevels: TypedLevels<WorkerState>;
+  export const STATUSES: readonly ["running", "probing", "paused"];
+  export function statusOf(state: WorkerState, now: number): (typeof STATUSES)[number];
+  export function probingOf({ probing }: WorkerState, now: number): Probing | undefined;
 }
 
 declare module 'tradewind/internal/event-store/horizon.ts' {
@@ -5433,6 +5871,12 @@ declare module 'tradewind/internal/event-store/levels/kinds.ts' {
       readonly lives: "for-good";
       readonly isWrittenAtStart: true;
     };
+    readonly workerState: {
+      readonly name: "limits:state:";
+      readonly schema: "WorkerState";
+      readonly tenant: "in-data";
+      readonly lives: "for-good";
+    };
     readonly workerShares: {
       readonly name: "limits:";
       readonly schema: "Share[]";
@@ -5451,6 +5895,12 @@ declare module 'tradewind/internal/event-store/levels/kinds.ts' {
       readonly tenant: "none";
       readonly lives: "with-processes";
       readonly isWrittenAtStart: true;
+    };
+    readonly sagaTimeouts: {
+      readonly name: "sagas:timeouts:";
+      readonly schema: "Timeouts";
+      readonly tenant: "none";
+      readonly lives: "for-good";
     };
     readonly tenantsDeleted: {
       readonly name: "store:deleted:tenants";
@@ -6572,6 +7022,61 @@ declare module 'tradewind/internal/privacy/tenant-erasure.ts' {
   export function enclosingSubjectOf(subject: string): string;
 }
 
+declare module 'tradewind/internal/sagas/deadlines/deadlines.ts' {
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
+  import type { SagaInputs } from 'tradewind/sagas/runtime/inputs.ts';
+  /** The steps of one saga that are about to give up, and the time up to which an answer counts. */
+  export interface Deadline {
+    id: string;
+    at: number;
+    steps: StepDefinition[];
+  }
+  type Context = Pick<PartContext, 'log' | 'lot' | 'outboxOf' | 'runtime'>;
+  /** Holds a deadline back while an answer that came in time may not have been handled. */
+  export class Deadlines {
+    #private;
+    constructor(definition: SagaDefinition, inputs: SagaInputs, context: Context);
+    /** Whether steps must wait before they give up. They also wait while the log cannot be read. */
+    mustWait({ id, at, steps }: Deadline): Promise<boolean>;
+    /** Whether a saga has an unhandled event that is stamped up to this time. While the log cannot be read, it may have one. */
+    hasUnread(id: string, until: number): Promise<boolean>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/sagas/deadlines/limits.ts' {
+  import type { StepDefinition } from 'tradewind/sagas/definition.ts';
+  import type { AwaitedStep } from 'tradewind/sagas/runtime/timer.ts';
+  /** The last outage of a saga's own database, or the time for which its service had no process. */
+  export interface OwnOutage {
+    /** When the outage ended, in epoch milliseconds. */
+    endedAt: number;
+    /** `start` stands for the time before this process began, in which others may have run. */
+    cause: 'database' | 'start';
+  }
+  /** Whether a step waits for an event until a deadline. */
+  export function hasDeadline({ kind, timeoutMs, due }: StepDefinition): boolean;
+  /** Whether a step gives up when this wait for it expires. */
+  export function isLastWait(step: StepDefinition, { attempt }: AwaitedStep): boolean;
+  /** Whether an outage has taken the time of a command's attempt, which is then made again without being counted. */
+  export function isExcused(step: StepDefinition, { dueAt, forMs }: AwaitedStep, outage?: OwnOutage): boolean;
+}
+
+declare module 'tradewind/internal/sagas/domain/abandoned-steps.ts' {
+  import type { PendingStep, SagaState } from 'tradewind/sagas/domain/state.ts';
+  import { type SagaInput, type Transition } from 'tradewind/sagas/domain/transition.ts';
+  /** A step that had no answer when its saga was cancelled. */
+  export interface AbandonedStep extends PendingStep {
+    hasUndo: boolean;
+  }
+  /**
+   * Lists the steps that a transition abandons by cancelling its saga. A step whose compensation is sent in the same
+   * transition is left out, since that keeps its command from beginning.
+   */
+  export function abandonedSteps(input: SagaInput, before: SagaState, result: Transition): AbandonedStep[];
+}
+
 declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
   import { type SagaState } from 'tradewind/sagas/domain/state.ts';
   import type { SagaInput, SagaRules } from 'tradewind/sagas/domain/transition.ts';
@@ -6675,6 +7180,7 @@ declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
     service: z.ZodString;
     idField: z.ZodString;
     stepTimeoutMs: z.ZodOptional<z.ZodInt>;
+    isPatient: z.ZodOptional<z.ZodBoolean>;
     counts: z.ZodRecord<z.ZodEnum<{
       running: "running";
       completing: "completing";
@@ -6683,6 +7189,35 @@ declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
     }>, z.ZodInt>;
     needOperator: z.ZodOptional<z.ZodInt>;
     atSteps: z.ZodRecord<z.ZodString, z.ZodInt>;
+    waiting: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      message: z.ZodOptional<z.ZodString>;
+      step: z.ZodString;
+      for: z.ZodEnum<{
+        unknown: "unknown";
+        answer: "answer";
+        child: "child";
+        parent: "parent";
+        event: "event";
+        time: "time";
+        operator: "operator";
+      }>;
+      sagas: z.ZodInt;
+      since: z.ZodISODateTime;
+    }, z.core.$strict>>>;
+    timedOut: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      step: z.ZodString;
+      for: z.ZodEnum<{
+        unknown: "unknown";
+        answer: "answer";
+        child: "child";
+        parent: "parent";
+        event: "event";
+        time: "time";
+        operator: "operator";
+      }>;
+      sagas: z.ZodInt;
+      lastAt: z.ZodISODateTime;
+    }, z.core.$strict>>>;
     complete: z.ZodBoolean;
     ended: z.ZodOptional<z.ZodObject<{
       confirmed: z.ZodInt;
@@ -6745,8 +7280,8 @@ declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
     state: z.ZodEnum<{
       done: "done";
       failed: "failed";
-      "not-started": "not-started";
       waiting: "waiting";
+      "not-started": "not-started";
       stopped: "stopped";
     }>;
     passed: z.ZodOptional<z.ZodEnum<{
@@ -6830,8 +7365,8 @@ declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
       state: z.ZodEnum<{
         done: "done";
         failed: "failed";
-        "not-started": "not-started";
         waiting: "waiting";
+        "not-started": "not-started";
         stopped: "stopped";
       }>;
       passed: z.ZodOptional<z.ZodEnum<{
@@ -7066,6 +7601,7 @@ declare module 'tradewind/internal/sagas/runtime/course.ts' {
   import { type SagaState } from 'tradewind/sagas/domain/state.ts';
   /** A committed transition of a saga. */
   export interface Move {
+    id: string;
     before: SagaState;
     after: SagaState;
     /** The step whose answer caused the transition, if this process knows when its command was sent. */
@@ -7453,8 +7989,8 @@ declare module 'tradewind/internal/sagas/step-options.ts' {
   }
   export interface StepOptions extends PlacementOptions {
     /**
-     * The number of unanswered attempts after which the saga is cancelled. Default 3; `Infinity` for a step that cannot
-     * be undone.
+     * The number of unanswered attempts after which the saga is cancelled. Default: 3, but with the defaults 0.8 a step
+     * without `timeout` has no limit. Write `Infinity` for a step that cannot be undone.
      */
     attempts?: number;
     /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
@@ -7596,6 +8132,20 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
     watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts;
   }
   export {};
+}
+
+declare module 'tradewind/internal/simulation/checks/timeouts.ts' {
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
+  /** Checks each commit by which a saga gives up a step: somebody has declared that limit, and no answer came in time. */
+  export class TimeoutWatch {
+    #private;
+    constructor(simulation: Simulation);
+    /** Notes that the databases of these services have been away since a time, and are back now. */
+    noteAbsence(services: string[], from: number): void;
+    /** Wraps the store of a service. After a restore or between two versions, a timer may not fit its saga, so nothing is checked. */
+    around<Store extends EventStore>(store: Store, name: string): Store;
+  }
 }
 
 declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
@@ -10289,6 +10839,7 @@ declare module 'tradewind/platform/cli/system-names.ts' {
     personal: string[];
     searchable: string[];
     archives: string[];
+    withWorkers: string[];
     isGenerated: ({ path }: RouteName) => boolean;
   };
   export {};
@@ -10961,6 +11512,8 @@ declare module 'tradewind/sagas/definition.ts' {
     reason: string;
     detail?(event: unknown): string;
     attempts: number;
+    /** Set if the step declares neither `attempts` nor `timeout`, so that the system's defaults decide whether it gives up. */
+    hasDefaultLimit?: boolean;
   }
   export interface EventStep extends AnyStep {
     kind: 'event';
@@ -11427,11 +11980,15 @@ declare module 'tradewind/sagas/domain/transition.ts' {
     unclear?: boolean;
     tolerable?: Pick<DoneStep, 'answer' | 'reason'>;
   }
-  /** The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out. */
+  /**
+   * The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out.
+   * An `excused` command is sent again without using up an attempt.
+   */
    | {
     type: 'timeout';
     awaited: (PendingStep & {
       expired: boolean;
+      excused?: boolean;
     })[];
   } | ({
     type: 'cancel';
@@ -11481,6 +12038,8 @@ declare module 'tradewind/sagas/domain/transition.ts' {
      * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
      */
     cancelledFor?: string | undefined;
+    /** Whether a command that is sent until it is answered gets no more events after `LAST_RECORDED_ATTEMPT`. */
+    resendsQuietly?: boolean;
   }
   /** Everything that follows from one input, to be committed atomically. */
   export interface Transition {
@@ -11594,7 +12153,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   }
   export interface ChangeParts {
     definition: SagaDefinition;
-    context: Pick<PartContext, 'contract' | 'runtime' | 'wakeup'>;
+    context: Pick<PartContext, 'contract' | 'runtime' | 'wakeup' | 'sharedProcess'>;
     journal: Journal;
     states: Aggregates<SagaState, JournalEntry>;
     commands: SagaCommands;
@@ -11624,9 +12183,11 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
 
 declare module 'tradewind/sagas/runtime/commands.ts' {
   import { type EventWriter } from 'tradewind/declaration/commands/own-events.ts';
+  import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { OutgoingTask } from 'tradewind/event-store/port.ts';
   import { type WireMessage } from 'tradewind/messages/codec.ts';
   import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
+  import type { AbandonedStep } from 'tradewind/internal/sagas/domain/abandoned-steps.ts';
   import { type EngineEvent } from 'tradewind/sagas/domain/events.ts';
   import { type PendingStep, type SagaState, type Underway } from 'tradewind/sagas/domain/state.ts';
   import type { SagaRules } from 'tradewind/sagas/domain/transition.ts';
@@ -11641,12 +12202,14 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
   /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
   export class SagaCommands {
     #private;
-    constructor(definition: SagaDefinition);
+    constructor(definition: SagaDefinition, defaults?: Defaults);
     /**
      * Looks up the definition of a step, by its name or that of an instance.
      * @throws CodedError `saga-step-unknown`
      */
     stepOf(name: string): StepDefinition;
+    /** Like `stepOf`, for a step that this release may not know. */
+    findStep(name: string): StepDefinition | undefined;
     /** Returns what a transition of the saga with this id needs to know of its declaration. */
     rulesOf(id: string, now: number): SagaRules;
     /** Makes the input of the child that an instance starts, from what the saga knew when it chose the child's id. */
@@ -11671,6 +12234,14 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
      * @param saga the state before these events.
      */
     withdrawalsFor(id: string, saga: Underway, events: EngineEvent[], writer: EventWriter): OutgoingTask[];
+    /**
+     * Builds the notices that take back the commands of a saga which is cancelled.
+     * @param saga the state before the cancellation.
+     */
+    cancellationsFor(id: string, saga: Underway, steps: AbandonedStep[], { writer, at }: {
+      writer: EventWriter;
+      at: number;
+    }): OutgoingTask[];
   }
 }
 
@@ -11710,6 +12281,8 @@ declare module 'tradewind/sagas/runtime/inputs.ts' {
      * @throws CodedError `message-invalid`, and as `Decoder.decode`
      */
     read(envelope: Envelope): Addressed[];
+    /** Returns the ids of the sagas that an event may move on. For one that cannot be read, that is its correlation id. */
+    sagasOf(envelope: Envelope): string[];
   }
   export function hasKey(step: StepDefinition): step is StepDefinition & {
     key: string;
@@ -11718,7 +12291,9 @@ declare module 'tradewind/sagas/runtime/inputs.ts' {
 
 declare module 'tradewind/sagas/runtime/saga-timers.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { AppendEffects } from 'tradewind/event-store/port.ts';
+  import type { AppendEffects, Timer } from 'tradewind/event-store/port.ts';
+  import type { Deadline } from 'tradewind/internal/sagas/deadlines/deadlines.ts';
+  import { type OwnOutage } from 'tradewind/internal/sagas/deadlines/limits.ts';
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
   import { type SagaState } from 'tradewind/sagas/domain/state.ts';
   import type { SagaInput, Transition } from 'tradewind/sagas/domain/transition.ts';
@@ -11742,7 +12317,9 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
     #private;
     constructor(definition: SagaDefinition, commands: SagaCommands, clock: Pick<Clock, 'now'>, settings: TimerSettings);
     /** Translates a due timer into an input for a saga in this state. */
-    toInput(id: string, saga: SagaState, data: TimerData): SagaInput;
+    toInput(id: string, saga: SagaState, data: TimerData, outage?: OwnOutage): SagaInput;
+    /** Returns the steps that would give up at a due timer, if there are any. */
+    deadlineOf({ id: timerId, dueAt, data }: Timer, outage?: OwnOutage): Deadline | undefined;
     /** Returns the timers to commit with a transition. */
     effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'];
     /** Learns from a committed transition how long answers take. @returns the time of this answer */
@@ -11759,6 +12336,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { Timer } from 'tradewind/event-store/port.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import { type OwnOutage } from 'tradewind/internal/sagas/deadlines/limits.ts';
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
   import type { Plan } from 'tradewind/sagas/domain/events.ts';
   import type { SagaState } from 'tradewind/sagas/domain/state.ts';
@@ -11772,7 +12350,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   import { type TimerSettings } from 'tradewind/sagas/runtime/saga-timers.ts';
   import { type FailedSaga } from 'tradewind/sagas/runtime/timer.ts';
   interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits'>;
+    context: Pick<PartContext, 'contract' | 'defaults' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'>;
     /**
      * Returns the plan for a new saga.
      * @throws CodedError `saga-not-deployed`
@@ -11792,7 +12370,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
-      context: Pick<PartContext, "store" | "contract" | "runtime" | "personal" | "wakeup" | "sharedCommits">;
+      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "lot" | "defaults" | "personal" | "wakeup" | "sharedCommits" | "outboxOf">;
       subject: import("tradewind/sagas/definition.ts").SagaSubject | undefined;
       settings: TimerSettings;
       commands: SagaCommands;
@@ -11841,13 +12419,15 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     toSender(mustWait: (event: Envelope) => boolean): Sender;
     /** Handles an event from the log. It takes effect once, however often it is delivered. */
     handleEvent(envelope: Envelope & TakenAttribute): Promise<void>;
+    /** Whether a due timer would make a step give up while an answer that came in time may be unread. */
+    mustHoldBack(timer: Timer, outage?: OwnOutage): Promise<boolean>;
     /**
      * Whether a timer belongs to this kind of saga. A timer without a saga name was set by the hand-written code that a
      * saga with a custom `format` replaces.
      */
     owns({ data }: Timer): boolean;
     /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
-    handleTimer({ id: timerId, data }: Timer): Promise<void>;
+    handleTimer({ id: timerId, data }: Timer, outage?: OwnOutage): Promise<void>;
   }
 }
 
@@ -11860,6 +12440,8 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
     /** The step's name, without a round or an item. */
     step: string;
     attempt: number;
+    /** How often the command was sent again after `attempt`, without an event. */
+    resent?: number;
     /** The id of the step's command, which differs between resumptions. */
     commandId: string;
     /** When the step times out, in epoch milliseconds. Without it, the step is due with the timer. */
@@ -11907,6 +12489,8 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
   /** The longest timer for a computed date. It is set again if the date is further ahead. */
   export const LONGEST_WAIT_MS: number;
   export function timerIdOf({ name, format }: SagaDefinition, id: string): string;
+  /** Reads a saga's timer. The store lists the timers that follow an id, so this asks for an id just before it. */
+  export function findTimer(store: Pick<EventStore, 'listTimers'>, definition: SagaDefinition, id: string): Promise<Timer | undefined>;
   /**
    * Returns a step's timeout in milliseconds: constant if the step may time out, and growing with each attempt if it must
    * be done.
@@ -12472,7 +13056,7 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
   export class ActiveFaults {
     #private;
     /** How often each kind of fault took effect. */
-    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "away" | "poison-record" | "log-lost" | "partitions-raised" | "database-restored", number>;
+    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "cancellation" | "away" | "poison-record" | "log-lost" | "partitions-raised" | "database-restored", number>;
     /** Ids of tasks that no service can handle. */
     readonly poisonTaskIds: Set<string>;
     readonly poisonRecords: PoisonRecords;
@@ -12682,7 +13266,11 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     kind: 'poison';
     queue: string;
   }
-  /** A service, or a port such as `port:bank`, is away for `awayMs`, which outlasts all other faults. */
+  /** An operator cancels the next saga that waits for an answer, so that compensations run without a timeout. */
+   | {
+    kind: 'cancellation';
+  }
+  /** A service, a dependency such as `log` or `port:bank`, or `ALL_DATABASES` is away for `awayMs`, which outlasts all other faults. */
    | {
     kind: 'away';
     absentee: string;
@@ -12769,7 +13357,7 @@ declare module 'tradewind/simulation/plan/plan.ts' {
       steps: S[];
       poisonRecords?: Fault[];
     };
-    /** The longest time for which a service or port stays away. Without it, none does. */
+    /** The longest time for which a service or port stays away. Without it, none does, unless the system is patient. */
     readonly awayMs?: number | undefined;
   }
   export type Version = 'old' | 'new';
@@ -12832,6 +13420,8 @@ declare module 'tradewind/simulation/plan/targets.ts' {
   import type { System } from 'tradewind/declaration/system.ts';
   import type { OutboxLane } from 'tradewind/event-store/outbox.ts';
   export const GATEWAY = "gateway";
+  /** Stands for the server that has the databases of all services. No service can have this name. */
+  export const ALL_DATABASES = "store:*";
   /** The database of a service: `store` has an event store, `model` has none. */
   type Database = `store:${string}` | `model:${string}`;
   /** A dependency that a port connects to, and that a fault can take down. */
@@ -12867,6 +13457,8 @@ declare module 'tradewind/simulation/plan/targets.ts' {
       service: string;
       path: string;
     }[];
+    /** The services with the defaults 0.8, which must outlast any outage. */
+    patient?: string[];
   }
   export function faultTargetsOf({ services }: System, manifest: Manifest): FaultTargets;
   export function leadsOutside({ database }: Port): boolean;
@@ -13122,6 +13714,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { Log } from 'tradewind/log/port.ts';
   import type { Breach } from 'tradewind/simulation/checks/breach.ts';
   import { LimitWatch } from 'tradewind/internal/simulation/checks/limits.ts';
+  import { TimeoutWatch } from 'tradewind/internal/simulation/checks/timeouts.ts';
   import { ActiveFaults } from 'tradewind/simulation/faults/active-faults.ts';
   import type { Fault } from 'tradewind/simulation/plan/faults.ts';
   import type { Plan, Version } from 'tradewind/simulation/plan/plan.ts';
@@ -13171,6 +13764,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     /** With retention: the commands that have reached a queue, which come again once they have expired. */
     readonly sentCommands: Task[];
     readonly limits: LimitWatch;
+    readonly timeouts: TimeoutWatch;
     readonly logger: Logger;
     readonly replicas: Replica[];
     readonly oneDatabase: OneDatabase | undefined;
@@ -13826,6 +14420,7 @@ declare module 'tradewind/testing/given.ts' {
 }
 
 declare module 'tradewind/testing/saga-scenario.ts' {
+  import type { Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { CommandType, Named } from 'tradewind/messages/contract.ts';
   import { type Duration } from 'tradewind/messages/duration.ts';
   import type { Saga } from 'tradewind/sagas/saga.ts';
@@ -13842,6 +14437,8 @@ declare module 'tradewind/testing/saga-scenario.ts' {
     #private;
     private constructor();
     static of({ name, definition }: Saga): SagaScenario;
+    /** Gives the saga the `defaults` of its system. Without them, a step that declares no limit gives up after three attempts. */
+    withDefaults(defaults: Defaults): SagaScenario<Input>;
     /** Starts the saga, as a request to its route would. */
     whenStarted(input: Input): SagaScenario<Input>;
     /** Delivers an event to the saga: the answer to a command, or an event for `waitFor`, `startOn` or `cancelOn`. */
