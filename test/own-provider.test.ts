@@ -107,8 +107,11 @@ test('a callback comes through the gateway without a token, and counts only if t
   expect(await statusOf('o1')).toBe('confirmed');
 });
 
-test('a charge that stays pending is voided, and its order cancelled', async () => {
+test('a charge that stays pending keeps its order waiting, and is voided when that is cancelled', async () => {
   await shop.place('o1', { tea: 2 }, 'pending');
+  await shop.clock.sleep(60_000);
+  expect(charges.get('payment-o1')?.state).toBe('pending');
+  await shop.call('POST /orders/o1/cancel', {});
   expect(await shop.settle()).toEqual({});
   expect([await statusOf('o1'), charges.get('payment-o1')?.state]).toEqual(['cancelled', 'voided']);
 });

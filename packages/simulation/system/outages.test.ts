@@ -67,7 +67,6 @@ test.each([
   {
     says: 'outlasts an outage of 12 s. Then hold has had 3 attempts of 4 s, and the saga is cancelled.',
     declared: begun.step(seats.Hold, held).undo(seats.Free, { done: seats.Freed, timeout: '1s' }),
-    targets: ['log', 'tasks'],
     cancels: ['Cancelled'],
   },
   {
@@ -76,7 +75,6 @@ test.each([
       .step(seats.Hold, { ...held, timeout: '1s', retired: true })
       .step(seats.Hold, { ...held, name: 'first', timeout: '1m' })
       .step(seats.Free, { done: seats.Freed, name: 'second', timeout: '10s', attempts: 1, alongside: true }),
-    targets: ['tasks'],
     cancels: ['Cancelled'],
   },
   {
@@ -89,39 +87,38 @@ test.each([
         atMost: 3,
       },
     ),
-    targets: ['tasks'],
     cancels: ['Cancelled'],
   },
   {
     says: 'outlasts an outage of 12 s. Then hold of the child leg has had 2 attempts of 6 s, and the saga is cancelled.',
     declared: begun.child(leg),
-    targets: ['tasks'],
     cancels: ['Cancelled', 'LegCancelled'],
   },
   {
     says: 'outlasts an outage of 12 s. Then hold of the child leg has had 2 attempts of 6 s, and the saga goes on with a cancelled child.',
     declared: begun.wait('1ms').confirm().child(leg, { tolerated: true }),
-    targets: ['log'],
     cancels: ['LegCancelled'],
   },
-  {
-    says: 'outlasts an outage of 9 s. Then paid has reached its deadline, and the saga is cancelled. A short outage at the deadline of paid can make its event late, and then the saga is cancelled.',
-    declared: begun.waitFor(seats.Paid, { ...paid, timeout: '9s' }),
-    targets: ['log'],
-    cancels: ['Cancelled'],
-  },
 ] as const)(
-  '$says A shorter outage cancels nothing, and a longer one does',
-  async ({ declared, says, targets, cancels }) => {
+  '$says A shorter outage of the work queue cancels nothing, and a longer one does',
+  async ({ declared, says, cancels }) => {
     const simulated = systemWith(declared as never);
     const outage = outageOf(simulated);
     expect(describeOutage(outage, formatSpan).join(' ')).toBe(says);
-    for (const target of targets) {
-      expect(await cancellationsAfter(simulated, target, outage.outlastsMs! - RECONNECT_MS)).toEqual([]);
-      expect(await cancellationsAfter(simulated, target, outage.outlastsMs! + 1_000)).toEqual(cancels);
-    }
+    expect(await cancellationsAfter(simulated, 'tasks', outage.outlastsMs! - RECONNECT_MS)).toEqual([]);
+    expect(await cancellationsAfter(simulated, 'tasks', outage.outlastsMs! + 1_000)).toEqual(cancels);
   },
 );
+
+test('a longer outage of the log cancels nothing, since the answers were stored in time', async () => {
+  const simulated = systemWith(
+    begun.waitFor(seats.Paid, { ...paid, timeout: '9s' }).step(seats.Hold, { ...held, alongside: true }) as never,
+  );
+  expect(describeOutage(outageOf(simulated), formatSpan).join(' ')).toBe(
+    'outlasts an outage of 9 s. Then paid has reached its deadline, and the saga is cancelled. A short outage at the deadline of paid can make its event late, and then the saga is cancelled.',
+  );
+  expect(await cancellationsAfter(simulated, 'log', 20_000)).toEqual([]);
+});
 
 test('endless attempts, waits without a deadline and steps after the confirmation outlast any outage', async () => {
   const declared = begun
