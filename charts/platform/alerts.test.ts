@@ -205,6 +205,7 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
       ...busy,
       [`worker_state{${ofPod('payments')}, worker="payments.take-payment", state="probing"}`]: meanwhile(0, 1),
       [`worker_state{${ofPod('payments')}, worker="payments.refund-payment", state="paused"}`]: meanwhile(0, 1),
+      [overdue]: meanwhile(0, 1),
     },
     { '14m': [], '26m': ['TradewindProviderDown warning', 'TradewindWorkerPaused warning'], '44m': [] },
   ],

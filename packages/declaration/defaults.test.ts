@@ -17,7 +17,7 @@ test('the services of a system get its defaults, unless their setting names othe
 });
 
 test.each([0.8, '0.9', 'latest'])('the defaults %j are refused', (defaults) => {
-  expect(() => system('office', { services, defaults: defaults as never })).toThrow("one of the texts '0.7', '0.8'");
+  expect(() => system('office', { services, defaults: defaults as never })).toThrow("write '0.7' or '0.8'");
 });
 
 test('with tenants, the defaults 0.8 need a platformRole', () => {

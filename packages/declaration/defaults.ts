@@ -38,7 +38,7 @@ export function checkDefaults(
 ): void {
   if (defaults !== undefined && !SETS.includes(defaults))
     refuseDeclaration(
-      `the defaults of ${system} must be one of the texts ${SETS.map((each) => `'${each}'`).join(', ')}`,
+      `the defaults of ${system} are ${JSON.stringify(defaults)}: write '${SETS.join("' or '")}', with the quotes`,
     );
   if (defaults === '0.8' && tenants && platformRole === undefined)
     refuseDeclaration(

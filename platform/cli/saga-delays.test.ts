@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { formatDelays, listDelayTroubles, type Delays } from './saga-delays.ts';
+import { formatDelays, listDelayTroubles, waitForHeldWorkers, type Delays } from './saga-delays.ts';
 
 const NOW = Date.parse('2027-01-03T12:00:00Z');
 const ago = (seconds: number) => new Date(NOW - 1_000 * seconds).toISOString();
@@ -50,8 +50,22 @@ test('held workers, a late answer and a recent timeout of a command need attenti
     [
       "The provider of shop.ship has been down for 9 min, and gets only probes (the carrier\\u000aanswers 503).",
       "The worker shop.mail was paused by operator:olga 60 s ago: tradewind workers resume shop.mail",
-      "10,000+ of the saga order wait for the answer to shop.Ship, for up to 9 min.",
+      "10,000+ sagas of order wait for the answer to shop.Ship, for up to 9 min.",
       "The saga order timed out at charge 3 min ago: tradewind sagas list --state cancelled --reason step-timed-out",
     ]
   `);
 });
+
+test.each([
+  ['probing', 15, 0, true],
+  ['running', 15, 0, false],
+  ['probing', 16, 0, false],
+  ['paused', 15, 1, false],
+] as const)(
+  'with a worker that is %s, %i marked sagas of which %i have failed only wait: %s',
+  (status, needOperator, failed, onlyWait) => {
+    const waiting = [{ step: 'send', for: 'answer', message: 'mail.SendLetter', sagas: 15, since: ago(180) }];
+    const list = { needOperator, waiting, counts: { 'compensation-failed': failed } } as never;
+    expect(waitForHeldWorkers(list, [{ worker: 'mail.send-letter', status }])).toBe(onlyWait);
+  },
+);

@@ -1,5 +1,6 @@
 import type { WorkerReport } from '@tradewind/engine/workers/schemas.ts';
 import { escapeControls } from '@tradewind/loader/escape-controls.ts';
+import { kebabCase } from '@tradewind/messages/names.ts';
 import { describeAwaited, isAlarming, isDelayed } from '@tradewind/sagas/inspection/describe-delays.ts';
 import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
 import { formatNumber } from './number-format.ts';
@@ -22,6 +23,21 @@ export function toDelays(lists: SagaList[], workers: WorkerReport[]): Delays {
   const timedOut = lists.flatMap(({ name: saga, timedOut = [] }) => timedOut.map((each) => ({ saga, ...each })));
   const heldWorkers = workers.filter(({ status }) => status !== 'running');
   return Object.fromEntries(Object.entries({ waiting, timedOut, heldWorkers }).filter(([, all]) => all.length > 0));
+}
+
+/** Whether the sagas that have had no answer for long only wait for workers that are held, and so need no operator. */
+export function waitForHeldWorkers(
+  { needOperator = 0, waiting = [], counts }: SagaList,
+  workers: WorkerReport[],
+): boolean {
+  const held = workers.filter(({ status }) => status !== 'running').map(({ worker }) => worker);
+  const atHeld = waiting.filter((each) => each.for === 'answer' && held.includes(toWorkerName(each.message ?? '')));
+  return counts['compensation-failed'] === 0 && needOperator <= atHeld.reduce((sum, { sagas }) => sum + sagas, 0);
+}
+
+/** Returns the name of a command's worker, such as `shop.send-mail` for `shop.SendMail`. */
+export function toWorkerName(command: string): string {
+  return command.split('.').map(kebabCase).join('.');
 }
 
 /** Formats a table of the sagas that wait, and one of those that have timed out. Empty ones are left out. */
@@ -57,7 +73,7 @@ export function listDelayTroubles({ waiting = [], timedOut = [], heldWorkers = [
       .filter((each) => isDelayed(each, now))
       .map(
         (each) =>
-          `${countOf(each)} of the saga ${each.saga} ${each.sagas === 1 ? 'waits' : 'wait'} for ${describeAwaited(each)}, for up to ${ageOf(each.since, now)}.`,
+          `${countOf(each)} ${each.sagas === 1 ? `saga of ${each.saga} waits` : `sagas of ${each.saga} wait`} for ${describeAwaited(each)}, for up to ${ageOf(each.since, now)}.`,
       ),
     ...timedOut
       .filter((each) => isAlarming(each, now))

@@ -11,7 +11,18 @@ const HOLD_BACK_MS = 30_000;
 const MAX_LENGTH = 500;
 const TOLD_BY_COMMAND = ['did not start', UNCAUGHT];
 
-const TOLD_AS_LOGGED = ['declaration-doubtful', 'program-unavailable', 'source-unavailable'];
+const TOLD_AS_LOGGED = [
+  'declaration-doubtful',
+  'program-unavailable',
+  'source-unavailable',
+  'worker-probing',
+  'command-set-aside',
+];
+/** Entries with these codes are told as logged too, and count as repeats if they agree in this field. */
+const TOLD_FOR_EACH = new Map([
+  ['worker-overdue', 'worker'],
+  ['step-timed-out', 'step'],
+]);
 
 interface Fault {
   /** The fault's identity. Faults of one service with the same key count as repeats. */
@@ -54,7 +65,8 @@ function toFault(entry: LogEntry): Fault | undefined {
       text: `the compensation of ${field('step')} failed for ${field('correlation_id')}, and its saga waits to be resumed: ${field('detail')}`,
     };
   if (TOLD_AS_LOGGED.includes(field('code'))) return { key: entry.message, text: entry.message };
-  if (entry.fields['code'] === 'worker-overdue') return { key: `overdue ${field('worker')}`, text: entry.message };
+  const each = TOLD_FOR_EACH.get(field('code'));
+  if (each) return { key: `${field('code')} ${field(each)}`, text: entry.message };
   if (entry.message.startsWith('a record is parked'))
     return {
       key: `parked ${field('group')} ${field('code')}`,
@@ -85,7 +97,7 @@ function describeHandling({ message, fields: { queue, group } }: LogEntry): stri
     case 'a request failed unexpectedly':
       return 'a request failed with 500';
     case 'task not done':
-      return `a task of ${String(queue)} failed, and may end in \`tradewind dead-letters list\``;
+      return `a task of ${String(queue)} failed (\`tradewind status\` shows what waits)`;
     case 'a record was not handled':
       return `${String(group)} failed on an event`;
     default:

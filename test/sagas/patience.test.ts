@@ -110,7 +110,7 @@ test('people are told what sagas wait for, and how many have timed out', async (
   });
   await bed.clock.sleep(30_500);
   expect(await pod.metrics.metrics()).toContain('sagas_timed_out_total{saga="order",step="bake",waits_for="answer"} 2');
-  expect(bed.warnings).toContain('the order a has timed out, and is cancelled (bake: no answer to one attempt)');
+  expect(bed.warnings).toContain('the saga order a has timed out, and is cancelled (bake: no answer to one attempt)');
   await pod.stop();
   pod = await bed.start(selling);
   await bed.clock.sleep(32_000);

@@ -65,7 +65,9 @@
   annotations: { summary: "Sagas still need a person, at {{ "{{ $labels.step }}" }}: tradewind sagas list" }
 # The error is looked up for the summary, and is no label of the alert, so that another text does not begin a new alert.
 - alert: TradewindSagaOverdue
-  expr: max by (step, queue) (sagas_overdue{ {{- $here }}}) > 0
+  expr: >-
+    max by (step, queue) (sagas_overdue{ {{- $here }}}) > 0
+    unless on (queue) label_replace(worker_state{ {{- $here }}, state!="running"} > 0, "queue", "$1", "worker", "(.+)")
   for: 1m
   labels: { severity: warning }
   annotations:

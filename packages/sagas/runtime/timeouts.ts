@@ -50,7 +50,7 @@ export class TimeoutReports {
     // An event that does not come is ordinary business, whereas a service that does not answer is a fault.
     logger[step.kind === 'command' ? 'warn' : 'info'](
       { code: reason, saga: title, step: step.name, ...messageFields({ traceparent, correlationid: id }) },
-      `the ${title} ${id} has timed out, and is cancelled (${detail})`,
+      `the saga ${title} ${id} has timed out, and is cancelled (${detail})`,
     );
     this.#unsaved.push({ saga, step: step.name, at: clock.now() });
     this.#cancelSave ??= clock.after(GATHER_MS, () => void this.save());

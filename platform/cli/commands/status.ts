@@ -27,7 +27,7 @@ import {
 import { summarizePostgres } from '../postgres-summary.ts';
 import { readProcessReports } from '../process-reports.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
-import { toDelays } from '../saga-delays.ts';
+import { toDelays, waitForHeldWorkers } from '../saga-delays.ts';
 import { fetchRoutes } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
 import { resolveTarget, type PlatformTarget } from '../target.ts';
@@ -83,12 +83,11 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
     command,
     context,
     async (api) => {
-      const lists = readSagaLists(api).catch(() => []);
-      const [services, counts, needOperator = [], workers, sources = [], pendingRetention, gaps] = await Promise.all([
+      const work = Promise.all([readSagaLists(api).catch(() => []), fetchWorkers(api).catch(() => [])]);
+      const [services, counts, needOperator = [], sources = [], pendingRetention, gaps] = await Promise.all([
         fetchReadiness(api),
         describeCounts(api, place, context),
-        lists.then((all) => findNeeds(api, all)).catch(() => undefined),
-        fetchWorkers(api).catch(() => []),
+        work.then((found) => findNeeds(api, ...found)).catch(() => undefined),
         fetchSources(api).catch(() => undefined),
         fetchPendingRetention(api).catch(() => undefined),
         fetchGaps(api).catch(() => []),
@@ -100,7 +99,7 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
         ...counts,
         ...(await findPartners(place, context)),
         ...(needOperator.length > 0 && { needOperator }),
-        ...toDelays(await lists, workers),
+        ...toDelays(...(await work)),
         ...(sources.length > 0 && { sources }),
         ...(pendingRetention && { pendingRetention }),
         ...(gaps.length > 0 && { gaps }),
@@ -201,13 +200,19 @@ async function fetchWorkers(api: OperatorApi): Promise<WorkerReport[]> {
 }
 
 /** Counts the sagas of each kind that need an operator, and says why the one that has waited longest does. */
-async function findNeeds(api: OperatorApi, lists: SagaList[]): Promise<PlatformSummary['needOperator']> {
-  const found = lists.map(async ({ name: saga, needOperator: count = 0, sagas: [oldest] }) => {
-    if (!oldest) return [];
-    const told = await withLastErrors(api, oldest);
-    const why = (told.failure ?? told.lastErrors) ? formatWhy(told) : undefined;
-    return [{ saga, count, oldest: oldest.id, why: why ?? `${oldest.needsOperator?.step}: no answer` }];
-  });
+async function findNeeds(
+  api: OperatorApi,
+  lists: SagaList[],
+  workers: WorkerReport[],
+): Promise<PlatformSummary['needOperator']> {
+  const found = lists
+    .filter((list) => !waitForHeldWorkers(list, workers))
+    .map(async ({ name: saga, needOperator: count = 0, sagas: [oldest] }) => {
+      if (!oldest) return [];
+      const told = await withLastErrors(api, oldest);
+      const why = (told.failure ?? told.lastErrors) ? formatWhy(told) : undefined;
+      return [{ saga, count, oldest: oldest.id, why: why ?? `${oldest.needsOperator?.step}: no answer` }];
+    });
   return (await Promise.all(found)).flat();
 }
 

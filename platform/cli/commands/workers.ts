@@ -3,6 +3,7 @@ import { Argument, type Command } from 'commander';
 import { withApi, type OperatorApi } from '../api.ts';
 import { addCommand, addCommandGroup } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
+import { toWorkerName } from '../saga-delays.ts';
 import { fetchRoutes } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
 import { formatTable } from '../table.ts';
@@ -80,7 +81,8 @@ function resume(parent: Command, context: CommandContext): void {
 }
 
 function workerArgument({ system }: CommandContext): Argument {
-  return suggest(new Argument('<worker>', "name of the worker's queue, as `list` shows it"), system.names.queues);
+  const worker = new Argument('<worker>', "name of the worker's queue, as `list` shows it").argParser(toWorkerName);
+  return suggest(worker, system.names.queues);
 }
 
 async function send(api: OperatorApi, verb: string, body: { worker: string; reason?: string | undefined }) {

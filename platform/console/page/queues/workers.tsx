@@ -9,7 +9,6 @@ import { usePolled } from '../poll.ts';
 
 const PAUSE_PATH = /^(\/worker-states\/[^/]+)\/pause$/;
 const TONES = { running: 'good', probing: 'bad', paused: 'busy' } as const;
-const TITLES = { running: 'running', probing: 'provider is down', paused: 'paused' };
 
 /** Lists the workers of all services with their states, and lets an operator pause or resume each. */
 export function Workers() {
@@ -19,20 +18,18 @@ export function Workers() {
   const failure = value?.find((each) => each.status === 'rejected');
   const workers = value?.flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
   return (
-    <Panel title="Workers" aside="The commands of a paused worker wait in their queue">
+    <Panel title="Workers" aside="Commands wait while their worker is paused, or probes a provider that is down">
       <Failure error={failure && messageOf(failure.reason)} />
       <Table
         label="Workers"
-        columns={['worker', 'state', 'since', 'why', 'action']}
+        columns={['worker', 'state', 'action', 'since', 'why']}
         rows={workers?.map(({ path, worker, status, since, by, reason, lastError }) => {
           const verb = status === 'paused' ? 'resume' : 'pause';
           return {
             key: worker,
             cells: [
               worker,
-              <Badge tone={TONES[status]}>{TITLES[status]}</Badge>,
-              since && <time dateTime={since}>{formatTime(since)}</time>,
-              lastError ?? [by, reason].filter(Boolean).join(': '),
+              <Badge tone={TONES[status]}>{status}</Badge>,
               <Action
                 label={`${verb} ${worker}`}
                 confirm={verb === 'pause' ? `Pause ${worker} in all processes, until it is resumed?` : undefined}
@@ -40,6 +37,8 @@ export function Workers() {
               >
                 {verb === 'pause' ? 'Pause' : 'Resume'}
               </Action>,
+              since && <time dateTime={since}>{formatTime(since)}</time>,
+              (by ? [`by ${by}`, reason] : [lastError]).filter(Boolean).join(': '),
             ],
           };
         })}

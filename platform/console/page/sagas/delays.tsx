@@ -35,7 +35,7 @@ export function Delays({ list }: { list: SagaList | undefined }) {
               ],
             }))
           }
-          empty="No saga waits."
+          empty={`No saga of ${name} waits.`}
         />
       </Panel>
       <Panel title="Timed out">
@@ -57,7 +57,7 @@ export function Delays({ list }: { list: SagaList | undefined }) {
               ],
             }))
           }
-          empty="No saga has timed out."
+          empty={`No saga of ${name} has timed out.`}
         />
       </Panel>
     </div>
