@@ -192,6 +192,18 @@ describe('with the defaults 0.8', () => {
     expect((await bed.depthOf()).dead).toBe(0);
   });
 
+  test('a command whose provider asks for a short wait does not wait for a probe', async () => {
+    await startTwo(bed.carrierService());
+    let waits = 1;
+    const askOnce = () => ((waits -= 1) < 0 ? undefined : new RetryAfter('1s'));
+    bed.fails = (orderId) => (orderId.startsWith('bad') ? new Error('the address is unknown') : askOnce());
+    await bed.place(60, 'bad');
+    await pass(MINUTE);
+    await bed.place(1, 'good');
+    await pass(2_000);
+    expect([bed.outcomes, waits]).toEqual([{ confirmed: 1 }, -1]);
+  });
+
   test('a wait that the provider has asked for is kept, and cancels no saga', async () => {
     const declared = bed.carrierService();
     const [replica] = await startTwo(declared);

@@ -9,12 +9,15 @@ import { ending, expectLedgerToHold } from '../declared/endings.ts';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 
 const loan = z.object({ loanId: id });
-const desk = contract('desk', { commands: { Return: loan }, events: { Returned: loan } });
+const report = loan.extend({ reportId: id });
+const desk = contract('desk', { commands: { Return: loan, Report: report }, events: { Returned: loan, Lost: report } });
 const library = contract('library', { commands: { Shelve: loan }, events: { Shelved: loan } });
 
 const deskService = service(desk, [
   aggregate(desk, 'loan', { id: 'loanId', initial: {}, decide: { Return: (data) => desk.Returned(data) }, evolve: {} }),
+  aggregate(desk, 'report', { id: 'reportId', initial: {}, decide: { Report: (data) => desk.Lost(data) }, evolve: {} }),
   post('/returns', desk.Return),
+  post('/losses', desk.Report),
 ]);
 
 let bed: SystemTestBed;
@@ -31,7 +34,7 @@ afterEach(() => (broken.clear(), bed.stop()));
 const lending = () => saga(library, 'lending', { input: loan, id: 'loanId' });
 const awaitingReturn = (options = {}) =>
   lending()
-    .waitFor(desk.Returned, { key: 'loanId', timeout: '30s', ...options })
+    .waitFor([desk.Returned, desk.Lost], { key: 'loanId', timeout: '30s', ...options })
     .step(library.Shelve, {
       done: library.Shelved,
       attempts: Infinity,
@@ -132,6 +135,20 @@ describe('a wait with a deadline', () => {
     expect(await outcomes()).toEqual(['confirmed', 'confirmed', 'confirmed']);
     const shelved = bed.stored('library').filter(({ type }) => type.includes('shelved'));
     expect(shelved.map(({ data }) => data)).toEqual([{ loanId: 'timely' }]);
+  });
+
+  test('that is tolerated waits for an event that came in time and is parked, although a late one is read', async () => {
+    await begin({ tolerated: true });
+    broken.add('release');
+    await giveBack(atDesk, 'timely');
+    await bed.clock.sleep(60_000);
+    broken.clear();
+    await bed.request(atDesk, 'POST /losses', { body: { reportId: 'r1', loanId: 'timely' } });
+    expect(await outcomeOf(pod, 'timely', 5_000)).toBe('running');
+    await pod.stop();
+    pod = await start(declared);
+    expect(await outcomeOf(pod, 'timely')).toBe('confirmed');
+    expect(bed.happened('library')).toEqual(['shelved']);
   });
 
   test('waits for a group that is stuck only if the saga has an unread event', async () => {

@@ -3,13 +3,17 @@ export interface Closure {
   /** Resolves when the next of the other calls ends. */
   untilCallEnds(): Promise<void>;
   /** Lets other calls begin again. It must be called once. */
-  open(): void;
+  open(at: number): void;
 }
+
+/** The gate stays open for this long between two closures, so that the commands which it has turned away come back in between. */
+const LEAST_OPEN_MS = 6_000;
 
 /** Counts the calls of all workers of a process, and lets one call keep new ones from beginning. Times are monotonic. */
 export class CallGate {
   readonly #calls = new Set<{ beganAt: number }>();
   #closed: { at: number; wake?: () => void } | undefined;
+  #openedAt = -Infinity;
 
   /** When the gate was closed; undefined while it is open. */
   get closedAt(): number | undefined {
@@ -28,13 +32,16 @@ export class CallGate {
     return () => void (this.#calls.delete(call) && this.#closed?.wake?.());
   }
 
-  /** @returns undefined if another call has closed the gate */
+  /** @returns undefined if another call has closed the gate, or has only just opened it */
   close(at: number): Closure | undefined {
-    if (this.#closed) return undefined;
+    if (this.#closed || at - this.#openedAt < LEAST_OPEN_MS) return undefined;
     const closed: { at: number; wake?: () => void } = (this.#closed = { at });
     return {
       untilCallEnds: () => new Promise((resolve) => (closed.wake = resolve)),
-      open: () => void (this.#closed = undefined),
+      open: (openedAt) => {
+        this.#closed = undefined;
+        this.#openedAt = openedAt;
+      },
     };
   }
 }

@@ -37,7 +37,7 @@ export class Trial {
   end(): void {
     if (this.isOver) return;
     this.#over.abort();
-    this.#parts.closure.open();
+    this.#parts.closure.open(this.#parts.clock.elapsed());
     this.#parts.onEnd();
   }
 

@@ -1,6 +1,6 @@
 import type { Delivered, DispatchContext } from '../commands/delivered.ts';
 import type { Receipt } from '../commands/receipt.ts';
-import { backoffFor, checkWaitIsOver, postponedFor } from './retries.ts';
+import { backoffFor, checkWaitIsOver, postponedFor, type Backoff } from './retries.ts';
 
 /**
  * Holds a worker's call back for the wait after a failure, for another call of its command, for its limits, and for its gate.
@@ -19,8 +19,14 @@ export async function admitCall(
   if (limit && (await limit.admit(receipt)) === 'waited') return 'waited';
   if (receipt.runners && mayBeCopy(delivered) && (await calls.isCalledElsewhere(receipt.runners, receipt.backoff?.at)))
     throw postponedFor('its call in another process', clock.now() - Date.parse(time), random);
-  await executor.gate?.admit({ id: lineage.causationid, time }, backoff !== undefined);
+  await executor.gate?.admit({ id: lineage.causationid, time }, hasFailed(delivered, backoff));
   return 'admitted';
+}
+
+/** A wait that the provider has asked for is no failure, unless the gate has taken it for one. */
+function hasFailed({ executor, lineage }: Delivered, backoff: Backoff | undefined): boolean {
+  if (!backoff) return false;
+  return backoff.failed + (backoff.outages ?? 0) > 0 || executor.gate?.hasFailed(lineage.causationid) === true;
 }
 
 /** A limit and a compensation have waited for the other calls already, and a queue redelivers only what a dead process has had. */

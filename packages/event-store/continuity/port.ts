@@ -9,6 +9,8 @@ export interface DatabaseIdentity {
    * Identifies one uninterrupted run of the database. It changes with `identity`, and also when the server restarts.
    */
   run: string;
+  /** When the server started, in epoch milliseconds by its own clock. */
+  startedAt?: number;
   /** Whether the database lacks the tables of an event store. */
   isBlank: boolean;
   /** Set if the server acknowledges a commit only once a standby has it. */

@@ -30,6 +30,7 @@ export async function identify(connection: Connection): Promise<DatabaseIdentity
   return {
     identity: system !== undefined && primary.timeline > 0 ? identity : undefined,
     run: `${identity}@${primary.startedAt}`,
+    startedAt: 1_000 * Number(primary.startedAt),
     isBlank: !oids?.events,
     ...(oids?.isSynchronous && { isSynchronous: true }),
   };

@@ -1,4 +1,5 @@
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import { logErrors } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
@@ -68,12 +69,17 @@ export class Deadlines {
     return isOpen(this.#last);
   }
 
-  /** Whether a saga has an unhandled event that is stamped up to this time. While the log cannot be read, it may have one. */
-  async hasUnread(id: string, until: number): Promise<boolean> {
+  /**
+   * Whether a saga has an unhandled event for a step, which is stamped up to this time.
+   * @throws CodedError `log-unavailable`
+   */
+  async hasUnread(id: string, until: number, step: string): Promise<boolean> {
     await this.#looking;
     if (this.#isTimeToLook(until)) this.#look();
     await this.#looking;
-    return !this.#last || this.#last.at < until || this.#last.hasUnread(id, until);
+    if (!this.#last || this.#last.at < until)
+      throw logErrors.error('log-unavailable', `the unread events of ${this.#group} are unknown`);
+    return this.#last.hasUnread(id, until, step);
   }
 
   /** Whether the outbox of a service may hold an event of before a deadline. */

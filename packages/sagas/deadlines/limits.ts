@@ -1,12 +1,12 @@
 import type { StepDefinition } from '../definition.ts';
 import type { AwaitedStep } from '../runtime/timer.ts';
 
-/** The last outage of a saga's own database, or the time for which its service had no process. */
+/** What a process knows of the times at which no timer of its service could be handled. Times are epoch milliseconds. */
 export interface OwnOutage {
-  /** When the outage ended, in epoch milliseconds. */
-  endedAt: number;
-  /** `start` stands for the time before this process began, in which others may have run. */
-  cause: 'database' | 'start';
+  /** When the saga's own database last came back. */
+  databaseBackAt: number;
+  /** When this process began to poll. Others may have run before. */
+  startedAt: number;
 }
 
 /** A timer is handled within this time after it is due, unless no process can handle it. */
@@ -30,5 +30,5 @@ export function isLastWait(step: StepDefinition, { attempt }: AwaitedStep): bool
 /** Whether an outage has taken the time of a command's attempt, which is then made again without being counted. */
 export function isExcused(step: StepDefinition, { dueAt = Infinity, forMs = 0 }: AwaitedStep, outage?: OwnOutage) {
   if (!outage || !countsAttempts(step)) return false;
-  return outage.endedAt > (outage.cause === 'database' ? dueAt - forMs : dueAt + PROMPT_MS);
+  return outage.databaseBackAt > dueAt - forMs || outage.startedAt > dueAt + PROMPT_MS;
 }

@@ -2,6 +2,7 @@ import type { PartContext } from '@tradewind/declaration/part.ts';
 import { partitionName } from '@tradewind/log/group/store.ts';
 import { logErrors, type PartitionEnds } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Addressee } from '../runtime/inputs.ts';
 
 const PAGE = 500;
 /** The most events of one partition that are remembered. With a longer backlog, all deadlines wait for the group. */
@@ -10,10 +11,7 @@ const MAX_EVENTS = 20_000;
 const MAX_PARKED = 50_000;
 
 /** An event for one saga. `at` is its stamp, in epoch milliseconds. */
-interface Found {
-  id: string;
-  at: number;
-}
+type Found = Addressee & { at: number };
 
 /** What has been read of one partition, from the group's position on. */
 interface Tail {
@@ -22,15 +20,17 @@ interface Tail {
   found: (Found & { offset: number })[];
 }
 
-/** Says whether a saga may have an event that is stamped up to a time, and that its group has not handled. */
-export type HasUnread = (id: string, until: number) => boolean;
+/**
+ * Says whether a saga may have an event that is stamped up to a time, and that its group has not handled.
+ * @param step counts only the events that may end this step.
+ */
+export type HasUnread = (id: string, until: number, step?: string) => boolean;
 
 interface Parts {
   context: Pick<PartContext, 'log' | 'lot'>;
   group: string;
   topics: readonly string[];
-  /** Returns the ids of the sagas that an event may move on. */
-  sagasOf(envelope: Envelope): string[];
+  sagasOf(envelope: Envelope): Addressee[];
 }
 
 /**
@@ -60,9 +60,11 @@ export class UnreadEvents {
     if (!tails.every(({ isWhole }) => isWhole)) return () => true;
     // A record is parked before the group's position passes it, so the lot is read last.
     const all = [...tails.flatMap(({ found }) => found), ...(await this.#readParked())];
-    const earliest = new Map<string, number>();
-    for (const { id, at } of all) earliest.set(id, Math.min(at, earliest.get(id) ?? at));
-    return (id, until) => (earliest.get(id) ?? Infinity) <= until;
+    const bySaga = Map.groupBy(all, ({ id }) => id);
+    return (id, until, step) =>
+      (bySaga.get(id) ?? []).some(
+        ({ at, steps }) => at <= until && (step === undefined || (steps?.includes(step) ?? true)),
+      );
   }
 
   async #readTail(topic: string, { partition, first, next }: PartitionEnds, committed = 0) {
@@ -98,7 +100,7 @@ export class UnreadEvents {
   }
 
   #findIn(envelope: Envelope): Found[] {
-    return this.#parts.sagasOf(envelope).map((id) => ({ id, at: Date.parse(envelope.time) }));
+    return this.#parts.sagasOf(envelope).map((each) => ({ ...each, at: Date.parse(envelope.time) }));
   }
 }
 

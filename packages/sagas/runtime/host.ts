@@ -84,6 +84,7 @@ function startTimers(context: PartContext, all: Sagas[], schedules: Map<string, 
   );
   const options = {
     store: context.store,
+    continuity: context.continuity,
     ...context.runtime,
     intervalMs: TIMER_INTERVAL_MS,
     duration: { usuallyMs, mostMs },

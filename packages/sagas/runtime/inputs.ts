@@ -21,6 +21,12 @@ import { parseCommandId, type CommandName } from './commands.ts';
  */
 export type Addressed = { id: string; input: SagaInput; rivals?: StepInput[] } | { start: unknown };
 
+/** A saga that an event concerns, with the steps that the event may end, if those are known. */
+export interface Addressee {
+  id: string;
+  steps?: string[];
+}
+
 interface StepAddressed {
   id: string;
   input: StepInput;
@@ -85,12 +91,15 @@ export class SagaInputs {
     }
   }
 
-  /** Returns the ids of the sagas that an event may move on. For one that cannot be read, that is its correlation id. */
-  sagasOf(envelope: Envelope): string[] {
+  /** Returns the sagas that an event may move on. For one that cannot be read, that is the saga of its correlation id. */
+  sagasOf(envelope: Envelope): Addressee[] {
+    const stepsOf = (inputs: SagaInput[]) => inputs.flatMap((input) => ('step' in input ? baseOf(input.step) : []));
     try {
-      return this.read(envelope).flatMap((each) => ('id' in each ? each.id : []));
+      return this.read(envelope).flatMap((each) =>
+        'id' in each ? { id: each.id, steps: stepsOf(each.rivals ?? [each.input]) } : [],
+      );
     } catch {
-      return [envelope.correlationid];
+      return [{ id: envelope.correlationid }];
     }
   }
 

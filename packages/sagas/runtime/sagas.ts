@@ -235,7 +235,7 @@ export class Sagas implements Kin {
 
   /**
    * Whether an event came after the deadline of the wait that it would end. A wait that tolerates its deadline is ended here
-   * first, since the event may count for a later one.
+   * first, since the event may count for a later one, unless an event that came in time is still to end it.
    */
   async #missesDeadline(id: string, inputs: SagaInput[], { time }: Envelope): Promise<boolean> {
     const { store, runtime } = this.#options.context;
@@ -246,8 +246,9 @@ export class Sagas implements Kin {
     const deadline = timer && this.#timers.deadlineOf(timer);
     const missed = deadline?.steps.find((step) => waits.includes(step));
     if (!timer || !deadline || !missed || Math.min(Date.parse(time), runtime.clock.now()) <= deadline.at) return false;
-    if (!missed.traits?.includes('tolerated')) return true;
-    if (!(await this.#deadlines.hasUnread(id, deadline.at))) await this.handleTimer(timer);
+    if (!missed.traits?.includes('tolerated') || (await this.#deadlines.hasUnread(id, deadline.at, missed.name)))
+      return true;
+    await this.handleTimer(timer);
     return false;
   }
 

@@ -19,3 +19,22 @@ test('a timer that a clock has set a year ahead is brought forward during a rest
   expect(await store.dueTimers(real.now() + duration.usuallyMs, 10)).toHaveLength(1);
   await poller.stop();
 });
+
+test.each([
+  ['a moment ago', -5_000, -5_000],
+  ['by a clock that is ahead', 3_600_000, 0],
+])('a poller learns that its database has started %s', async (_, startedInMs, backInMs) => {
+  const clock = new VirtualClock();
+  const [now, store] = [clock.now(), memoryEventStore({ topic: 'test', name: 'test', clock })];
+  const continuity = {
+    identify: async () => ({ identity: 'a', run: 'b', isBlank: false, startedAt: now + startedInMs }),
+  };
+  await store.append([], { timers: { set: [{ id: 'soon', dueAt: now + 1_000, data: {} }] } });
+  const duration = { usuallyMs: 10_000, mostMs: 900_000 };
+  const told: unknown[] = [];
+  const parts = { store, continuity, clock, logger: pino({ level: 'silent' }), intervalMs: 250, duration };
+  const poller = startTimerPoller(parts, async (_timer, outage) => void told.push(outage));
+  await clock.sleep(1_100);
+  await poller.stop();
+  expect(told).toEqual([{ startedAt: now, databaseBackAt: now + backInMs }]);
+});

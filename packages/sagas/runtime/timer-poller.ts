@@ -3,6 +3,7 @@ import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { sleepPolling } from '@tradewind/chassis/rest.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
+import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
@@ -12,6 +13,7 @@ import type { TimerData } from './timer.ts';
 
 interface Parts {
   store: Pick<EventStore, 'dueTimers' | 'rescheduleTimersAfter'>;
+  continuity?: Pick<Continuity, 'identify'> | undefined;
   clock: Clock;
   logger: Logger;
   intervalMs: number;
@@ -40,7 +42,7 @@ const OUTAGE_FROM_MS = 2_000;
  * that cannot be handled is passed over for a while, so that it holds up no others. Replicas may poll at the same time.
  */
 export function startTimerPoller(
-  { store, clock, logger, intervalMs, duration }: Parts,
+  { store, continuity, clock, logger, intervalMs, duration }: Parts,
   handle: (timer: Timer, outage: OwnOutage | undefined) => Promise<void | 'later'>,
 ): Stoppable {
   const stopping = new AbortController();
@@ -48,6 +50,7 @@ export function startTimerPoller(
   /** Until when a timer is skipped, by its id. */
   const passedOver = new Map<string, number>();
   let outage: OwnOutage | undefined;
+  let knowsOfRestart = false;
   /** When the first read began that has not succeeded since, on the monotonic clock. */
   let askingSince: number | undefined;
 
@@ -60,9 +63,18 @@ export function startTimerPoller(
     }
     const due = await store.dueTimers(now, BATCH_SIZE + passedOver.size);
     askingSince = undefined;
-    if (clock.elapsed() - since >= OUTAGE_FROM_MS) outage = { endedAt: clock.now(), cause: 'database' };
-    outage ??= { endedAt: clock.now(), cause: 'start' };
+    outage ??= { startedAt: clock.now(), databaseBackAt: -Infinity };
+    if (clock.elapsed() - since >= OUTAGE_FROM_MS) outage.databaseBackAt = clock.now();
+    if (due.length > 0) await learnOfRestart(outage);
     return due;
+  }
+
+  /** A restart of the database often restarts the services too, so the poller that comes after it has seen no outage. */
+  async function learnOfRestart(known: OwnOutage): Promise<void> {
+    if (knowsOfRestart) return;
+    const { startedAt = -Infinity } = (await continuity?.identify()) ?? {};
+    known.databaseBackAt = Math.max(known.databaseBackAt, Math.min(startedAt, known.startedAt));
+    knowsOfRestart = true;
   }
 
   async function round(): Promise<void> {
