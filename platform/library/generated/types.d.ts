@@ -2876,6 +2876,8 @@ declare module 'tradewind/event-store/continuity/port.ts' {
      * Identifies one uninterrupted run of the database. It changes with `identity`, and also when the server restarts.
      */
     run: string;
+    /** When the server started, in epoch milliseconds by its own clock. */
+    startedAt?: number;
     /** Whether the database lacks the tables of an event store. */
     isBlank: boolean;
     /** Set if the server acknowledges a commit only once a standby has it. */
@@ -4124,7 +4126,7 @@ declare module 'tradewind/internal/declaration/runtime/call-gate.ts' {
     /** Resolves when the next of the other calls ends. */
     untilCallEnds(): Promise<void>;
     /** Lets other calls begin again. It must be called once. */
-    open(): void;
+    open(at: number): void;
   }
   /** Counts the calls of all workers of a process, and lets one call keep new ones from beginning. Times are monotonic. */
   export class CallGate {
@@ -4135,7 +4137,7 @@ declare module 'tradewind/internal/declaration/runtime/call-gate.ts' {
     get lastBeganAt(): number | undefined;
     /** Counts a call, until the returned function is called. */
     count(beganAt: number): () => void;
-    /** @returns undefined if another call has closed the gate */
+    /** @returns undefined if another call has closed the gate, or has only just opened it */
     close(at: number): Closure | undefined;
   }
 }
@@ -7039,8 +7041,11 @@ declare module 'tradewind/internal/sagas/deadlines/deadlines.ts' {
     constructor(definition: SagaDefinition, inputs: SagaInputs, context: Context);
     /** Whether steps must wait before they give up. They also wait while the log cannot be read. */
     mustWait({ id, at, steps }: Deadline): Promise<boolean>;
-    /** Whether a saga has an unhandled event that is stamped up to this time. While the log cannot be read, it may have one. */
-    hasUnread(id: string, until: number): Promise<boolean>;
+    /**
+     * Whether a saga has an unhandled event for a step, which is stamped up to this time.
+     * @throws CodedError `log-unavailable`
+     */
+    hasUnread(id: string, until: number, step: string): Promise<boolean>;
   }
   export {};
 }
@@ -7048,12 +7053,12 @@ declare module 'tradewind/internal/sagas/deadlines/deadlines.ts' {
 declare module 'tradewind/internal/sagas/deadlines/limits.ts' {
   import type { StepDefinition } from 'tradewind/sagas/definition.ts';
   import type { AwaitedStep } from 'tradewind/sagas/runtime/timer.ts';
-  /** The last outage of a saga's own database, or the time for which its service had no process. */
+  /** What a process knows of the times at which no timer of its service could be handled. Times are epoch milliseconds. */
   export interface OwnOutage {
-    /** When the outage ended, in epoch milliseconds. */
-    endedAt: number;
-    /** `start` stands for the time before this process began, in which others may have run. */
-    cause: 'database' | 'start';
+    /** When the saga's own database last came back. */
+    databaseBackAt: number;
+    /** When this process began to poll. Others may have run before. */
+    startedAt: number;
   }
   /** Whether a step waits for an event until a deadline. */
   export function hasDeadline({ kind, timeoutMs, due }: StepDefinition): boolean;
@@ -12262,6 +12267,11 @@ declare module 'tradewind/sagas/runtime/inputs.ts' {
   } | {
     start: unknown;
   };
+  /** A saga that an event concerns, with the steps that the event may end, if those are known. */
+  export interface Addressee {
+    id: string;
+    steps?: string[];
+  }
   /** Finds out which sagas of one kind an event of the log concerns. */
   export class SagaInputs {
     #private;
@@ -12281,8 +12291,8 @@ declare module 'tradewind/sagas/runtime/inputs.ts' {
      * @throws CodedError `message-invalid`, and as `Decoder.decode`
      */
     read(envelope: Envelope): Addressed[];
-    /** Returns the ids of the sagas that an event may move on. For one that cannot be read, that is its correlation id. */
-    sagasOf(envelope: Envelope): string[];
+    /** Returns the sagas that an event may move on. For one that cannot be read, that is the saga of its correlation id. */
+    sagasOf(envelope: Envelope): Addressee[];
   }
   export function hasKey(step: StepDefinition): step is StepDefinition & {
     key: string;
