@@ -1,6 +1,6 @@
-import { pollingClock } from '@tradewind/chassis/clock.ts';
 import { actAs } from '@tradewind/chassis/acting.ts';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import { sleepPolling } from '@tradewind/chassis/rest.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
@@ -14,6 +14,8 @@ import { enclosingSubjectOf } from './tenant-erasure.ts';
 
 /** How often a process that holds keys polls for erasures. */
 const LOOK_EVERY_MS = 2_000;
+/** The key store is shared, and may have been restored, so a resting service polls too. */
+const RESTING_LOOK_EVERY_MS = 60_000;
 /**
  * A process uses cached keys, and values decrypted with them, for at most this long after its last poll for erasures.
  */
@@ -159,7 +161,7 @@ export class Keyring {
       while (!signal.aborted) {
         await this.#sharedLook().catch((err: unknown) => logger.warn({ err }, 'erasures cannot be looked up'));
         this.epoch();
-        await pollingClock(clock).sleep(LOOK_EVERY_MS, signal);
+        await sleepPolling(clock, { usuallyMs: LOOK_EVERY_MS, atMostMs: RESTING_LOOK_EVERY_MS }, signal);
       }
     };
     // The loop runs as the system: a request may have started it, and its writes must not name that request's caller.

@@ -1,4 +1,4 @@
-import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { Lookout, WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
 import { databaseVariable, hasParkingLot } from '@tradewind/declaration/access.ts';
 import type { OpenContext, Port } from '@tradewind/declaration/part.ts';
 import { closeAdapter, openOwnPorts } from '@tradewind/declaration/runtime/own-ports.ts';
@@ -36,8 +36,7 @@ export type Storage = Pick<
   ServicePorts,
   'store' | 'lot' | 'keys' | 'closures' | 'adapters' | 'continuity' | 'restorable' | 'placeLog' | 'openKafka'
 > & {
-  hasPendingWork?: ((soon: number) => Promise<boolean>) | undefined;
-  pendingWork: { store: PendingWork | undefined; lot: PendingWork | undefined };
+  pendingWork: { store: (WorkByPart & Lookout) | undefined; lot: WorkByPart | undefined };
 };
 
 /**
@@ -117,12 +116,10 @@ async function openAdapters(
   const keys = await openKeys(settings[KEYS_VARIABLE], resources);
   const placing =
     opened && near && placeLog({ ...near, service: name, url: url('DATABASE_URL'), store: opened.holder });
-  const { continuity, hasPendingWork } = opened ?? {};
   const pendingWork = { store: opened?.pendingWork, lot: lot?.pendingWork };
   return {
     store: opened,
-    continuity,
-    hasPendingWork,
+    continuity: opened?.continuity,
     pendingWork,
     restorable: true,
     placeLog: placing,

@@ -41,9 +41,9 @@ export function runDeclared(
       name: declared.name,
       config: configOf(declared),
       async open(config, resources) {
-        const { hasPendingWork, ...ports } = await openPorts(declared, config as Config, resources);
+        const { pendingWork, ...ports } = await openPorts(declared, config as Config, resources);
         const isCanary = config.TRADEWIND_CANARY === 'true';
-        const runtime = hasPendingWork ? await restWithoutWork(resources, hasPendingWork) : resources.runtime;
+        const runtime = await restWithoutWork(resources, pendingWork);
         const wakeup = new HintOutlet(ports.wakeup, runtime.clock);
         // A canary leaves its failures to other replicas, so it keeps no command.
         const sharedCommits = isCanary ? undefined : shareWithinService(declared, runtime, env);

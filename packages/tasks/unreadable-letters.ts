@@ -1,4 +1,4 @@
-import { pollingClock } from '@tradewind/chassis/clock.ts';
+import { restingPart } from '@tradewind/chassis/clock.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { parseWireType, unreadableTypeIn } from '@tradewind/messages/codec.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
@@ -72,7 +72,7 @@ export function startRedrivingUnreadable({ tasks, queues, known, isGivenUp, cloc
   async function loop(): Promise<void> {
     for (;;) {
       const pauseMs = Math.min(Math.max((clock.elapsed() - foundAt) * PAUSE.ofQuietTime, PAUSE.leastMs), PAUSE.mostMs);
-      await pollingClock(clock).sleep(pauseMs, stopping.signal);
+      await restingPart(clock, 'dead-letters', '').clock.sleep(pauseMs, stopping.signal);
       if (stopping.signal.aborted) return;
       await look().catch((error: unknown) => logger.info({ err: error }, 'the dead letters cannot be read at present'));
     }

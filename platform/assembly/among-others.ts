@@ -1,8 +1,8 @@
+import type { Lookout } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
 import type { Closing } from '@tradewind/host/close-all.ts';
-import type { Lookout } from './watch-for-work.ts';
 
 /** What an assembly needs if other processes run the same services on the same database. */
 export interface AmongOthers extends Lookout {
@@ -14,8 +14,8 @@ export interface AmongOthers extends Lookout {
   sameRun: Precondition;
   /** Whether the steps of a saga share commits. */
   sharesCommits: boolean;
-  /** Ends the rest of all processes. */
-  stir(): void;
+  /** Ends the rest of all processes. @param service wakes that service in the other processes too */
+  stir(service?: string): void;
   /** Resolves when the others have renewed their leases, so that none is taken for dead. */
   untilAwake(): Promise<void>;
   /** Lets the hints of the services reach those who wait in other processes. */

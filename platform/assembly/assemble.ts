@@ -30,7 +30,7 @@ import { composeService, type ComposedService } from './compose-services.ts';
 import { joinMetrics } from './metrics.ts';
 import { createRuntimes } from './runtimes.ts';
 import { readStartLimits, watchBacklog } from './start-limits.ts';
-import { watchForWork } from './watch-for-work.ts';
+import { watchAssembly } from './watch-for-work.ts';
 
 export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
   system: System;
@@ -69,7 +69,7 @@ export function assemble(options: AssemblyOptions) {
     const stir = () => (amongOthers ?? rest)?.stir();
     for (const warning of listWarnings(options)) logger.warn({ code: 'declaration-doubtful' }, warning);
     const runtimes = createRuntimes(
-      { clock, logger, env, holder: amongOthers?.holder, ...(collect && { collect }) },
+      { clock, rest, logger, env, holder: amongOthers?.holder, ...(collect && { collect }) },
       closing,
     );
     const brokers = await openBrokers({ ...options, clock, stir }, closing);
@@ -89,7 +89,8 @@ export function assemble(options: AssemblyOptions) {
     await amongOthers?.untilAwake();
     const running = await startAll([...services.map(({ component }) => component), door], logger);
     closing.push(running.stop, () => door.interruptWaits?.());
-    if (rest) closing.push(watchForWork(rest, listWork(services, brokers), amongOthers).stop, stir);
+    if (rest) watchAssembly(rest, { services, brokers, amongOthers }, closing);
+    closing.push(stir);
 
     await startRetention(options, services, { ...brokers, logger, stir }, closing);
     const served = [...services, { service: door, metrics: runtime.metrics }];
@@ -144,12 +145,6 @@ async function composeAll(
   // Every opening must end before a failure is thrown. Otherwise a service could open after the cleanup has run.
   await Promise.allSettled(opening);
   return Promise.all(opening);
-}
-
-function listWork(services: ComposedService[], { log, tasks }: Awaited<ReturnType<typeof openBrokers>>) {
-  const ofStores = services.flatMap(({ pendingWork }) => pendingWork.store ?? []);
-  const ofLots = services.flatMap(({ pendingWork }) => pendingWork.lot ?? []);
-  return [tasks.pendingWork, ...ofStores, ...ofLots, log.pendingWork(ofStores.map(({ url }) => url))];
 }
 
 /** Lets each write end a rest, since only a poll finds a write that makes no event, such as the request for a redrive. */

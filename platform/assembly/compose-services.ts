@@ -1,7 +1,9 @@
 import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import type { Environment } from '@tradewind/running-system/local-config.ts';
+import { restingPart } from '@tradewind/chassis/clock.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';
+import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
@@ -15,8 +17,8 @@ import { readLogLayout, readPartitions } from '@tradewind/service-runner/config.
 import { openStorage, type StorageOptions } from '@tradewind/service-runner/open-storage.ts';
 import { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import { shareWithinService } from '@tradewind/service-runner/share-commits.ts';
-import type { StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
 import type { PostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
+import type { AmongOthers } from './among-others.ts';
 import type { ServiceCalls } from './calls.ts';
 import type { Closing } from '@tradewind/host/close-all.ts';
 
@@ -39,7 +41,7 @@ interface SharedPorts {
    * Set if other processes run the same services on the same storage. The start then waits for a database that does not
    * answer.
    */
-  amongOthers?: { retryWindow: StartupRetryWindow } | undefined;
+  amongOthers?: Pick<AmongOthers, 'retryWindow' | 'stir'> | undefined;
 }
 
 /** Gives one service the ports that it declares. */
@@ -76,6 +78,14 @@ export async function composeService(
     tasks: access.tasks && tasks,
   };
   const service = createService(declared, { ...ports, partitions: readPartitions(env) }, runtime, settings);
-  const component = calls.expose(service, withHealth(createServiceHandler(service, runtime), service), runtime);
+  const { stir } = restingPart(runtime.clock, 'service');
+  const handler = afterWrites(createServiceHandler(service, runtime), () => (stir(), amongOthers?.stir(declared.name)));
+  const component = calls.expose(service, withHealth(handler, service), runtime);
   return { ...storage, declared, service, component, metrics: runtime.metrics };
+}
+
+/** Only a poll finds a write that makes no event, such as the request for a rebuild, so each write wakes its service. */
+function afterWrites(handler: Handler, stir: () => void): Handler {
+  return (request) =>
+    request.method === 'GET' || request.method === 'HEAD' ? handler(request) : handler(request).finally(stir);
 }

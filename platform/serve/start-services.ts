@@ -35,8 +35,8 @@ export async function startServices({ database, watch, retryWindow, ...options }
     retryWindow,
     sameRun,
     sharesCommits: database.sharesCommits,
-    stir: () => watch.stir(),
-    hasWork: (question) => watch.hasWork(question),
+    stir: (service) => watch.stir(service),
+    findWork: (question) => watch.findWork(question),
     untilAwake: async () => (session.hasPeers ? clock.sleep(peersAwakeAt - clock.elapsed()) : undefined),
     share(local, closing) {
       const channel = session.channel('hints', (message) => shared.receive(message));

@@ -3,16 +3,19 @@ import { drawPresence, lockOf, selectPresent } from '@tradewind/running-system/o
 import type { OneDatabase } from '@tradewind/running-system/one-database/open.ts';
 import { pollingClock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import type { WorkQuestion } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { FoundWork, Lookout } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import { SILENCE_LIMIT_MS } from '@tradewind/chassis/postgres/standard.ts';
 import { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { Signal } from '@tradewind/log/group/signal.ts';
+import { PeerParts } from './peer-parts.ts';
 
 /** What the database says that its processes should do. */
 export type Order = 'serve' | 'paused' | 'moved';
+
+type Question = Parameters<Lookout['findWork']>[0];
 
 const LOOK_EVERY_MS = 250;
 /** The other processes are told at most this often that this one is awake. */
@@ -21,7 +24,7 @@ const PROBE = { everyMs: 30_000, withinMs: 5_000 };
 
 interface Look {
   wanted: Order;
-  busy: boolean;
+  found: FoundWork[];
   run: string;
   present: string[];
 }
@@ -41,6 +44,7 @@ export class Watch {
   readonly #due = new Signal(pollingClock(this.rest.clock));
   readonly #presence: ReturnType<typeof drawPresence>;
   readonly #events = localWakeup();
+  readonly #parts: PeerParts;
   #peers: string[] = [];
   #run = '';
   #follow: ((order: Order) => void) | undefined;
@@ -53,6 +57,7 @@ export class Watch {
     this.#database = database;
     this.#logger = logger;
     this.#presence = drawPresence(database.schema);
+    this.#parts = new PeerParts(database.session, this.rest, this.holder);
     database.session.on('awake', () => {
       // All processes have heard this notice, so this one need not repeat it.
       this.#mentionedAt = systemClock.elapsed();
@@ -82,9 +87,13 @@ export class Watch {
     return { holds: `${toRun(this.#database.schema)} = '${this.#run}'`, reason: 'the log may have gone back' };
   }
 
-  /** Notes that there is work, and wakes all processes: those that went on resting would be taken for dead. */
-  stir(): void {
+  /**
+   * Notes that there is work, and wakes all processes: those that went on resting would be taken for dead.
+   * @param service wakes that service in the other processes too
+   */
+  stir(service?: string): void {
     this.rest.stir();
+    if (service !== undefined) this.#parts.wake(service);
     if (systemClock.elapsed() - this.#mentionedAt < MENTION_EVERY_MS) return;
     this.#mentionedAt = systemClock.elapsed();
     this.#database.session.mention('awake');
@@ -109,11 +118,12 @@ export class Watch {
     this.#loop = run();
   }
 
-  /** Makes a look that also asks for work. Work wakes all processes; a failed look wakes only this process. */
-  async hasWork(question: WorkQuestion): Promise<boolean> {
-    const isBusy = await this.#look(question).catch((error: unknown) => this.#noteFailure(error));
-    if (isBusy) this.stir();
-    return isBusy ?? true;
+  /** Makes a look that also asks for work. */
+  findWork(question: Question): Promise<FoundWork[]> {
+    return this.#look(question).catch((error: unknown) => {
+      this.#noteFailure(error);
+      throw error;
+    });
   }
 
   /** Tells a command that waits for a pause that the services of this process have stopped. */
@@ -130,19 +140,20 @@ export class Watch {
     await this.#loop;
   }
 
-  async #look(question?: WorkQuestion): Promise<boolean> {
+  async #look(question?: Question): Promise<FoundWork[]> {
     const { session, schema } = this.#database;
     const values = [...(question?.values ?? []), `tradewind ${hostname().slice(0, 44)}:${process.pid}`];
-    const text = toLook(schema, this.#presence.lock, `$${values.length}`, question?.condition ?? 'false');
+    const text = toLook(schema, this.#presence.lock, `$${values.length}`, question?.found ?? `'[]'::json`);
     const [row] = await session.query<Look>(text, values, question ? 'look-for-work' : 'look');
     if (this.#isFailing) this.#logger.info('the database answers again');
     this.#isFailing = false;
     if (!row) throw new Error('a look has found no row');
     this.#notePresent(row);
+    this.#parts.review(this.#peers, this.takeOver !== undefined);
     this.#run = row.run;
     this.#probeIfDue();
     this.#follow?.(row.wanted);
-    return row.busy;
+    return row.found;
   }
 
   /**
@@ -176,7 +187,7 @@ export class Watch {
  * Builds the statement of a look. It also takes the process's locks, so that a new session has them again. If the looks
  * cease, the server ends the session, and with it the locks.
  */
-function toLook(schema: string, presence: string, name: string, isBusy: string): string {
+function toLook(schema: string, presence: string, name: string, found: string): string {
   return `
     select set_config('application_name', ${name}, false), set_config('idle_session_timeout', '${SILENCE_LIMIT_MS}', false),
       pg_try_advisory_lock_shared(${presence}),
@@ -187,7 +198,7 @@ function toLook(schema: string, presence: string, name: string, isBusy: string):
         else 'paused'
       end as wanted,
       ${toRun(schema)} as run, array(select number from (${selectPresent(schema)}) as each) as present,
-      ${isBusy} as busy`;
+      ${found} as found`;
 }
 
 function toRun(schema: string): string {

@@ -82,7 +82,10 @@ async function start(options: OneProcessOptions, logger: Logger, closing: Closin
   const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
   const tokens = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, declared: system, clock });
   const [traces, metrics] = [new TraceStore(), new Registry()];
-  const manner = config.RUN_LIKE === 'serve' ? { rest: new Rest(clock) } : { openCalls: createSocketCalls };
+  const manner =
+    config.RUN_LIKE === 'serve'
+      ? { rest: new Rest(clock) }
+      : { rest: new Rest(clock, { holdsBelowMs: 0, keepsLeases: true }), openCalls: createSocketCalls };
   const collect = traces.add.bind(traces);
   const starting = assemble({ system, env, databases, tokens, logger, metrics, collect, ...manner });
   closing.push(async () => (await starting.catch(() => undefined))?.stop());

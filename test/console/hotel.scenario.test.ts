@@ -148,7 +148,13 @@ describeWith('chromium', () => {
       await panel(page, 'Answer').getByText('202', { exact: true }).waitFor();
       await page.goto(`${platform.origin}/console#/sagas/treatment`);
       await row(page, 'worker').waitFor();
-      expect(await page.getByRole('row').count()).toBe(1 + 4);
+      expect(
+        await page
+          .getByRole('table')
+          .filter({ has: row(page, 'worker') })
+          .getByRole('row')
+          .count(),
+      ).toBe(1 + 4);
     }));
 
   test('behind a proxy that names the upstream as Host, nothing of /console/api answers without the secret', async () => {

@@ -28,8 +28,8 @@ interface Options {
   committed(lane: OutboxLane): void;
   /** Called instead of that for events, if the store holds its topic. */
   placed(records: PlacedRecord[], hasClaimed?: boolean): void;
-  /** Called after a commit that has changed timers. */
-  timed(): void;
+  /** Called after a commit that has changed timers, with the earliest time that it has set. */
+  timed(firstDueAt: number): void;
   /** The work queues, if they are in the same database. Commands then need no outbox. */
   queues?: QueuesInCommit | undefined;
 }
@@ -152,7 +152,8 @@ export class Appender implements JointStore {
     if (places.length > 0) placed(toRecords(written, places), hasClaimed);
     else if (written.some(({ append }) => append.writes.some(({ keys }) => keys.length > 0))) committed('log');
     if (written.some(({ append }) => append.tasks.length > 0 && !append.isQueued)) committed('tasks');
-    if (written.some(({ append }) => append.timers.length > 0)) timed();
+    if (written.some(({ append }) => append.timers.length > 0))
+      timed(Math.min(...written.map(({ append }) => append.firstDueAt ?? Infinity)));
   }
 
   /**

@@ -22,6 +22,8 @@ export interface PreparedAppend {
   /** Set if the commit puts the tasks into their queues, so that they need no rows in the outbox. */
   isQueued?: boolean;
   timers: string[];
+  /** When the first of the timers that it sets is due. */
+  firstDueAt?: number;
   levels: PreparedLevelChange[];
 }
 
@@ -56,6 +58,7 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects): Pr
     tasks: routes.map(({ line }) => line),
     routes,
     timers: [...clear.map((id) => JSON.stringify({ id })), ...set.map((timer) => storableJson(timer, 'timer'))],
+    firstDueAt: set.reduce((first, { dueAt }) => Math.min(first, dueAt), Infinity),
     levels: levels.map(prepareLevelChange),
   };
 }

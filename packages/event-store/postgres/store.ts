@@ -1,10 +1,11 @@
-import type { Clock } from '@tradewind/chassis/clock.ts';
+import { restingPart, type Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
-import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { FoundWork, Lookout, WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
+import { DUE_SOON_MS } from '@tradewind/chassis/rest.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { PlacedRecord } from '@tradewind/log/message.ts';
@@ -22,7 +23,7 @@ import { postgresLogHolder, type LogHolder } from './hold-log.ts';
 import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
-import { hasPendingWork, pendingWorkOfStore, timersChannel } from './pending-work.ts';
+import { hasPendingWork, pendingWorkOfStore, timerDueSoonChannel, timersChannel } from './pending-work.ts';
 import { pruneTable } from './prune.ts';
 import { findEventIds, findHandled, findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { postgresRemoval } from './removal.ts';
@@ -90,7 +91,7 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
       continuity: Continuity;
       holder: LogHolder;
       hasPendingWork(soon: number): Promise<boolean>;
-      pendingWork: PendingWork;
+      pendingWork: WorkByPart & Lookout;
     }
 > {
   const { url, clock, wakeup, connections = 2, notify = true, migrate = migrateStore } = options;
@@ -112,7 +113,13 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
     continuity: { identify, advancePositions, bind },
     holder: postgresLogHolder(url, database, store),
     hasPendingWork: (soon) => hasPendingWork(database, soon),
-    pendingWork: pendingWorkOfStore(url),
+    pendingWork: {
+      ...pendingWorkOfStore(url, options.name),
+      findWork: async ({ found, values }) =>
+        (
+          await database.query<{ found: FoundWork[] }>({ name: 'find-work', text: `select ${found} as found` }, values)
+        )[0]?.found ?? [],
+    },
   };
 }
 
@@ -134,7 +141,9 @@ function createStore(
   }: PostgresEventStoreOptions,
 ): EventStore & Outbox {
   const leadership = trackLeadership(postgresOutbox(database, topic));
+  const service = restingPart(clock, 'service');
   const committed = (lane: OutboxLane): void => {
+    service.stir();
     const channel = outboxChannel(name, lane);
     wakeup?.wake(channel);
     if (!leadership.leads(lane)) notices.relay.tell(channel);
@@ -145,8 +154,11 @@ function createStore(
     width: connections,
     size: groupSize,
     committed,
-    placed: (records, hasClaimed) => onPlaced?.(records, hasClaimed),
-    timed: () => wakeup?.wake(timersChannel(name)),
+    placed: (records, hasClaimed) => (service.stir(), onPlaced?.(records, hasClaimed)),
+    timed(firstDueAt) {
+      wakeup?.wake(timersChannel(name));
+      if (firstDueAt < clock.now() + DUE_SOON_MS) wakeup?.wake(timerDueSoonChannel(name));
+    },
     queues,
   });
   const responses = new PostgresResponses(database, clock);

@@ -1,4 +1,4 @@
-import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import { restingPart, type Clock, type RestingPart } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { Gathering } from './gathering.ts';
 import type { PartitionConsumer } from './partition-consumer.ts';
@@ -9,6 +9,7 @@ interface FetcherOptions {
   clock: Clock;
   logger?: Logger;
   store: Pick<GroupStore, 'fetch'>;
+  group?: string;
   /** Returns the consumers of the currently assigned partitions. */
   consumers(): Iterable<PartitionConsumer>;
   leased(): boolean;
@@ -29,13 +30,15 @@ const NO_RECORDS: FetchResult = { records: [], more: false };
 export class Fetcher {
   readonly #options: FetcherOptions;
   readonly #signal: Signal;
+  readonly #polls: RestingPart;
   readonly #gathering: Gathering;
   #stopped = false;
   #polledAt = 0;
 
   constructor(options: FetcherOptions) {
     this.#options = options;
-    this.#signal = new Signal(pollingClock(options.clock));
+    this.#signal = new Signal(options.clock);
+    this.#polls = restingPart(options.clock, 'records', options.group);
     this.#gathering = new Gathering(options.gatherMs);
   }
 
@@ -55,7 +58,8 @@ export class Fetcher {
       this.#poll();
       const ready = this.#options.leased() ? [...this.#options.consumers()].filter((each) => each.readyToFetch) : [];
       const delayMs = ready.length > 0 ? this.#gathering.delayAt(this.#options.clock.elapsed()) : this.#untilPoll();
-      if (ready.length > 0 && delayMs === 0) await this.#fetch(ready);
+      if (ready.length === 0) await this.#signal.wait(Math.max(0, delayMs), this.#polls.clock);
+      else if (delayMs === 0) await this.#fetch(ready);
       else await this.#signal.wait(delayMs);
     }
   }
@@ -71,7 +75,7 @@ export class Fetcher {
    */
   #poll(): void {
     const { clock, pollMs } = this.#options;
-    if (this.#untilPoll() > 0) return;
+    if (this.#untilPoll() > 0 || !this.#polls.isAwake()) return;
     const now = clock.elapsed();
     this.#polledAt = now - (now % pollMs);
     for (const each of this.#options.consumers()) each.notifyRecords();

@@ -1,4 +1,4 @@
-import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import { restingPart, type Clock, type RestingPart } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { LogRecord, Position, SubscribeOptions, Subscription } from '../port.ts';
@@ -35,6 +35,7 @@ export function wakeReaders(wakeup: Wakeup, topic: string, positions: Position[]
 
 const DEFAULT_BATCH_SIZE = 500;
 const HEARTBEAT_RETRY_MS = 500;
+const EARLY_MS = 5;
 
 /** One member of a group: it sends heartbeats, leases its share of the partitions and consumes them. */
 export class GroupMember implements Subscription {
@@ -43,6 +44,9 @@ export class GroupMember implements Subscription {
   readonly #context: PartitionConsumerContext;
   readonly #fetcher: Fetcher;
   readonly #heartbeatDue: Signal;
+  readonly #part: RestingPart;
+  /** Ends the listening to each partition of the group, by its channel. */
+  readonly #watched = new Map<string, () => void>();
   readonly #consumers = new Map<string, PartitionConsumer>();
   #unlisten: () => void = () => undefined;
   #leasedUntil = 0;
@@ -63,7 +67,8 @@ export class GroupMember implements Subscription {
     const leased = () => clock.elapsed() < this.#leasedUntil;
     this.#runtime = runtime;
     this.#membership = { group, member: id, topics: [...new Set(topics)] };
-    this.#heartbeatDue = new Signal(pollingClock(clock));
+    this.#part = restingPart(clock, 'group', group);
+    this.#heartbeatDue = new Signal(this.#part.clock);
     this.#context = {
       clock,
       logger,
@@ -75,7 +80,6 @@ export class GroupMember implements Subscription {
       listen: (partition, task) =>
         runtime.wakeup.listen(partitionChannel(partition), () => {
           task();
-          if (clock.polling && !leased()) this.#heartbeatDue.raise();
           this.#fetcher.notifyRecords();
         }),
     };
@@ -83,6 +87,7 @@ export class GroupMember implements Subscription {
       clock,
       logger,
       store,
+      group,
       leased,
       batch: maxBatchSize,
       pollMs,
@@ -106,7 +111,7 @@ export class GroupMember implements Subscription {
       throw error;
     }
     wakeup.wake(groupChannel(group));
-    this.#unlisten = wakeup.listen(groupChannel(group), () => this.#heartbeatDue.raise());
+    this.#unlisten = wakeup.listen(groupChannel(group), () => (this.#part.stir(), this.#heartbeatDue.raise()));
     this.#running = Promise.all([this.#fetcher.run(), this.#beats()]);
   }
 
@@ -135,6 +140,7 @@ export class GroupMember implements Subscription {
     this.#left = true;
     this.#heartbeatDue.raise();
     await this.#running;
+    for (const unlisten of this.#watched.values()) unlisten();
     await Promise.all([...this.#consumers].map(([name, consumer]) => this.#drop(name, consumer)));
     try {
       await store.leave(this.#membership);
@@ -149,7 +155,7 @@ export class GroupMember implements Subscription {
     let failures = 0;
     while (!this.#left) {
       const isDueSoon = failures > 0 || this.#hasRested;
-      await this.#heartbeatDue.wait(isDueSoon ? Math.min(leaseMs / 3, HEARTBEAT_RETRY_MS) : leaseMs / 3);
+      await this.#heartbeatDue.wait(isDueSoon ? Math.min(leaseMs / 3, HEARTBEAT_RETRY_MS) : this.#untilHeartbeat());
       if (this.#left) return;
       try {
         await this.#beat();
@@ -161,6 +167,24 @@ export class GroupMember implements Subscription {
     }
   }
 
+  /** Where polls rest, the members of a process send their heartbeats at the same moments, so that they share a statement. */
+  #untilHeartbeat(): number {
+    const [{ clock }, everyMs] = [this.#runtime, this.#runtime.leaseMs / 3];
+    // A timer may fire a little early, and the next heartbeat must not follow at once then.
+    return clock.polling ? everyMs - ((clock.elapsed() + EARLY_MS) % everyMs) + EARLY_MS : everyMs;
+  }
+
+  /** A record in any partition wakes all members of a resting group, since those that went on resting would be taken for dead. */
+  #watchPartitions({ claims }: GroupView): void {
+    const { clock, wakeup } = this.#runtime;
+    const wake = () => {
+      this.#part.stir();
+      if (clock.elapsed() >= this.#leasedUntil) this.#heartbeatDue.raise();
+    };
+    for (const channel of claims.map(partitionChannel))
+      if (!this.#watched.has(channel)) this.#watched.set(channel, wakeup.listen(channel, wake));
+  }
+
   async #beat(): Promise<void> {
     const { store, clock, leaseMs } = this.#runtime;
     const sent = clock.elapsed();
@@ -170,8 +194,10 @@ export class GroupMember implements Subscription {
       leaseMs,
     );
     this.#dropLost(view);
+    if (clock.polling) this.#watchPartitions(view);
     this.#hasRested = clock.polling !== undefined && this.#leasedUntil > 0 && sent > this.#leasedUntil - leaseMs / 2;
     this.#leasedUntil = sent + leaseMs;
+    if (this.#hasRested) this.#part.stir();
     this.#fetcher.notifyCapacity();
     if (!this.#stopping && !this.#hasRested) await this.#balance(view);
   }

@@ -17,12 +17,13 @@ export class Signal {
 
   /**
    * Waits until the signal is raised or `ms` have passed.
+   * @param timers replaces the signal's clock for this wait
    * @returns whether it was raised.
    */
-  async wait(ms: number): Promise<boolean> {
+  async wait(ms: number, timers = this.#clock): Promise<boolean> {
     if (!this.#raised)
       await new Promise<void>((resolve) => {
-        const cancel = this.#clock.after(ms, resolve);
+        const cancel = timers.after(ms, resolve);
         this.#wake = () => {
           cancel();
           resolve();

@@ -4,7 +4,7 @@ import type { LogRecord } from '../port.ts';
 
 const ENGINE = 'tradewind.engine.';
 
-/** How long a process relies on what it has last read of its group's types. Its redriver reads them every second. */
+/** How long a process relies on what it has last read of its group's types. Its redriver reads them when they change. */
 export const TYPES_FRESH_MS = 1_500;
 
 /** The types of events that one process reads, beside those that any process of its consumer group reads. */

@@ -1,6 +1,6 @@
 import { actAs } from '@tradewind/chassis/acting.ts';
 import { settleAll } from '@tradewind/chassis/settle-all.ts';
-import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import { restingPart, type Clock } from '@tradewind/chassis/clock.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
@@ -77,7 +77,7 @@ export function startRedriver({
       await round().catch((error: unknown) =>
         logger[isOutage(error) ? 'info' : 'warn']({ err: error, group }, 'parked records cannot be redriven yet'),
       );
-      await pollingClock(clock).sleep(everyMs, stopping.signal);
+      await restingPart(clock, 'parking').clock.sleep(everyMs, stopping.signal);
     }
   }
 

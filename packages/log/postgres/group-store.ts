@@ -21,7 +21,14 @@ const JOIN = {
   select $1, partition_id, case when $3 then next_offset else first_offset end
   from log.partitions where topic_id = any ($2) order by partition_id on conflict do nothing`,
 };
-const BEAT = { name: 'log-beat', text: 'select log.beat($1, $2, $3, $4)' };
+/** The groups are locked in the same order as by `COMMIT`. */
+const BEAT = {
+  name: 'log-beat',
+  text: `
+  select n, log.beat("group", member, topics, "ttlMs")
+  from json_to_recordset($1) as beat (n int, "group" text, member text, topics int[], "ttlMs" int) order by "group"`,
+};
+const MAX_SHARED_HEARTBEATS = 200;
 const TAKE = {
   name: 'log-take',
   text: `
@@ -87,10 +94,24 @@ interface GroupStorage {
   topics: TopicCache;
   reader: PostgresReader;
   recent: Pick<RecentRecords, 'read'>;
+  /** Whether heartbeats at the same moment share a statement. Two members of one group could then lock each other. */
+  sharesHeartbeats?: boolean;
 }
 
 /** Creates a store of consumer groups in PostgreSQL: leases expire by the server's clock. */
-export function postgresGroupStore({ durable, quick, topics, reader, recent }: GroupStorage): GroupStore {
+export function postgresGroupStore({
+  durable,
+  quick,
+  topics,
+  reader,
+  recent,
+  sharesHeartbeats,
+}: GroupStorage): GroupStore {
+  const beats = new Batcher({
+    send: (batch: Heartbeat[]) => sendHeartbeats(quick, batch),
+    weigh: () => 1,
+    maxWeight: MAX_SHARED_HEARTBEATS,
+  });
   const commits = new Batcher<PendingCommit, boolean>({
     send: (batch) =>
       commitPositions(quick, topics, batch).catch((error: unknown) => {
@@ -108,8 +129,9 @@ export function postgresGroupStore({ durable, quick, topics, reader, recent }: G
     },
     async heartbeat({ group, member, topics: names }, ttlMs) {
       const ids = (await topics.findAll(names)).map((topic) => topic.id);
-      const [row] = await quick.rows(BEAT, [group, member, ids, ttlMs]);
-      return toGroupView(topics, row?.[0] as GroupViewRow);
+      const beat = { group, member, topics: ids, ttlMs };
+      const [view] = sharesHeartbeats ? [await beats.add(beat)] : await sendHeartbeats(quick, [beat]);
+      return toGroupView(topics, view as GroupViewRow);
     },
     acquire: (membership, partitions, ttlMs) => acquireLeases({ quick, topics }, membership, partitions, ttlMs),
     commit: (lease, next) => commits.add({ lease, next }),
@@ -132,6 +154,18 @@ export function postgresGroupStore({ durable, quick, topics, reader, recent }: G
 interface GroupViewRow {
   members: [member: string, topics: number[]][];
   claims: [partition: number, epoch: number, holder: string | null][];
+}
+
+interface Heartbeat {
+  group: string;
+  member: string;
+  topics: number[];
+  ttlMs: number;
+}
+
+async function sendHeartbeats(quick: LogDatabase, batch: Heartbeat[]): Promise<GroupViewRow[]> {
+  const rows = await quick.rows(BEAT, [JSON.stringify(batch.map((beat, n) => ({ ...beat, n })))]);
+  return rows.toSorted(([a], [b]) => Number(a) - Number(b)).map(([, view]) => view as GroupViewRow);
 }
 
 async function toGroupView(topics: TopicCache, { members, claims }: GroupViewRow): Promise<GroupView> {

@@ -1,7 +1,7 @@
 import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
-import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
@@ -58,7 +58,7 @@ export interface PostgresLog extends Log, Holding {
   /** Frees the partitions of a `holder` that has died, without waiting for its leases to expire. */
   evict(holder: string): Promise<void>;
   /** Describes the work of this process's readers. @param stores the URLs of the event stores that may hold a topic */
-  pendingWork(stores: string[]): PendingWork;
+  pendingWork(stores: string[]): WorkByPart;
 }
 
 const CHANNEL = 'tradewind_log';
@@ -101,7 +101,14 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
   const { ends, lag, groups, seek, truncate, noteEnds } = postgresPositions(durable, topics, leaseMs, stores);
   const publisher = new PostgresPublisher(durable, (records) => recent.add(records));
   const runtime: GroupRuntime = {
-    store: postgresGroupStore({ durable, quick, topics, reader, recent }),
+    store: postgresGroupStore({
+      durable,
+      quick,
+      topics,
+      reader,
+      recent,
+      sharesHeartbeats: clock.polling !== undefined,
+    }),
     clock,
     logger,
     wakeup,

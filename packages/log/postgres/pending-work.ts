@@ -1,4 +1,4 @@
-import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
+import { workByPart, type WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
 import { schemaNamed, schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import type { Log } from '../port.ts';
 import { totalLag } from '../total-lag.ts';
@@ -18,24 +18,27 @@ interface Readers {
  * The log has work while a group is behind.
  * @param stores the URLs of the event stores that may hold a topic
  */
-export function pendingWorkOfLog({ url, groups, topicsOf, lag }: Readers, stores: string[]): PendingWork {
+export function pendingWorkOfLog({ url, groups, topicsOf, lag }: Readers, stores: string[]): WorkByPart {
   const isBehind = async () =>
     (await Promise.all(groups().map((group) => totalLag({ lag }, group, topicsOf?.(group))))).some(
       (count) => count > 0,
     );
   // If the log has a database of its own, so has each store, and no statement reaches them all.
-  if (schemaOf(url) === undefined) return { url, toConditions: () => [], hasWorkElsewhere: isBehind };
+  if (schemaOf(url) === undefined) return { ...workByPart(url, () => []), hasWorkElsewhere: isBehind };
   const log = schemaNamed(url, 'log');
-  const behindStore = (store: string) =>
-    `p.store = '${store}' and l.position <= (select max(record_offset) from ${store}.log_records r where r.partition = p.partition)`;
-  return {
-    url,
-    toConditions(_soon, bind) {
-      const read = topicsOf && groups().flatMap((group) => topicsOf(group).map((topic) => `${group} ${topic}`));
-      const own = `${log}.leases l join ${log}.partitions p using (partition_id) join ${log}.topics t using (topic_id)
-        where l.group_name = any(${bind(groups())}::text[])${read ? ` and l.group_name || ' ' || t.name = any(${bind(read)}::text[])` : ''}`;
-      const behind = ['l.position < p.next_offset', ...stores.map(storeNameOf).map(behindStore)];
-      return behind.map((condition) => `exists (select from ${own} and ${condition})`);
-    },
-  };
+  const endIn = (store: string) =>
+    `when '${store}' then (select max(record_offset) + 1 from ${store}.log_records r where r.partition = p.partition)`;
+  const ends = ['case store when null then null', ...stores.map(storeNameOf).map(endIn), 'end'].join(' ');
+  return workByPart(url, ({ bind }) => {
+    const own = groups();
+    const read = topicsOf && own.flatMap((group) => topicsOf(group).map((topic) => `${group} ${topic}`));
+    const source = `from (
+      with ends as materialized (
+        select partition_id, t.name as topic, greatest(next_offset, ${ends}) as next
+        from ${log}.partitions p join ${log}.topics t using (topic_id))
+      select distinct group_name from ends join ${log}.leases using (partition_id)
+      where position < next and group_name = any(${bind(own)}::text[])
+        ${read ? `and group_name || ' ' || topic = any(${bind(read)}::text[])` : ''}) as behind`;
+    return [{ kinds: ['group', 'records'], name: 'group_name', source }];
+  });
 }

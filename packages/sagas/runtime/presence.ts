@@ -1,4 +1,4 @@
-import { pollingClock } from '@tradewind/chassis/clock.ts';
+import { restingPart } from '@tradewind/chassis/clock.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -109,7 +109,7 @@ export class Presence {
     const loop = async (): Promise<void> => {
       for (;;) {
         // Entries expire during a rest, so processes that must know of each other's differences do not rest.
-        const timers = areAlike(this.#others, this.#sagas) ? pollingClock(clock) : clock;
+        const timers = areAlike(this.#others, this.#sagas) ? restingPart(clock, 'roster').clock : clock;
         await timers.sleep(READ_INTERVAL_MS, stopping.signal);
         if (stopping.signal.aborted) return;
         await this.#renew().catch((error: unknown) =>

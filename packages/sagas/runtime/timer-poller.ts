@@ -109,7 +109,7 @@ export function startTimerPoller(
       await round().catch((error: unknown) => logger.warn({ err: error }, 'due timers cannot be read'));
       // Each round reads the skipped timers again.
       const usuallyMs = passedOver.size > MANY_PASSED_OVER ? Math.max(intervalMs, LATER_MS) : intervalMs;
-      await sleepPolling(clock, { usuallyMs, atMostMs: RESTING_INTERVAL_MS }, stopping.signal);
+      await sleepPolling(clock, { usuallyMs, atMostMs: RESTING_INTERVAL_MS, kind: 'timers' }, stopping.signal);
     }
   }
 

@@ -1,3 +1,5 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { decodeMessage } from '@tradewind/log/message.ts';
@@ -9,10 +11,21 @@ import { baseOf } from '@tradewind/sagas/domain/instance.ts';
 import { eventsReadBy } from '@tradewind/sagas/needs.ts';
 import { SagaInputs } from '@tradewind/sagas/runtime/inputs.ts';
 import type { AwaitedStep, TimerData } from '@tradewind/sagas/runtime/timer.ts';
-import type { Simulation } from '../runtime/simulation.ts';
-import { findSaga } from './timers.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { FaultTargets } from '../plan/targets.ts';
+import type { Breach } from './breach.ts';
+import { findSaga } from './find-saga.ts';
 
 type Append = Parameters<EventStore['append']>;
+
+interface Simulation {
+  plan: Plan;
+  durable: SystemMemory;
+  clock: Clock;
+  system: { targets: FaultTargets };
+  breaches: Breach[];
+  declarationOf(service: string): DeclaredService | undefined;
+}
 
 /** A process that starts after an outage excuses only the timers that have been due for some time. */
 const NOTICED_MS = 2_000;

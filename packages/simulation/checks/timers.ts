@@ -6,6 +6,7 @@ import { toFailedSaga, type TimerData } from '@tradewind/sagas/runtime/timer.ts'
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import { toScheduleTimer } from '@tradewind/sagas/schedules/names.ts';
 import type { Simulation } from '../runtime/simulation.ts';
+import { findSaga } from './find-saga.ts';
 
 /** A stored timer, classified by what it waits for. */
 export type AwaitedTimer = { what: string } &
@@ -45,11 +46,6 @@ export function listTicks({ system, durable, schedules }: Simulation): { at: num
       at,
       what: `the schedule ${schedule} does not run its tick for ${id}`,
     }));
-}
-
-/** Finds the saga that a timer names. A renamed saga's timers have its stored name. */
-export function findSaga(parts: DeclaredService['parts'], named: string) {
-  return parts.filter(isSaga).find(({ name, storedAs }) => named === name || named === storedAs);
 }
 
 function classify({ name: service, parts }: DeclaredService, timer: Timer): AwaitedTimer {

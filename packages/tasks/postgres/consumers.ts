@@ -66,6 +66,7 @@ export class PostgresConsumers {
         } = claimed;
         const settlement = decideSettlement(outcome, { attempt, retries }, queue.retry, random);
         fetchLoop.settle({ claimed, settlement });
+        if (settlement.type !== 'done') fetchLoop.expectRetry(name);
         fetchLoop.consumed(name)?.startOffers();
       },
     });

@@ -1,4 +1,4 @@
-import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import { pollingClock, restingPart, type Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { DeliveryWorker } from '../delivery-worker.ts';
 import type { TasksDatabase } from './database.ts';
@@ -144,6 +144,11 @@ export class FetchLoop {
     this.#cancelLinger();
   }
 
+  /** Signals that a message of a queue may come again before the next look for work. */
+  expectRetry(queue: string): void {
+    restingPart(this.#options.clock, 'queue', queue).stir();
+  }
+
   /** Signals that a queue may have messages. */
   wake(queue: string): void {
     const consumed = this.#queues.get(queue);
@@ -212,7 +217,7 @@ export class FetchLoop {
       this.#cancelPoll = undefined;
       if (this.#queues.size === 0) return;
       for (const consumed of this.#queues.values()) {
-        consumed.mayHaveMessages = true;
+        consumed.mayHaveMessages ||= restingPart(this.#options.clock, 'queue', consumed.queue).isAwake();
         if (consumed.isOverdue) this.claims.release(consumed);
       }
       this.stepSoon();

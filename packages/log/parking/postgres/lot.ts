@@ -1,5 +1,5 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
-import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
+import { workByPart, type WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
 import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { ignoreMissingTable } from '@tradewind/chassis/postgres/errors.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
@@ -33,7 +33,7 @@ export async function openPostgresParkingLot({
   url,
   connections = 1,
   watch,
-}: PostgresParkingLotOptions): Promise<ParkingLot & { pendingWork: PendingWork }> {
+}: PostgresParkingLotOptions): Promise<ParkingLot & { pendingWork: WorkByPart }> {
   await migrate(url);
   const pool = new StandardPool({
     url,
@@ -113,16 +113,24 @@ export async function openPostgresParkingLot({
   };
 }
 
-/** A lot has work while a redrive is wanted, and for a while after a failure, since another process may take that record up. */
-function pendingWorkOfLot(url: string): PendingWork {
+/**
+ * A lot has work while a redrive is wanted, and for a while after a failure, since another process may take that record up. The
+ * row of a group changes when a record leaves the lot, and when a process changes the types that the group reads.
+ */
+function pendingWorkOfLot(url: string): WorkByPart {
   const parking = schemaNamed(url, 'parking');
-  return {
-    url,
-    toConditions: (soon) => [
-      `exists (select from ${parking}.keys where wanted)`,
-      `exists (select from ${parking}.records where state = 'parked' and last_at between ${soon} - 60000 and ${soon} + 60000)`,
-    ],
-  };
+  return workByPart(url, ({ soon }) => [
+    {
+      kinds: ['parking'],
+      source: `where exists (select from ${parking}.keys where wanted)
+        or exists (select from ${parking}.records where state = 'parked' and last_at between ${soon} - 60000 and ${soon} + 60000)`,
+    },
+    {
+      kinds: ['parking'],
+      stamp: `(select string_agg(g::text, '' order by group_name) from ${parking}.groups g)`,
+      source: '',
+    },
+  ]);
 }
 
 type StandingRow = Omit<ParkingStatus, 'dropped'> & { stamp: string | null; dropped: ParkingStatus['dropped'] | null };
