@@ -19,6 +19,7 @@ import { exporting } from './export/export.ts';
 import { hotelHistory } from './hotel/history.ts';
 import { hotel } from './hotel/hotel.ts';
 import { hotelPartitions } from './hotel/partitions.ts';
+import { hotelQuiet } from './hotel/quiet.ts';
 import { hotelServices } from './hotel/services.ts';
 import { hotelSlowFlushes } from './hotel/slow-flushes.ts';
 import { importing } from './import/import.ts';
@@ -60,6 +61,7 @@ export const benchmarks: Record<string, Benchmark> = {
   hotel,
   'hotel/history': hotelHistory,
   'hotel/partitions': hotelPartitions,
+  'hotel/quiet': hotelQuiet,
   'hotel/services': hotelServices,
   'hotel/slow-flushes': hotelSlowFlushes,
   import: importing,

@@ -29,7 +29,7 @@ test('with RUN_LIKE=serve, `start` calls services directly and rests, also while
   await bed.start(library, { RUN_LIKE: 'serve' });
   await lend('first');
   const polls = `select from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid()
-    and query_start > now() - interval '1.5 s' and query not like 'select where%'`;
+    and query_start > now() - interval '1.5 s' and query not like 'select to_json(array(%'`;
   await waitUntil('only the look runs', async () => (await sql(bed.databases['brokers'], polls)).length === 0);
   await lend('second');
   expect(await bed.readMetrics()).not.toContain('balancer_');

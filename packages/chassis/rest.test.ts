@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { VirtualClock } from '../../test/virtual-clock.ts';
-import { pollingClock } from './clock.ts';
+import { pollingClock, restingPart, type Clock } from './clock.ts';
 import { Rest } from './rest.ts';
 
 function setUp() {
@@ -77,5 +77,62 @@ test('a look that hangs ends a rest, and none begins for a while after it', asyn
   expect(rest.isResting).toBe(false);
   await real.sleep(10_000);
   expect(rest.isResting).toBe(true);
+  await watching.stop();
+});
+
+/** Polls at an interval. @returns a function that counts the polls within a time */
+function pollOn(real: VirtualClock, clock: Clock, everyMs: number) {
+  let polls = 0;
+  const poll = () => ((polls += 1), clock.after(everyMs, poll));
+  clock.after(everyMs, poll);
+  return async (withinMs: number) => {
+    const before = polls;
+    await real.sleep(withinMs);
+    return polls - before;
+  };
+}
+
+test('in a busy process, only the parts with work poll, and those that no look watches', async () => {
+  const { real, rest } = setUp();
+  const watching = rest.watch(
+    async () => (rest.stirPart({ kind: 'timers', name: 'busy' }), true),
+    ['timers', 'service'],
+  );
+  const clocks = [
+    restingPart(rest.clockOf('busy'), 'timers').clock,
+    restingPart(rest.clockOf('quiet'), 'timers').clock,
+    pollingClock(rest.clockOf('quiet')),
+    restingPart(rest.clockOf('quiet'), 'parking').clock,
+  ];
+  const counters = clocks.map((clock) => pollOn(real, clock, 250));
+  await real.sleep(5_100);
+  expect(await Promise.all(counters.map((count) => count(60_000)))).toEqual([240, 0, 0, 240]);
+  await watching.stop();
+});
+
+test('a slow poll runs after the last work of its part, however long that is over', async () => {
+  const { real, rest } = setUp();
+  const watching = rest.watch(async () => true, ['service']);
+  const count = pollOn(real, pollingClock(rest.clockOf('rooms')), 30_000);
+  await real.sleep(100_000);
+  rest.stirPart({ kind: 'service', name: 'rooms' });
+  expect([await count(1_000), await count(30_000), await count(600_000)]).toEqual([1, 1, 0]);
+  await watching.stop();
+});
+
+test('all parts poll while the looks fail, but a database that is only slow wakes none of them', async () => {
+  const real = new VirtualClock();
+  const rest = new Rest(real, { heedsSlowLooks: false });
+  let look = () => real.sleep(2_500).then(() => true);
+  const watching = rest.watch(() => look(), ['timers']);
+  const count = pollOn(real, restingPart(rest.clockOf('rooms'), 'timers').clock, 250);
+  await real.sleep(5_000);
+  expect(await count(60_000)).toBe(0);
+  look = () => Promise.reject(new Error('a table is locked'));
+  await real.sleep(10_100);
+  expect(await count(10_000)).toBe(40);
+  look = async () => true;
+  await real.sleep(5_000);
+  expect(await count(60_000)).toBe(0);
   await watching.stop();
 });

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { pollingClock } from '@tradewind/chassis/clock.ts';
+import { pollingClock, restingPart } from '@tradewind/chassis/clock.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { newEvent, TOPIC } from '@tradewind/event-store/conformance/harness.ts';
@@ -28,7 +28,7 @@ async function startReplica(url: string, seed: number) {
   const store = await resources.open('PostgreSQL', () =>
     openPostgresEventStore({ url, topic: TOPIC, name: 'test', clock, wakeup }),
   );
-  const runtime = await restWithoutWork(resources, store.hasPendingWork);
+  const runtime = await restWithoutWork(resources, { store: store.pendingWork, lot: undefined });
   const sent: string[] = [];
   const publish = async (_: string, messages: { key: string }[]) => (sent.push(...messages.map(({ key }) => key)), []);
   const brokers = { log: { publish }, tasks: { publish: async () => undefined } };
@@ -48,7 +48,8 @@ async function startReplica(url: string, seed: number) {
   cleanUp.push(stop);
   const total = async (name: string) =>
     (await world.metrics.getSingleMetric(name)!.get()).values.reduce((sum, { value }) => sum + value, 0);
-  return { store, sent, stop, total, isResting: () => clock.elapsed() - polledAt > 700 };
+  const timers = restingPart(runtime.clock, 'timers');
+  return { timers, store, sent, stop, total, isResting: () => clock.elapsed() - polledAt > 700 };
 }
 
 async function startRestingReplicas() {
@@ -94,4 +95,14 @@ test('a replica that sets a timer ends its rest, without waiting for a look', as
   const { standby } = await startRestingReplicas();
   await standby.store.append([], { timers: { set: [{ id: 'later', dueAt: clock.now() + 60_000, data: {} }] } });
   await waitUntil('the replica polls again', () => !standby.isResting(), WAITING);
+}, 60_000);
+
+test('a new timer wakes the timers at once if it is due soon, and otherwise not at all', async () => {
+  const { standby } = await startRestingReplicas();
+  await waitUntil('the timers rest', () => !standby.timers.isAwake(), WAITING);
+  const wakesFor = async (id: string, inMs: number) => {
+    await standby.store.append([], { timers: { set: [{ id, dueAt: clock.now() + inMs, data: {} }] } });
+    return standby.timers.isAwake();
+  };
+  expect([await wakesFor('later', 60_000), await wakesFor('soon', 100)]).toEqual([false, true]);
 }, 60_000);

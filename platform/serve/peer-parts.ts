@@ -1,6 +1,5 @@
 import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import type { Rest } from '@tradewind/chassis/rest.ts';
-import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { PlatformSession } from '@tradewind/running-system/one-database/session.ts';
 
 /** A part stays awake for longer than this, so it need not be woken more often. */
@@ -32,8 +31,8 @@ export class PeerParts {
 
   /** Wakes a service in the other processes. */
   wake(service: string): void {
-    if (clock.elapsed() - (this.#wokenAt.get(service) ?? -Infinity) < WAKE_EVERY_MS) return;
-    this.#wokenAt.set(service, clock.elapsed());
+    if (this.#rest.clock.elapsed() - (this.#wokenAt.get(service) ?? -Infinity) < WAKE_EVERY_MS) return;
+    this.#wokenAt.set(service, this.#rest.clock.elapsed());
     this.#channel.send([`service ${service}`]);
   }
 
@@ -44,8 +43,8 @@ export class PeerParts {
     [this.#peers, this.#hasStarted] = [peers, hasStarted];
     const areAllKnown = peers.every((holder) => this.#started.has(holder));
     if (gone.length > 0 || !areAllKnown) this.#rest.stirParts();
-    if (areAllKnown || this.#rest.isResting || clock.elapsed() - this.#askedAt < ASK_EVERY_MS) return;
-    this.#askedAt = clock.elapsed();
+    if (areAllKnown || this.#rest.isResting || this.#rest.clock.elapsed() - this.#askedAt < ASK_EVERY_MS) return;
+    this.#askedAt = this.#rest.clock.elapsed();
     this.#channel.send(['ask']);
   }
 

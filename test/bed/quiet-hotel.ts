@@ -8,7 +8,7 @@ import type { Project } from './project.ts';
 /** `begin`, `commit` and the preface of a transaction go with another statement's round trip. */
 const STATEMENTS = `
   select regexp_replace(query, '\\s+', ' ', 'g') as query, calls::float8 from pg_stat_statements
-  where query !~* '^(select set_config|select where concat|begin|commit)|pg_stat_statements' order by calls desc`;
+  where query !~* '^(select where concat|set transaction_isolation|begin|commit)|pg_stat_statements' order by calls desc`;
 
 /** Serves a project's hotel as two processes on a PostgreSQL of its own, among bystanders that make up the number of services. */
 export async function openQuietHotel(project: Project, services: number) {
@@ -19,9 +19,7 @@ export async function openQuietHotel(project: Project, services: number) {
   const databaseUrl = postgres.url('hotel');
   await sql(databaseUrl, 'create extension pg_stat_statements');
   const system = await launch(project, 'serve', { databaseUrl });
-  const beganAt = performance.now();
   await system.add();
-  const furtherStartMs = performance.now() - beganAt;
   const client = await system.connect();
   let rooms = 0;
   const addRooms = async (count: number) => {
@@ -31,8 +29,8 @@ export async function openQuietHotel(project: Project, services: number) {
   };
   const book = async (id: string) => {
     const stay = { bookingId: id, roomId: id, card: 'visa' };
-    const { body } = await client.send('/bookings', stay, { headers: { prefer: 'wait=30' } });
-    if (body['outcome'] !== 'confirmed') throw new Error(`the booking ${id} is not confirmed: ${JSON.stringify(body)}`);
+    const { body } = await client.send<{ outcome?: string }>('/bookings', stay, { headers: { prefer: 'wait=30' } });
+    if (body.outcome !== 'confirmed') throw new Error(`the booking ${id} is not confirmed: ${JSON.stringify(body)}`);
   };
   /** Books one of these rooms each second. @returns the statements of that time, the most frequent first */
   const bookSlowly = async (ids: string[]) => {
@@ -40,5 +38,5 @@ export async function openQuietHotel(project: Project, services: number) {
     await Promise.all([sleep(1_000 * ids.length), ...ids.map((id, at) => sleep(1_000 * at).then(() => book(id)))]);
     return sql<{ query: string; calls: number }>(databaseUrl, STATEMENTS);
   };
-  return { system, postgres, client, furtherStartMs, addRooms, book, bookSlowly };
+  return { system, postgres, client, addRooms, book, bookSlowly };
 }

@@ -28,7 +28,7 @@ export function pendingWorkOfLog({ url, groups, topicsOf, lag }: Readers, stores
   const log = schemaNamed(url, 'log');
   const endIn = (store: string) =>
     `when '${store}' then (select max(record_offset) + 1 from ${store}.log_records r where r.partition = p.partition)`;
-  const ends = ['case store when null then null', ...stores.map(storeNameOf).map(endIn), 'end'].join(' ');
+  const ends = ['case store when null then null::bigint', ...stores.map(storeNameOf).map(endIn), 'end'].join(' ');
   return workByPart(url, ({ bind }) => {
     const own = groups();
     const read = topicsOf && own.flatMap((group) => topicsOf(group).map((topic) => `${group} ${topic}`));
