@@ -188,14 +188,19 @@ function tenantNeeds(contract: Contract, ofParts: Needs[], { tenants }: ServiceO
 function withUsedParts(name: string, listed: readonly Part[]): Part[] {
   const all = new Set<Part>();
   const add = (each: Part): void => {
-    if (typeof each?.create !== 'function')
-      refuseDeclaration(`${name} lists something that is not a part of a service`);
+    if (typeof each?.create !== 'function') refuseDeclaration(`${name} lists ${describeStranger(each)}`);
     if (all.has(each)) return;
     for (const used of each.uses ?? []) add(used);
     all.add(each);
   };
   listed.forEach(add);
   return [...all];
+}
+
+function describeStranger(listed: Part | undefined): string {
+  return listed?.kind === 'query'
+    ? `the query ${listed.name} as a part or in "uses", but only a route can use it: get(path, query)`
+    : 'something that is not a part of a service';
 }
 
 function checkStoredNames({ service: name, commands, events }: Contract, parts: Part[], options: ServiceOptions): void {

@@ -34,7 +34,7 @@ import { createFeed } from './feed/route.ts';
 import { partsEngine } from './parts.ts';
 import type { PausableService } from './pausable-service.ts';
 import { createRetention } from './retention/create.ts';
-import { reviewRoute } from './review-route.ts';
+import { completeRoute, reviewRoute } from './review-route.ts';
 import { scopeRoute } from './tenants/scope-route.ts';
 import { startTenants } from './tenants/stored-data.ts';
 import { createWorkerStates } from './workers/routes.ts';
@@ -84,7 +84,7 @@ export function createService(
   const partsOf = derivedEventsOf(created);
   const routes = created
     .flatMap((each) => each.routes ?? [])
-    .map((route) => scopeRoute(attributeRoute(route), declared.tenants, wrapped.gate))
+    .map((route) => scopeRoute(attributeRoute(completeRoute(route)), declared.tenants, wrapped.gate))
     .map((route) => (wrapped.sealing ? hideInErrors(route, wrapped.sealing.known) : route));
   const doubts = routes.flatMap(reviewRoute);
   const running: Stoppable[] = [];

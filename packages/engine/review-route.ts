@@ -34,3 +34,9 @@ const OPTIONS: KnownOptions<Route> = {
 export function reviewRoute(route: Route): string[] {
   return reviewOptions(`${route.method} ${route.path}`, route, OPTIONS);
 }
+
+/** Fills in what only OpenAPI needs, since no types are checked at the start and a route may be written by hand. */
+export function completeRoute(route: Route): Route {
+  const { problems = [], responses = {} } = route;
+  return { ...route, problems, responses };
+}

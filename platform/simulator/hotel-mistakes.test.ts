@@ -51,6 +51,20 @@ test('a state that no snapshot could keep is named, and is no breach', async () 
   });
 }, 120_000);
 
+test('a story says that an operator has sent a request to a route that customers may call too', async () => {
+  const patches = [
+    inRooms(
+      "post('/rooms', rooms.Add)",
+      "post('/rooms', rooms.Add, { roles: ['customer', 'operator'], shared: true })",
+    ),
+    inSystem('holds <= 1', 'holds < 1'),
+  ];
+  const { lines } = await simulateHotel(patches, 1);
+  const marks = (path: string) =>
+    lines.filter((line) => line.includes(path)).map((line) => line.includes('as an operator'));
+  expect([marks('POST /rooms')[0], marks('POST /bookings')[0]]).toEqual([true, false]);
+}, 120_000);
+
 test('a story on one database says so, and tells each step of a shared commit once and after its cause', async () => {
   const { scenario, system } = await loadScenario('platform', path.join(ROOT, 'examples/hotel/system.ts'));
   const { moments = [], seen = {} } = await scenario.run(scenario.createPlan(12), { traced: true });

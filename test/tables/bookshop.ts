@@ -109,10 +109,10 @@ export function bookshop({
   });
   const one = query('account', {
     from: accounts,
-    input: z.object({ readerId: id }),
+    input: z.object({ readerId: id, limit: z.int().default(1) }),
     row,
     single: true,
-    run: (db, { readerId }) => db.query(`${ACCOUNTS} where id = $1`, [readerId]),
+    run: (db, { readerId, limit }) => db.query(`${ACCOUNTS} where id = $1 limit $2`, [readerId, limit]),
   });
   const invoices = query('invoices', {
     from: shelves,

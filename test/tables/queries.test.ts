@@ -40,6 +40,11 @@ test("a list without a filter has the tenant's rows only, in pages", async () =>
   expect((await shop.send('GET /accounts?least=30')).body.items).toHaveLength(1);
 });
 
+test('a single query gets a parameter `limit` of its own', async () => {
+  expect((await shop.send('GET /accounts/a?limit=1')).body).toMatchObject({ readerId: 'a' });
+  expect((await shop.send('GET /accounts/a?limit=0')).body).toMatchObject({ code: 'row-unknown' });
+});
+
 test('a read with `after` shows that write', async () => {
   const south = { operator: 'olga', tenant: 'south' };
   for (let cents = 1; cents <= 5; cents += 1) {

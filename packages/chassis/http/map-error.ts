@@ -16,6 +16,13 @@ const PROBLEM_CODES: Record<string, string> = {
   'bulkhead-full': 'overloaded',
 };
 
+/** The problem of a `Refusal` whose code has no kind of its own. */
+export const REFUSED: ProblemKind = {
+  status: 409,
+  title: 'The state does not allow this',
+  help: '`code` and `detail` say why.',
+};
+
 export interface MappedProblem {
   response: RawResponse;
   /** Whether the error is a bug rather than a known error, and so must be logged. */
@@ -28,7 +35,7 @@ export function problemType(code: string): string {
 }
 
 /**
- * Returns the problem for an error: the one of its code in `kinds` or in the general problems, `service-unavailable`
+ * Returns the problem for an error: the one of its code in `kinds` or in the general problems, 409 for another `Refusal`, `service-unavailable`
  * for other errors that a retry may fix, and `internal`, without any detail, for all others.
  */
 export function mapErrorToProblem(error: unknown, kinds: ProblemKinds = {}, requestId?: string): MappedProblem {
@@ -55,15 +62,14 @@ export function mapErrorToProblem(error: unknown, kinds: ProblemKinds = {}, requ
 }
 
 function findProblemKind(code: string, kinds: ProblemKinds): ProblemKind {
-  const kind = kinds[code] ?? generalProblems[code];
-  if (!kind) throw new Error(`no problem kind ${code}`);
-  return kind;
+  return [kinds, generalProblems].find((known) => Object.hasOwn(known, code))?.[code] ?? REFUSED;
 }
 
 function findProblemCode(error: unknown, kinds: ProblemKinds): string {
   if (!(error instanceof Problem || error instanceof Refusal || error instanceof CodedError)) return 'internal';
   const code = PROBLEM_CODES[error.code] ?? error.code;
   if (Object.hasOwn(kinds, code) || Object.hasOwn(generalProblems, code)) return code;
+  if (error instanceof Refusal) return code;
   return error instanceof CodedError ? toGeneralCode(error) : 'internal';
 }
 

@@ -1,5 +1,5 @@
 import { rolesOf, toPrincipal } from '@tradewind/chassis/http/caller.ts';
-import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
+import { mapErrorToProblem, REFUSED } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller, RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { requestInvalid, validate } from '@tradewind/chassis/http/validation.ts';
@@ -10,6 +10,7 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
+import { fromText } from './from-text.ts';
 import type { RuleCaller } from './spec.ts';
 import { ID_RULE, isStreamId, toStreamId } from '../commands/stream-id.ts';
 import { ValueTaken } from '../unique/rule.ts';
@@ -51,7 +52,7 @@ export class WriteRequest {
     const body = z.strictObject(Object.fromEntries(inBody));
     this.schemas = {
       ...(params.length > 0 && {
-        params: z.strictObject(Object.fromEntries(params.map((each) => [each, shape[each]]))),
+        params: z.strictObject(Object.fromEntries(params.map((each) => [each, toPathSchema(shape[each])]))),
       }),
       body: body.safeParse({}).success ? body.optional() : body,
     };
@@ -97,6 +98,12 @@ export class WriteRequest {
   #parse(field: string, value: unknown): unknown {
     return validate(this.#alone.get(field) ?? z.object({ [field]: z.never() }), { [field]: value }, 'body')[field];
   }
+}
+
+/** A field that is no text, such as a number, is read from the text in the path. */
+function toPathSchema(field: z.ZodType): z.ZodType {
+  const { type } = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
+  return type === 'string' ? field : fromText(field);
 }
 
 function isInBody({ params, owner, takes, fixed = {} }: RouteSpec, field: string): boolean {
@@ -171,8 +178,6 @@ export function toLineage(correlationid: string, { requestId, traceparent, tenan
     ...tenantField(tenant),
   };
 }
-
-const REFUSED = { status: 409, title: 'The state does not allow this', help: '`code` and `detail` say why.' };
 
 /** Turns a `Refusal` from the user's code into a 409 response with the refusal's code. */
 export async function answerRefusals(request: RouteRequest, work: Promise<RouteResponse>): Promise<RouteResponse> {

@@ -3,10 +3,11 @@ import { CodedError } from '@tradewind/messages/errors.ts';
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import { listOwnRoutes, type PublicRoute } from '@tradewind/engine/manifest.ts';
 import { sendToAny } from '../ports/http.ts';
 import { chance } from '../plan/draw.ts';
 import { clientSource } from '../runtime/trace.ts';
-import type { Simulation } from '../runtime/simulation.ts';
+import type { PreparedSystem, Simulation } from '../runtime/simulation.ts';
 import type { RequestMoment } from '../story/moment.ts';
 
 export interface GatewayRequest {
@@ -67,6 +68,7 @@ export class GatewayClient {
         method,
         path,
         body: toToldBody(asked),
+        isAsOperator: asked.as?.startsWith('operator:') === true && admitsCustomers(system, route),
         answer,
       }));
     this.waiting += 1;
@@ -165,4 +167,11 @@ function toContent({ as, key, body, accept, raw }: GatewayRequest): Pick<HttpReq
 /** Returns a request's body as the failure report shows it. */
 function toToldBody({ body, raw }: GatewayRequest): RequestMoment['body'] {
   return raw ? { body: raw.body.toString() } : JSON.parse(JSON.stringify(body ?? {}));
+}
+
+function admitsCustomers({ services }: PreparedSystem, route: PublicRoute | undefined): boolean {
+  return services
+    .filter(({ name }) => name === route?.service)
+    .flatMap(listOwnRoutes)
+    .some(({ method, path, roles }) => method === route?.method && path === route.path && roles.includes('customer'));
 }

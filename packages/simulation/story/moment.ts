@@ -16,6 +16,8 @@ export interface RequestMoment {
   method: string;
   path: string;
   body: object;
+  /** Set if an operator has sent it to a route that customers may call too. `owner` does not bind an operator. */
+  isAsOperator?: boolean;
   /** The final response, filled in when it arrives. `code` is the problem's code, if any. */
   answer: { status?: number; code?: unknown };
 }

@@ -116,9 +116,17 @@ function toNote(who: string, over: string | undefined, text: string): Told {
   return { who, text, drawn: [{ over, note: text }] };
 }
 
-function tellRequest({ who, service, method, path, body, answer: { status, code } }: RequestMoment): Told {
+function tellRequest({
+  who,
+  service,
+  method,
+  path,
+  body,
+  isAsOperator,
+  answer: { status, code },
+}: RequestMoment): Told {
   const sent = Object.keys(body).length > 0 ? ` ${formatValue(body, 140)}` : '';
-  const text = `${method} ${path}${sent} → ${status ?? 'no answer'}${typeof code === 'string' ? ` ${code}` : ''}`;
+  const text = `${method} ${path}${sent}${isAsOperator ? ' as an operator' : ''} → ${status ?? 'no answer'}${typeof code === 'string' ? ` ${code}` : ''}`;
   return { who, text, isUnique: method !== 'GET', drawn: [{ from: USERS, to: service, label: `${who}: ${text}` }] };
 }
 

@@ -1,6 +1,7 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import { validate } from '@tradewind/chassis/http/validation.ts';
+import { fromText } from '@tradewind/declaration/routes/from-text.ts';
 import type { RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { paging } from '@tradewind/views/reading/paging.ts';
 import { z } from 'zod';
@@ -14,7 +15,8 @@ const listing = {
     .meta({ description: '`csv` gives all rows as a file, as `Accept: text/csv` does.' }),
 };
 
-export const RESERVED_PARAMETERS = Object.keys(listing);
+/** Lists the parameters that the route of a query has besides the query's input. */
+export const reservedParameters = (single: boolean): string[] => (single ? ['after'] : Object.keys(listing));
 
 export type Listing = z.output<z.ZodObject<typeof listing>>;
 
@@ -50,26 +52,4 @@ export function completeInput(
       throw new Problem('forbidden', `${owner} must be your own id.`);
   }
   return validate(z.unknown().check(...((input.def.checks ?? []) as never[])), all, 'query');
-}
-
-/** A URL has only texts, so a parameter becomes the first of its readings that fits. A form's empty field is no value. */
-function fromText(schema: z.ZodType): z.ZodType {
-  return z.preprocess((given) => {
-    const texts = [given].flat();
-    const readings = [...(given === '' ? [undefined] : []), given, toLiteral(given), texts, texts.map(toLiteral)];
-    // `z.coerce.boolean()` takes the text "false" for true.
-    if (given === 'false' && schema.safeParse(false).data === false) return false;
-    const at = readings.findIndex((each) => schema.safeParse(each).success);
-    return at >= 0 ? readings[at] : (readings.find((each) => hasType(schema, each)) ?? given);
-  }, schema);
-}
-
-/** Whether a value that does not fit at least has the right type, so that its error says what else is wrong. */
-function hasType(schema: z.ZodType, value: unknown): boolean {
-  return !schema.safeParse(value).error?.issues.some(({ code }) => code === 'invalid_type');
-}
-
-function toLiteral(text: unknown): unknown {
-  if (text === 'true' || text === 'false') return text === 'true';
-  return typeof text === 'string' && /^-?\d+(\.\d+)?(e[+-]?\d+)?$/.test(text) ? Number(text) : text;
 }

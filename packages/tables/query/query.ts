@@ -5,7 +5,7 @@ import { isTables } from '../definition.ts';
 import { isProjection } from '../projection/definition.ts';
 import { queryRoute } from './declared-route.ts';
 import type { Query, QueryDefinition } from './definition.ts';
-import { RESERVED_PARAMETERS } from './input.ts';
+import { reservedParameters } from './input.ts';
 
 type AnyDefinition = QueryDefinition<unknown, z.ZodObject, z.ZodObject, boolean>;
 type InputOf<Input extends z.ZodObject> = keyof Input['shape'] extends never ? unknown : z.input<Input>;
@@ -36,7 +36,7 @@ export function query(name: string, definition: AnyDefinition): Query {
   const subject = `the query ${name}`;
   const doubts = reviewOptions(subject, definition, OPTIONS);
   const { from, input = z.object({}), row, single = false, run } = { ...definition };
-  const fault = findMisplaced(definition) ?? findFault({ input, row, run });
+  const fault = findMisplaced(definition) ?? findFault({ input, row, run, single });
   if (fault) refuseDeclaration(`${subject} ${fault}`);
   const declared: Query = {
     kind: 'query',
@@ -65,11 +65,11 @@ function findMisplaced(definition: object = {}): string | undefined {
   return guard && `has the option ${guard}, which belongs to its route: get(path, query, { ${guard} })`;
 }
 
-function findFault({ input, row, run }: Pick<Query, 'input' | 'row' | 'run'>): string | undefined {
+function findFault({ input, row, run, single }: Pick<Query, 'input' | 'row' | 'run' | 'single'>): string | undefined {
   if (typeof row?.shape !== 'object') return 'needs "row": the schema of a row, such as z.object({ … })';
   if (typeof input.shape !== 'object') return 'needs a z.object({ … }) as its "input"';
   if (typeof run !== 'function') return 'needs the function "run"';
-  const reserved = RESERVED_PARAMETERS.find((field) => field in input.shape);
+  const reserved = reservedParameters(single).find((field) => field in input.shape);
   if (reserved) return `cannot have ${reserved} in its "input", since its route has that parameter already`;
   try {
     return void z.toJSONSchema(row);

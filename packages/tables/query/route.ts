@@ -44,8 +44,9 @@ async function answer(
   request: RouteRequest,
 ): Promise<RouteResponse> {
   const { caller, deadline, headers } = request;
-  const { after, cursor, limit, format = formatOf(headers), ...fields } = request.query as Listing;
-  const input = completeInput(query, spec, { ...fields, ...asRecord(request.params) }, caller);
+  const { after, ...given } = request.query as Listing;
+  const { cursor, limit, format = formatOf(headers), ...fields } = given;
+  const input = completeInput(query, spec, { ...(query.single ? given : fields), ...asRecord(request.params) }, caller);
   const unknown = () => new Problem('row-unknown', `The query ${query.name} finds no such row.`);
   const check = (row: Row) => {
     if (isVisible(caller, spec, row)) return row;
