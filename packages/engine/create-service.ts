@@ -186,7 +186,8 @@ function startWorkers(
   watch.start();
   if (!store || !tasks) return [watch];
   const pinnedLog = { features: log.features, publish: watch.publish };
-  const relaying = { outbox: store, log: pinnedLog, tasks, wakeup, name, ...options };
+  const probeLog = () => log.ends(topicOf(name));
+  const relaying = { outbox: store, log: pinnedLog, probeLog, tasks, wakeup, name, ...options };
   const relay = pausable ? pausable.startRelay(relaying) : startRelay(relaying);
   const readLogStart = async () => (await horizonLevel.read(store)).data.before;
   return [watch, startPruning({ store, ...options }, { ...pruning, readLogStart }), relay];

@@ -34,6 +34,11 @@ export interface Outbox {
    * @returns the epoch, or undefined while another relay holds the lease.
    */
   acquireLease(lane: OutboxLane, holder: string, ttlMs: number): Promise<number | undefined>;
+  /**
+   * Returns the milliseconds that are left of another relay's lease: less than 0 once it has expired, and undefined if no
+   * other relay has it. An adapter may lack the method. A stall of its database then moves the lease.
+   */
+  leaseLeftMs?(lane: OutboxLane, asker: string): Promise<number | undefined>;
   /** Releases the lease, if `holder` has it. */
   releaseLease(lane: OutboxLane, holder: string): Promise<void>;
   /**

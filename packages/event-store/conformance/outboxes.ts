@@ -24,6 +24,20 @@ export function outboxes(open: OpenStore): void {
       expect(await store.acquireLease('log', 'one', TTL_MS)).toBeGreaterThan(second!);
     });
 
+    test('a standby sees what is left of a lease, also after its end, and none once it is released', async () => {
+      const { store } = fixture;
+      if (!store.leaseLeftMs) return;
+      expect(await store.leaseLeftMs('log', 'two')).toBeUndefined();
+      await store.acquireLease('log', 'one', 60_000);
+      expect(await store.leaseLeftMs('log', 'two')).toBeGreaterThan(30_000);
+      expect(await store.leaseLeftMs('log', 'one')).toBeUndefined();
+      await store.acquireLease('log', 'one', 1);
+      await fixture.pass(20);
+      expect(await store.leaseLeftMs('log', 'two')).toBeLessThan(-10);
+      await store.releaseLease('log', 'one');
+      expect(await store.leaseLeftMs('log', 'two')).toBeUndefined();
+    });
+
     test('the number of partitions that is pinned first stays until it is raised, also if two are pinned at once', async () => {
       const stores = [fixture.store, await fixture.another()];
       const [first, second] = await Promise.all(stores.map((store, n) => store.pinPartitions(6 + n)));

@@ -12,6 +12,10 @@ export function memoryOutbox(durable: DurableState, clock: Clock, topic: string)
       durable.leases.set(lane, { holder, epoch, expiresAt: now + ttlMs });
       return epoch;
     },
+    async leaseLeftMs(lane, asker) {
+      const lease = durable.leases.get(lane);
+      return lease && lease.holder !== asker && lease.expiresAt > -Infinity ? lease.expiresAt - clock.now() : undefined;
+    },
     async releaseLease(lane, holder) {
       const lease = durable.leases.get(lane);
       if (lease?.holder === holder) durable.leases.set(lane, { ...lease, expiresAt: -Infinity });

@@ -26,6 +26,13 @@ const LEAD = {
     returning epoch`,
 };
 
+const LEASE_LEFT = {
+  name: 'lease-left',
+  text: `
+    select (extract(epoch from expires_at - clock_timestamp()) * 1000)::float8 as ms
+    from relay_leases where lane = $1 and holder <> $2 and isfinite(expires_at)`,
+};
+
 const YIELD = {
   name: 'yield',
   text: `update relay_leases set expires_at = '-infinity' where lane = $1 and holder = $2`,
@@ -129,6 +136,7 @@ export function postgresOutbox(database: Database, topic: string): Outbox {
       const [row] = await database.query<{ epoch: number }>(LEAD, [lane, holder, ttlMs]);
       return row?.epoch;
     },
+    leaseLeftMs: async (lane, asker) => (await database.query<{ ms: number }>(LEASE_LEFT, [lane, asker]))[0]?.ms,
     async releaseLease(lane, holder) {
       await database.query(YIELD, [lane, holder]);
     },

@@ -1,13 +1,16 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Outbox, OutboxLane } from '../outbox.ts';
 import { isRefused } from './publish.ts';
+import { RecentDelay } from './recent-delay.ts';
 
 interface LaneLeaseOptions {
-  outbox: Pick<Outbox, 'acquireLease' | 'releaseLease'>;
+  outbox: Pick<Outbox, 'acquireLease' | 'leaseLeftMs' | 'releaseLease'>;
   lane: OutboxLane;
   holder: string;
   ttlMs: number;
   clock: Clock;
+  /** Makes a round trip to the broker, by which a standby learns whether the broker has stalled. */
+  probe?: (() => Promise<unknown>) | undefined;
   /** Called when this relay acquires the lease in a new epoch. */
   onTakeover(): void;
 }
@@ -17,10 +20,16 @@ interface LaneLeaseOptions {
  * meanwhile.
  */
 const SLOW_SHARE = 1 / 3;
-/** A publish counts as slow rather than hung until it has taken this many times as long as the previous one. */
+/** A broker that was slow counts as slow for this many lease durations, since one that stutters is quick in between. */
+const SLOW_FOR_LEASES = 15;
+/** A database counts as slow when a statement takes this share of a lease. A leader needs up to four between renewals. */
+const SLOW_STATEMENT_SHARE = 1 / 8;
+/** A broker counts as stalled when it does not answer a probe within this share of a lease. */
+const PROBE_SHARE = 1 / 4;
+/** A leader counts as slow rather than hung until it has taken this many times as long as the slowest recent call. */
 const PATIENCE = 4;
 /**
- * The lease is renewed during one publish for at most this many lease durations. The previous publish alone is no safe
+ * The lease is renewed during one publish for at most this many lease durations. An earlier publish alone is no safe
  * measure, since it may have waited out an outage.
  */
 const MAX_LEASES = 5;
@@ -37,15 +46,22 @@ export class LaneLease {
   readonly #options: LaneLeaseOptions;
   #held: { epoch: number; renewAt: number; expiresAt: number } | undefined;
   #lastEpoch: number | undefined;
-  /** How long the last publish took; 0 if it did not reach the broker. */
-  #publishMs = 0;
+  /** The slowest recent publish, since the last one that did not reach the broker. */
+  readonly #brokerDelay: RecentDelay;
+  /** The slowest recent look at another relay's lease. */
+  readonly #databaseDelay: RecentDelay;
+  /** When the broker last left a probe unanswered. */
+  #brokerStalledAt = -Infinity;
   /** When the current run of publishes that failed to reach the broker began. */
   #failingSince: number | undefined;
   /** How long publishes must fail before the lease is released again. After `until`, the default wait applies again. */
   #nextRelease: { afterMs: number; until: number } | undefined;
 
   constructor(options: LaneLeaseOptions) {
+    const { clock, ttlMs } = options;
     this.#options = options;
+    this.#brokerDelay = new RecentDelay(clock, { fromMs: SLOW_SHARE * ttlMs, keptMs: SLOW_FOR_LEASES * ttlMs });
+    this.#databaseDelay = new RecentDelay(clock, { fromMs: SLOW_STATEMENT_SHARE * ttlMs, keptMs: ttlMs });
   }
 
   /** The epoch of this relay's lease; undefined once it knows that it does not hold it. */
@@ -59,7 +75,8 @@ export class LaneLease {
 
   /** Acquires the lease, or renews it after a third of its time. @returns whether this relay leads */
   async hold(): Promise<boolean> {
-    if (!this.#held || this.#options.clock.elapsed() >= this.#held.renewAt) await this.#acquire();
+    const isDue = this.#held ? this.#options.clock.elapsed() >= this.#held.renewAt : await this.#isVacant();
+    if (isDue) await this.#acquire();
     return this.#held !== undefined;
   }
 
@@ -75,17 +92,16 @@ export class LaneLease {
   async holdDuring(publish: () => Promise<unknown>): Promise<void> {
     const { clock, ttlMs } = this.#options;
     const beganAt = clock.elapsed();
-    const isSlow = this.#publishMs >= SLOW_SHARE * ttlMs;
-    const patienceMs = isSlow ? Math.min(PATIENCE * this.#publishMs, MAX_LEASES * ttlMs) : 0;
+    const patienceMs = Math.min(PATIENCE * this.#brokerDelay.ms, MAX_LEASES * ttlMs);
     const ended = new AbortController();
     const renewing = this.#renewUntil(beganAt + patienceMs, ended.signal);
     try {
       await publish();
-      this.#publishMs = clock.elapsed() - beganAt;
+      this.#brokerDelay.noteCall(beganAt);
       this.#failingSince = undefined;
       this.#nextRelease = undefined;
     } catch (error) {
-      if (!isRefused(error)) this.#publishMs = 0;
+      if (!isRefused(error)) this.#brokerDelay.forget();
       this.#failingSince = isRefused(error) ? undefined : (this.#failingSince ?? beganAt);
       throw error;
     } finally {
@@ -139,6 +155,32 @@ export class LaneLease {
     this.#held = undefined;
     // A failed release is ignored, since the lease expires by itself.
     await outbox.releaseLease(lane, holder).catch(() => undefined);
+  }
+
+  /**
+   * Whether a standby may take the lease. A server that keeps the standby waiting has also delayed the leader, so the
+   * leader gets more time.
+   */
+  async #isVacant(): Promise<boolean> {
+    const { outbox, lane, holder, clock, ttlMs } = this.#options;
+    const askedAt = clock.elapsed();
+    const leftMs = await outbox.leaseLeftMs?.(lane, holder).finally(() => this.#databaseDelay.noteCall(askedAt));
+    // The store judges a lease that lasts too long: it may come from a clock that was ahead.
+    if (leftMs === undefined || leftMs > ttlMs) return true;
+    if (-leftMs <= PATIENCE * this.#databaseDelay.ms) return false;
+    return -leftMs > MAX_LEASES * ttlMs || !(await this.#hasBrokerStalled());
+  }
+
+  /** Whether the broker has stalled within the last lease. A broker that refuses the probe has not stalled. */
+  async #hasBrokerStalled(): Promise<boolean> {
+    const { probe, clock, ttlMs } = this.#options;
+    if (!probe) return false;
+    const answered = new AbortController();
+    const end = () => answered.abort('answered');
+    probe().then(end, end);
+    await clock.sleep(PROBE_SHARE * ttlMs, answered.signal);
+    if (!answered.signal.aborted) this.#brokerStalledAt = clock.elapsed();
+    return clock.elapsed() - this.#brokerStalledAt < ttlMs;
   }
 
   async #acquire(): Promise<void> {

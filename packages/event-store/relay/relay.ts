@@ -27,6 +27,8 @@ export interface RelayOptions {
   /** This relay's name as the holder of a lease. Default: a random one. */
   holder?: string | undefined;
   partsOf?: PartsOf;
+  /** Makes a round trip to the log. While that hangs, a standby leaves an expired lease to its leader for some time. */
+  probeLog?: (() => Promise<unknown>) | undefined;
   /** Set if the store holds its topic, so that no event ever waits. */
   holdsLog?: boolean | undefined;
   settings?: Partial<RelaySettings>;
@@ -57,7 +59,7 @@ export function startRelay(options: RelayOptions): Stoppable {
  * Creates a relay that can be started more than once. Each start has fresh state, but the same metrics and the same
  * name as lease holder.
  */
-export function createRelay({ log, tasks, settings, partsOf, tracer = noTracer, ...options }: RelayOptions): {
+export function createRelay({ log, tasks, settings, partsOf, probeLog, tracer = noTracer, ...options }: RelayOptions): {
   start(outbox: Outbox): Stoppable;
 } {
   const holder = options.holder ?? options.random.id();
@@ -73,7 +75,7 @@ export function createRelay({ log, tasks, settings, partsOf, tracer = noTracer, 
   return {
     start(outbox) {
       const workers = (newest = [
-        new RelayWorker({ ...common, outbox, lane: 'log', send: toLog, settings: ofLog }),
+        new RelayWorker({ ...common, outbox, lane: 'log', send: toLog, probe: probeLog, settings: ofLog }),
         new RelayWorker({ ...common, outbox, lane: 'tasks', send: toTasks }),
       ]);
       for (const worker of workers) worker.start();

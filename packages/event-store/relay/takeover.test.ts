@@ -43,6 +43,46 @@ test.each<[string, number, Fault]>([
   expect(Math.max(...pauses)).toBeLessThanOrEqual(seconds * 1_000);
 });
 
+/** Returns how long a call waits that is made this long after a server has become slow. */
+type Slowness = (sinceMs: number) => number;
+interface SlowServers {
+  database?: Slowness;
+  broker?: Slowness;
+}
+const stutters = (stallMs: number, runsMs: number) => (sinceMs: number) =>
+  Math.max(0, stallMs - (sinceMs % (stallMs + runsMs)));
+
+test.each<[string, Slowness]>([
+  ['stands still for 2.5 s of each 3', stutters(2_500, 500)],
+  ['stands still for 2.5 s of each 2.6', stutters(2_500, 100)],
+  ['stands still for 20 s of each 25', stutters(20_000, 5_000)],
+  ['takes 0.4 s for each statement', () => 400],
+  ['takes 3 s for each statement', () => 3_000],
+])('while the database %s, the leader stays, and publishes each row once', async (_, database) => {
+  expect(await runSlowly({ database })).toMatchObject({ takeovers: [], repeated: 0 });
+});
+
+test('while the log stands still for 4 s of each 5, the leader stays, and publishes each row once', async () => {
+  expect(await runSlowly({ broker: stutters(4_000, 1_000) })).toEqual({ takeovers: [], repeated: 0 });
+});
+
+test('beside such a broker that cannot be probed, the lead moves only in the first stalls', async () => {
+  const { takeovers } = await runSlowly({ broker: stutters(4_000, 1_000), probes: false });
+  expect(takeovers.filter((atMs) => atMs > 10_000)).toEqual([]);
+});
+
+test.each<[string, number, SlowServers]>([
+  ['quick servers', 3, {}],
+  ['a database that stutters', 15, { database: stutters(2_500, 500) }],
+  ['a database that takes 1 s for each statement', 9, { database: () => 1_000 }],
+  ['a database that has stood still before', 3, { database: (sinceMs) => Math.max(0, 50_000 - sinceMs) }],
+  ['a log that stutters', 13, { broker: stutters(4_000, 1_000) }],
+])('a leader that dies beside %s is replaced within %i s', async (_, seconds, servers) => {
+  const { takeovers } = await runSlowly({ ...servers, diesAtMs: 60_000 });
+  expect(takeovers).toHaveLength(1);
+  expect(takeovers[0]! - 60_000).toBeLessThanOrEqual(seconds * 1_000);
+});
+
 test.each([1, 2])('while the broker is away for all of %i relays, the lead mostly stays with one', async (count) => {
   const [clock, wakeup, random] = [new VirtualClock(), localWakeup(), seededRandom(count)];
   const store = memoryEventStore({ topic: TOPIC, name: 'test', clock, wakeup });
@@ -152,6 +192,49 @@ test('a resting relay that keeps its leases renews them, also after a renewal ha
   expect((await metrics.getSingleMetric('outbox_leader')!.get()).values.map(({ value }) => value)).toEqual([1, 1]);
   await Promise.all([relay.stop(), brokers.log.close()]);
 });
+
+/** Runs three relays under load for two minutes beside slow servers. @returns when the lead of the log moved */
+async function runSlowly(given: SlowServers & { diesAtMs?: number; probes?: boolean }) {
+  const [clock, wakeup, random] = [new VirtualClock(), localWakeup(), seededRandom(1)];
+  const store = memoryEventStore({ topic: TOPIC, name: 'test', clock, wakeup });
+  const [slowAt, healed] = [clock.now() + 3_000, Promise.withResolvers<void>()];
+  const [takeovers, published]: [number[], string[]] = [[], []];
+  let newestEpoch = 1;
+  const acquireLease: typeof store.acquireLease = async (lane, holder, ttlMs) => {
+    const epoch = await store.acquireLease(lane, holder, ttlMs);
+    if (lane === 'log' && epoch === newestEpoch + 1) newestEpoch = takeovers.push(clock.now() - slowAt) + 1;
+    return epoch;
+  };
+  const log: RelayOptions['log'] = {
+    async publish(_, messages) {
+      published.push(...messages.map(({ envelope }) => envelope.id));
+      return [];
+    },
+  };
+  const shared = { name: 'test', wakeup, clock, random, logger: silent };
+  const relays = [given.diesAtMs, undefined, undefined].map((diesAtMs = Infinity, index) => {
+    const through = (slowness?: Slowness) => async () => {
+      if (clock.now() - slowAt >= diesAtMs) await healed.promise;
+      // After a stall, the standbys are answered first.
+      await clock.sleep(clock.now() < slowAt ? index : (slowness?.(clock.now() - slowAt) ?? 0) + 3 - index);
+    };
+    return startRelay({
+      ...shared,
+      metrics: new Registry(),
+      outbox: before(through(given.database), { ...store, acquireLease }),
+      log: before(through(given.broker), log),
+      probeLog: given.probes === false ? undefined : through(given.broker),
+      tasks: { publish: async () => undefined },
+    });
+  });
+  for (let n = 1; n <= 240; n += 1, await clock.sleep(500))
+    await store.append([{ stream: 's', expected: 'any', events: [newEvent(n)] }]);
+  await clock.until(async () => (await store.backlog('log')).rows === 0);
+  const result = { takeovers: [...takeovers], repeated: published.length - new Set(published).size };
+  healed.resolve();
+  await Promise.all(relays.map((relay) => relay.stop()));
+  return result;
+}
 
 /** Runs two relays with their default settings under load. @returns virtual ms from the fault to the takeover, for each lane */
 async function measureTakeover({ database, brokers, publishMs = 0 }: Fault, momentMs: number): Promise<number[]> {

@@ -16,6 +16,7 @@ export interface RelaySettings extends PaceSettings, PassSettings {
 
 interface RelayWorkerOptions extends Omit<PassOptions, 'stopping'> {
   holder: string;
+  probe?: (() => Promise<unknown>) | undefined;
   wakeup: Wakeup;
   random: Random;
   settings: RelaySettings;

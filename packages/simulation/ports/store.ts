@@ -27,6 +27,7 @@ const operationsOn = (name: string) =>
       'readAll',
       'listStreams',
       'ping',
+      'leaseLeftMs',
       'scan',
       'highWaterMark',
       'backlog',
@@ -63,7 +64,7 @@ export function faultyStore(
   );
   const faulty = faultyMethods(
     callPort,
-    told as typeof told & Removing & StoreClock & Required<Pick<EventStore, 'findHandled'>>,
+    told as typeof told & Removing & StoreClock & Required<Pick<EventStore & Outbox, 'findHandled' | 'leaseLeftMs'>>,
     operations,
     {
       append: describeAppend,
@@ -72,6 +73,7 @@ export function faultyStore(
       saveSnapshot: (stream) => stream,
       findResponse: (_scope, key) => key,
       acquireLease: (lane) => lane,
+      leaseLeftMs: (lane) => lane,
       releaseLease: (lane) => lane,
     },
   );
