@@ -35,6 +35,8 @@ export function wakeReaders(wakeup: Wakeup, topic: string, positions: Position[]
 
 const DEFAULT_BATCH_SIZE = 500;
 const HEARTBEAT_RETRY_MS = 500;
+/** Of slow heartbeats in a row, only every nth one moves partitions, since the other members' heartbeats are as slow. */
+const BALANCE_EVERY_SLOW_BEATS = 4;
 
 /** One member of a group: it sends heartbeats, leases its share of the partitions and consumes them. */
 export class GroupMember implements Subscription {
@@ -48,6 +50,7 @@ export class GroupMember implements Subscription {
   #leasedUntil = 0;
   /** Whether the last heartbeat was the first after a rest. The other members have rested too, and only seem dead. */
   #hasRested = false;
+  #slowBeats = 0;
   #stopping: Promise<void> | undefined;
   #left = false;
   #running: Promise<unknown> = Promise.resolve();
@@ -148,7 +151,7 @@ export class GroupMember implements Subscription {
     const { leaseMs, logger } = this.#runtime;
     let failures = 0;
     while (!this.#left) {
-      const isDueSoon = failures > 0 || this.#hasRested;
+      const isDueSoon = failures > 0 || this.#hasRested || this.#slowBeats > 0;
       await this.#heartbeatDue.wait(isDueSoon ? Math.min(leaseMs / 3, HEARTBEAT_RETRY_MS) : leaseMs / 3);
       if (this.#left) return;
       try {
@@ -171,9 +174,11 @@ export class GroupMember implements Subscription {
     );
     this.#dropLost(view);
     this.#hasRested = clock.polling !== undefined && this.#leasedUntil > 0 && sent > this.#leasedUntil - leaseMs / 2;
+    const isSlow = this.#leasedUntil > 0 && clock.elapsed() - sent > leaseMs / 4;
+    this.#slowBeats = isSlow ? (this.#slowBeats + 1) % BALANCE_EVERY_SLOW_BEATS : 0;
     this.#leasedUntil = sent + leaseMs;
     this.#fetcher.notifyCapacity();
-    if (!this.#stopping && !this.#hasRested) await this.#balance(view);
+    if (!this.#stopping && !this.#hasRested && this.#slowBeats === 0) await this.#balance(view);
   }
 
   /** Drops the partitions that other members have acquired. */

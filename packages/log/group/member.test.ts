@@ -1,0 +1,50 @@
+import { expect, test } from '@jest/globals';
+import { localWakeup } from '@tradewind/chassis/wakeup.ts';
+import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { DurableLog } from '../memory/durable.ts';
+import { memoryGroupStore } from '../memory/group-store.ts';
+import { memoryLog } from '../memory/log.ts';
+import { GroupMember } from './member.ts';
+import type { GroupStore } from './store.ts';
+
+/** Starts two members on two partitions. Each heartbeat first waits for `delay`. */
+async function startMembers() {
+  const [clock, durable, wakeup] = [new VirtualClock(), new DurableLog(), localWakeup()];
+  await memoryLog({ clock, durable }).ensureTopics([{ name: 't', partitions: 2 }]);
+  const direct = memoryGroupStore(durable, clock);
+  const bed = { clock, delay: async (_member: string): Promise<void> => undefined, acquired: 0 };
+  const store: GroupStore = {
+    ...direct,
+    heartbeat: (membership, ttlMs) => bed.delay(membership.member).then(() => direct.heartbeat(membership, ttlMs)),
+    acquire(...wanted) {
+      bed.acquired += 1;
+      return direct.acquire(...wanted);
+    },
+  };
+  const runtime = { store, clock, wakeup, leaseMs: 6_000, pollMs: 1_000, lingerMs: 0 };
+  const members = ['a', 'b'].map((id) => new GroupMember(runtime, id, { group: 'g', topics: ['t'] }, async () => {}));
+  for (const member of members) await member.start('beginning');
+  await clock.until(() => members.every((member) => member.assigned().length === 1));
+  return Object.assign(bed, { members, acquired: 0, stop: () => Promise.all(members.map((each) => each.stop())) });
+}
+
+test('members keep their partitions while their database stands still for 9 s of each 10', async () => {
+  const bed = await startMembers();
+  const { clock } = bed;
+  bed.delay = (member) => clock.sleep(Math.max(0, 9_000 - (clock.now() % 10_000)) + (member === 'a' ? 1 : 5));
+  await clock.sleep(120_000);
+  const { acquired } = bed;
+  await bed.stop();
+  expect(acquired).toBe(0);
+});
+
+test('a dead member is replaced although each heartbeat takes 2 s', async () => {
+  const bed = await startMembers();
+  const healed = Promise.withResolvers<void>();
+  bed.delay = (member) => (member === 'a' ? bed.clock.sleep(2_000) : healed.promise);
+  await bed.clock.sleep(20_000);
+  const assigned = bed.members[0]?.assigned();
+  healed.resolve();
+  await bed.stop();
+  expect(assigned).toHaveLength(2);
+});
