@@ -13,6 +13,8 @@ import type { ConnectionPool } from './connection-pool.ts';
 
 /** The connection channel for requests that a broker answers at once. */
 const DEFAULT_CHANNEL = 'main';
+/** Heartbeats have a channel of their own. They wait behind no commit, and a late one closes no connection of commits. */
+export const HEARTBEAT_CHANNEL = 'heartbeats';
 const FIRST_DELAY_MS = 20;
 const MAX_DELAY_MS = 500;
 /** How often a topic is looked up before it counts as unknown, since not every broker knows a new topic at once. */
@@ -85,11 +87,11 @@ export class KafkaCluster {
     throw new BrokerError('LEADER_NOT_AVAILABLE', `${topic}/${partition}`);
   }
 
-  async coordinator(group: string): Promise<BrokerNode> {
+  async coordinator(group: string, channel = DEFAULT_CHANNEL): Promise<BrokerNode> {
     const known = this.#coordinators.get(group);
     if (known) return known;
     const { node } = requireSuccess(
-      await this.callAnyBroker((connection) => connection.findCoordinator(group)),
+      await this.callAnyBroker((connection) => connection.findCoordinator(group), channel),
       `group ${group}`,
     );
     this.#coordinators.set(group, node);
@@ -133,7 +135,7 @@ export class KafkaCluster {
     ask: (connection: BrokerConnection) => Promise<Answered>,
     { channel = DEFAULT_CHANNEL, withinMs }: { channel?: string; withinMs?: number } = {},
   ): Promise<Answered> {
-    const node = await this.coordinator(group);
+    const node = await this.coordinator(group, channel === HEARTBEAT_CHANNEL ? channel : DEFAULT_CHANNEL);
     try {
       return await this.connections.call(channel, node, ask, withinMs);
     } catch (error) {
@@ -167,11 +169,14 @@ export class KafkaCluster {
   }
 
   /** Sends a request to the first broker that answers. */
-  async callAnyBroker<Answered>(ask: (connection: BrokerConnection) => Promise<Answered>): Promise<Answered> {
+  async callAnyBroker<Answered>(
+    ask: (connection: BrokerConnection) => Promise<Answered>,
+    channel = DEFAULT_CHANNEL,
+  ): Promise<Answered> {
     let failure: unknown;
     for (const address of [...this.#brokers.values(), ...this.#options.bootstrap]) {
       try {
-        return await this.connections.call(DEFAULT_CHANNEL, address, ask);
+        return await this.connections.call(channel, address, ask);
       } catch (error) {
         failure = error;
         if (!(error instanceof BrokerConnectionError) || error.kind !== 'disconnected') break;

@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { Signal } from '../group/signal.ts';
-import type { KafkaCluster } from './cluster.ts';
+import { HEARTBEAT_CHANNEL, type KafkaCluster } from './cluster.ts';
 import type { KafkaErrorCode } from './error-codes.ts';
 import { toLogError, requireSuccess } from './failure.ts';
 import type { MemberIdentity } from './broker-connection.ts';
@@ -109,6 +109,7 @@ export class GroupSession {
     const [asked, sent] = [this.#identity, clock.elapsed()];
     if (asked.member === '' || asked.generation < 0) return;
     const { error } = await cluster.callCoordinator(asked.group, (connection) => connection.heartbeat(asked), {
+      channel: HEARTBEAT_CHANNEL,
       withinMs: Math.max(sessionMs / 2, 500),
     });
     const alive = error === 'NONE' || error === 'REBALANCE_IN_PROGRESS';
