@@ -92,6 +92,7 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   const rollOut = simulation.plan.release && new RollOut(simulation, supervisor, simulation.plan.release);
   const absence = new Absence(simulation, supervisor, clients);
   await playFaults(simulation, driven, { supervisor, operators, clients, absence });
+  await outlastSlowServer(simulation, clients);
   await absence.end();
   const stuck = await rollOut?.end();
   if (stuck) return { ...resultSoFar(simulation), breaches: [stuck] };
@@ -185,6 +186,15 @@ async function playFaults(
     !(await runUntil(simulation, () => restores.open === 0, timeLimit(simulation, RECOVERED_WITHIN_MS)))
   )
     breaches.push(notAtRest('the-recovery-works', ['the recovery does not end within three minutes']));
+}
+
+/** Lets a slow server stay slow until its time is over, or no work is left that it could delay. */
+async function outlastSlowServer(simulation: Simulation, clients: Clients): Promise<void> {
+  const { activeFaults, scheduler } = simulation;
+  const isOver = () => !activeFaults.slowServer.isSlowAt(scheduler.now);
+  if (!isOver())
+    await runUntil(simulation, () => !clients.busy && pendingWork(simulation).next().done === true, isOver);
+  activeFaults.slowServer.end();
 }
 
 /**

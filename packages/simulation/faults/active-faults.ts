@@ -4,6 +4,7 @@ import type { FaultKind } from '../plan/faults.ts';
 import type { Dependency } from '../plan/targets.ts';
 import type { PortOperation } from '../runtime/port-operation.ts';
 import { PoisonRecords } from './poison-records.ts';
+import { SlowServer } from './slow-server.ts';
 
 /** A fault that is armed to hit a later port call. */
 export interface ArmedFault {
@@ -41,6 +42,7 @@ export class ActiveFaults {
   /** Ids of tasks that no service can handle. */
   readonly poisonTaskIds = new Set<string>();
   readonly poisonRecords: PoisonRecords;
+  readonly slowServer = new SlowServer();
   hasEnded = false;
   readonly #down = new Map<Dependency, number>();
   readonly #losing = new Map<Dependency, AnswerLoss & { calls: number }>();

@@ -117,6 +117,8 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
       return `an operator raises the partitions to ${fault.partitions}`;
     case 'away':
       return `${describeTarget(fault.absentee)} goes away for ${formatSpan(fault.awayMs)}`;
+    case 'slow-server':
+      return `${describeTarget(fault.server)} stands still for ${formatSpan(fault.stallMs)} of each ${formatSpan(fault.stallMs + fault.runsMs)}, for up to ${formatSpan(fault.slowMs)}`;
     case 'cancellation':
       return 'an operator cancels the next saga that waits for an answer';
     case 'poison':

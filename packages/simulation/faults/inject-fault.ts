@@ -209,7 +209,7 @@ function injectPoisonRecord(
 function injectInstantFault(
   fault: Extract<
     DependencyFault,
-    { kind: 'relay-moved' | 'leases-lost' | 'rebuild' | 'poison' | 'away' | 'cancellation' }
+    { kind: 'relay-moved' | 'leases-lost' | 'rebuild' | 'poison' | 'away' | 'slow-server' | 'cancellation' }
   >,
   { simulation, operators, absence }: FaultContext,
 ): void {
@@ -223,6 +223,8 @@ function injectInstantFault(
       return operators.rebuild(fault.path, fault.how);
     case 'away':
       return absence.begin(fault);
+    case 'slow-server':
+      return simulation.activeFaults.slowServer.begin(fault, simulation.scheduler.now);
     case 'poison':
       enqueuePoisonTask(fault.queue, simulation);
   }

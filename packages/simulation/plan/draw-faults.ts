@@ -13,7 +13,7 @@ import { ALL_DATABASES, GATEWAY, type Dependency, type FaultTargets } from './ta
 
 /** How many replicas each service has. */
 type Replicas = Record<string, number>;
-type WeightedKind = Exclude<FaultKind, 'poison-record' | 'away' | 'cancellation' | Disaster['kind']>;
+type WeightedKind = Exclude<FaultKind, 'poison-record' | 'away' | 'slow-server' | 'cancellation' | Disaster['kind']>;
 
 /** The relative frequency of each kind of fault. Poison records are drawn separately. */
 const FAULT_WEIGHTS: Record<WeightedKind, number> = {
@@ -126,6 +126,14 @@ export function drawAbsence(random: Random, targets: FaultTargets, declaredMs: n
   ];
   const awayMs = chance(random, 0.5) ? longestMs : between(random, Math.min(60_000, longestMs), longestMs);
   return [{ kind: 'away', at: drawInstant(random) + between(random, 0, 100), absentee: oneOf(random, all), awayMs }];
+}
+
+/** Draws, in one seed of ten of a patient system, a server that is slow for minutes. */
+export function drawSlowServer(random: Random, { patient = [] }: FaultTargets): Fault[] {
+  if (patient.length === 0 || !chance(random, 0.1)) return [];
+  const server = oneOf(random, [...LANES, ALL_DATABASES]);
+  const pace = { stallMs: between(random, 500, 5_000), runsMs: between(random, 50, 1_000) };
+  return [{ kind: 'slow-server', at: drawInstant(random), server, slowMs: between(random, 60_000, 300_000), ...pace }];
 }
 
 /** Draws up to three cancellations by an operator, since no timeout cancels the sagas of a patient system. */

@@ -59,6 +59,11 @@ export type UntimedFault =
   | { kind: 'cancellation' }
   /** A service, a dependency such as `log` or `port:bank`, or `ALL_DATABASES` is away for `awayMs`, which outlasts all other faults. */
   | { kind: 'away'; absentee: string; awayMs: number }
+  /**
+   * The log, the work queue or `ALL_DATABASES` stands still for `stallMs` and runs for `runsMs`, in turns. That outlasts
+   * all other faults, and ends after `slowMs` or once no work is left.
+   */
+  | { kind: 'slow-server'; server: string; slowMs: number; stallMs: number; runsMs: number }
   | PoisonRecordFault
   | Disaster;
 

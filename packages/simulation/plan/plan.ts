@@ -8,6 +8,7 @@ import {
   drawPortFaults,
   drawQuestionFaults,
   drawRebuilds,
+  drawSlowServer,
 } from './draw-faults.ts';
 import { drawDisasters, drawRaise } from './draw-disasters.ts';
 import { between, drawInstant, oneOf } from './draw.ts';
@@ -88,6 +89,7 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
     ]),
   );
   const { steps, poisonRecords } = driver.plan(seed);
+  const absence = drawAbsence(seededRandom(`${seed}:absence`), targets, driver.awayMs);
   const faults = [
     ...drawFaults(seededRandom(`${seed}:faults`), replicas, targets),
     ...(poisonRecords ?? drawPoisonRecords(seededRandom(`${seed}:poison-records`), targets)),
@@ -95,7 +97,7 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
     ...drawQuestionFaults(seededRandom(`${seed}:questions`), replicas, targets),
     ...drawRebuilds(seededRandom(`${seed}:rebuilds`), replicas, targets),
     ...drawDeadlineFaults(seededRandom(`${seed}:deadlines`), replicas, targets),
-    ...drawAbsence(seededRandom(`${seed}:absence`), targets, driver.awayMs),
+    ...(absence.length > 0 ? absence : drawSlowServer(seededRandom(`${seed}:slow-server`), targets)),
     ...drawCancellations(seededRandom(`${seed}:cancellations`), targets),
   ];
   return {
@@ -115,7 +117,7 @@ export function createRestorePlan(seed: number, system: { targets: FaultTargets;
   const random = seededRandom(`${seed}:disasters`);
   const faults = [
     ...drawDisasters(random, system.targets),
-    ...plan.faults.filter(({ kind }) => random.next() < 1 / 3 && kind !== 'away'),
+    ...plan.faults.filter(({ kind }) => kind !== 'slow-server' && random.next() < 1 / 3 && kind !== 'away'),
     ...(raisesPartitions(seed) ? drawRaise(seededRandom(`${seed}:raise`), system.targets) : []),
   ];
   return {

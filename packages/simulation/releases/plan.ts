@@ -38,7 +38,9 @@ export function createReleasePlan(
   return {
     ...plan,
     replicas,
-    faults: plan.faults.filter(({ kind }) => chance(random, 1 / 3) && !LEFT_OUT.includes(kind)),
+    faults: plan.faults.filter(
+      ({ kind }) => kind !== 'slow-server' && chance(random, 1 / 3) && !LEFT_OUT.includes(kind),
+    ),
     release: { upgrades, ...(chance(random, 0.5) && rollsBack && { rollback }) },
   };
 }

@@ -38,7 +38,7 @@ function callPort<T>(
         (error: unknown) => answer(() => reject(error)),
       );
     };
-    const there = drawDelayUs(process);
+    const there = drawArrivalUs(process, operation);
     if (there === 0) arrive();
     else scheduler.after(there, arrive);
   });
@@ -94,7 +94,7 @@ export function deliver<T>(
         },
       );
     };
-    process.later(drawDelayUs(process), begin);
+    process.later(drawArrivalUs(process, operation), begin);
   });
 }
 
@@ -137,6 +137,12 @@ function returnAnswer(process: SimulatedProcess, give: () => void): void {
   const us = drawDelayUs(process);
   if (us > 0 || process.paused) process.later(us, give);
   else if (!process.dead) give();
+}
+
+/** Draws the time until a call or a delivery arrives, which includes the rest of a slow server's stall. */
+function drawArrivalUs(process: SimulatedProcess, { target }: PortOperation): number {
+  const { activeFaults, scheduler } = process.environment;
+  return drawDelayUs(process) + activeFaults.slowServer.waitUs(target, scheduler.now);
 }
 
 /** Draws the latency of a port call: often none, mostly a few milliseconds, rarely up to 40. */
