@@ -50,6 +50,16 @@ describeWith('helm', () => {
     for (const login of Object.values(logins)) expect(login).toMatchObject({ KAFKA_MECHANISM: 'scram-sha-256' });
   });
 
+  test('one value sets the session of the consumers, which otherwise keep their default', () => {
+    const sessionOf = (values: object) =>
+      renderManifests([], ...valueArguments(values))
+        .filter(({ metadata }) => metadata.name === 'orders')
+        .flatMap((each) => podOf(each)?.spec.containers[0]?.env ?? [])
+        .find(({ name }) => name === 'KAFKA_SESSION_MS')?.value;
+    expect(sessionOf({ 'global.kafka.sessionMs': 1_200_000 })).toBe('1200000');
+    expect(sessionOf({})).toBeUndefined();
+  });
+
   test('with client credentials, each pod has the token endpoint and its secret, and may reach that port', () => {
     const tokenUrl = 'https://login.example.org:8543/token';
     const values = { ...external, 'global.kafka.authentication': 'oauthbearer', 'global.kafka.oauth': { tokenUrl } };

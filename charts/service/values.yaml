@@ -320,6 +320,8 @@ global:
     brokers: ""
     # -- Client library: `kafkajs` or `platformatic`; default: the service's own default.
     client: ""
+    # -- A consumer without a heartbeat for this many milliseconds loses its partitions; default: 6000.
+    sessionMs: null
     # -- Secret with `ca.crt`; default: Strimzi's `CLUSTER-cluster-ca-cert`, or, if `brokers` do not belong to `cluster`, the certificate authorities that
     # Node.js knows.
     caSecret: ""

@@ -39,7 +39,8 @@ function kafkaOptionsOf(config: LogConfig, { name, runtime: { clock, random, log
   const brokers = requireSetting(config, 'KAFKA_BROKERS')
     .split(',')
     .map((each) => each.trim());
-  return { brokers, client: config.KAFKA_CLIENT, clientId: name, clock, random, logger, ...kafkaSecurityOf(config) };
+  const { KAFKA_CLIENT: client, KAFKA_SESSION_MS: sessionMs } = config;
+  return { brokers, client, sessionMs, clientId: name, clock, random, logger, ...kafkaSecurityOf(config) };
 }
 
 export function openLogInPostgres(config: LogConfig, resources: ServiceResources): Promise<PostgresLog> {

@@ -18,6 +18,7 @@
 {{- range $name, $value := include "service.kafkaOauth" . | fromJson }}{{ $_ := set $plain (printf "KAFKA_OAUTH_%s" (snakecase $name | upper)) $value }}{{ end -}}
 {{- if include "service.kafkaCa" . }}{{ $_ := set $plain "KAFKA_CA_FILE" "/etc/tradewind/ca/kafka.crt" }}{{ else }}{{ $_ := set $plain "KAFKA_TLS" "true" }}{{ end -}}
 {{- with .Values.global.kafka.client }}{{ $_ := set $plain "KAFKA_CLIENT" . }}{{ end -}}
+{{- with .Values.global.kafka.sessionMs }}{{ $_ := set $plain "KAFKA_SESSION_MS" (int . | toString) }}{{ end -}}
 {{- end -}}
 {{- if and .Values.rabbitmq .Values.global.rabbitmq.caSecret }}{{ $_ := set $plain "RABBITMQ_CA_FILE" "/etc/tradewind/ca/rabbitmq.crt" }}{{ end -}}
 {{- with include "service.tracesTo" . }}{{ $_ := set $plain "OTEL_EXPORTER_OTLP_ENDPOINT" . }}{{ end -}}

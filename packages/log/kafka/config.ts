@@ -28,6 +28,15 @@ export type OauthSettings = z.infer<typeof oauthSettings>;
 export const kafkaConfig = {
   KAFKA_BROKERS: z.string().optional().describe('With `LOG=kafka`: `host:port`, several separated by commas'),
   KAFKA_CLIENT: z.enum(['kafkajs', 'platformatic']).default('kafkajs').describe('Client library'),
+  KAFKA_SESSION_MS: z.coerce
+    .number('must be milliseconds')
+    .int('must be milliseconds')
+    .min(1_000, 'must be 1000 or more')
+    .max(1_800_000, 'must be 1800000 or less')
+    .default(6_000)
+    .describe(
+      "A consumer without a heartbeat for this long loses its partitions. At least the brokers' `group.min.session.timeout.ms`",
+    ),
   KAFKA_CA_FILE: file
     .optional()
     .describe("Certificate of the authority that signed the brokers' (PEM); TLS is used when it is set"),

@@ -53,6 +53,7 @@ export function serviceEnvironment(
       (name) =>
         name in settings ||
         name === 'STOP_WITHIN_MS' ||
+        (log !== undefined && name === 'KAFKA_SESSION_MS') ||
         (log !== undefined && name in { ...topicsConfig, ...sharingConfig }),
     ),
     NODE_ENV: 'production',
