@@ -113,13 +113,13 @@ test('a new project gets 48 partitions in production, and one that has 12 keeps 
   expect(folder.read(file)).toMatch(/\nuser:.*partitions: 12\n/s);
 });
 
-test('a new project gets CloudNativePG in production, and an older one keeps its pod', () => {
+test.each(['cloudNativePG: true', 'sessionMs: 15000'])('only a new project gets `%s` in production', (value) => {
   const file = 'deploy/chart/values-production.yaml';
   generate(folder.projectOf(one));
-  expect(folder.read(file)).toContain('cloudNativePG: true');
-  folder.write(file, folder.read(file).replace(/.*cloudNativePG: true.*\n/, ''));
+  expect(folder.read(file)).toContain(value);
+  folder.write(file, folder.read(file).replace(new RegExp(`.*${value}.*\n`), ''));
   generate(folder.projectOf(two), { force: true });
-  expect(folder.read(file)).not.toContain('cloudNativePG: true');
+  expect(folder.read(file)).not.toContain(value);
 });
 
 test('compose takes listeners and partitions from the values', () => {

@@ -22,6 +22,8 @@ const LEAN_RECEIPTS = '  env: [{ name: RECEIPTS, value: refer }]\n';
 const PATIENCE = '  env: [{ name: TRADEWIND_DEFAULTS, value: "0.8" }]\n';
 /** An older project may have its data in the chart's own pod. */
 const CLOUDNATIVE_PG = '  postgres: { cloudNativePG: true }\n';
+/** Outlasts a stall of 12 s: docs/evidence/runs.md has the figures. An older project keeps its quicker takeover. */
+const KAFKA_SESSION = '  kafka: { sessionMs: 15000 }\n';
 
 const ABOUT: Record<string, string> = {
   gateway:
@@ -100,15 +102,15 @@ export function productionValues(project: Project): string {
   const own = toYaml(Object.fromEntries(services) as object, { anchors: true });
   const partitions = productionPartitions(project);
   const kafka = partitions === undefined ? '' : `kafka:\n  partitions: ${partitions}\n`;
-  const postgres = forNewProject(project, CLOUDNATIVE_PG);
+  const servers = forNewProject(project, CLOUDNATIVE_PG) + forNewProject(project, KAFKA_SESSION);
   if (partOf !== undefined)
-    return `# A starting point for production.\n${own}${kafka}ledger: { schedule: "47 3 * * *" }\n${postgres && `global:\n${postgres}`}`;
+    return `# A starting point for production.\n${own}${kafka}ledger: { schedule: "47 3 * * *" }\n${servers && `global:\n${servers}`}`;
   return [
     "# A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.",
     '# docs/operate/kubernetes.md lists the values that you must set yourself.',
     `${own}console: { replicas: 2, callers: [gateway, operator] }\n`,
     readTemplate('production.yaml', { partitions: String(partitions ?? PARTITIONS) }) +
-      postgres +
+      servers +
       (hasLine(project, PATIENCE) ? PATIENCE : forNewProject(project, LEAN_RECEIPTS)) +
       (version === undefined ? '' : `  image:\n    # registry: registry.example.org/\n    ${toYaml({ tag: version })}`),
   ].join('\n');
