@@ -164,9 +164,9 @@ export function relayConformance(name: string, open: (wakeup: Wakeup) => Promise
       start({
         outbox: {
           ...fixture.store,
-          acquireLease: (...call) => {
+          leaseLeftMs: async (...call) => {
             asked += 1;
-            return fixture.store.acquireLease(...call);
+            return fixture.store.leaseLeftMs?.(...call);
           },
         },
         settings: { ttlMs: TTL_MS, pollMs: 3_600_000 },
