@@ -3047,6 +3047,11 @@ declare module 'tradewind/event-store/outbox.ts' {
      * @returns the epoch, or undefined while another relay holds the lease.
      */
     acquireLease(lane: OutboxLane, holder: string, ttlMs: number): Promise<number | undefined>;
+    /**
+     * Returns the milliseconds that are left of another relay's lease: less than 0 once it has expired, and undefined if no
+     * other relay has it. An adapter may lack the method. A stall of its database then moves the lease.
+     */
+    leaseLeftMs?(lane: OutboxLane, asker: string): Promise<number | undefined>;
     /** Releases the lease, if `holder` has it. */
     releaseLease(lane: OutboxLane, holder: string): Promise<void>;
     /**
@@ -6060,11 +6065,13 @@ declare module 'tradewind/internal/event-store/relay/lease.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
   import type { Outbox, OutboxLane } from 'tradewind/event-store/outbox.ts';
   interface LaneLeaseOptions {
-    outbox: Pick<Outbox, 'acquireLease' | 'releaseLease'>;
+    outbox: Pick<Outbox, 'acquireLease' | 'leaseLeftMs' | 'releaseLease'>;
     lane: OutboxLane;
     holder: string;
     ttlMs: number;
     clock: Clock;
+    /** Makes a round trip to the broker, by which a standby learns whether the broker has stalled. */
+    probe?: (() => Promise<unknown>) | undefined;
     /** Called when this relay acquires the lease in a new epoch. */
     onTakeover(): void;
   }
@@ -6229,6 +6236,8 @@ declare module 'tradewind/internal/event-store/relay/relay.ts' {
     /** This relay's name as the holder of a lease. Default: a random one. */
     holder?: string | undefined;
     partsOf?: PartsOf;
+    /** Makes a round trip to the log. While that hangs, a standby leaves an expired lease to its leader for some time. */
+    probeLog?: (() => Promise<unknown>) | undefined;
     /** Set if the store holds its topic, so that no event ever waits. */
     holdsLog?: boolean | undefined;
     settings?: Partial<RelaySettings>;
@@ -6243,7 +6252,7 @@ declare module 'tradewind/internal/event-store/relay/relay.ts' {
    * Creates a relay that can be started more than once. Each start has fresh state, but the same metrics and the same
    * name as lease holder.
    */
-  export function createRelay({ log, tasks, settings, partsOf, tracer, ...options }: RelayOptions): {
+  export function createRelay({ log, tasks, settings, partsOf, probeLog, tracer, ...options }: RelayOptions): {
     start(outbox: Outbox): Stoppable;
   };
 }
@@ -6262,6 +6271,7 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
   }
   interface RelayWorkerOptions extends Omit<PassOptions, 'stopping'> {
     holder: string;
+    probe?: (() => Promise<unknown>) | undefined;
     wakeup: Wakeup;
     random: Random;
     settings: RelaySettings;
@@ -8151,6 +8161,24 @@ declare module 'tradewind/internal/simulation/checks/timeouts.ts' {
     /** Wraps the store of a service. After a restore or between two versions, a timer may not fit its saga, so nothing is checked. */
     around<Store extends EventStore>(store: Store, name: string): Store;
   }
+}
+
+declare module 'tradewind/internal/simulation/faults/slow-server.ts' {
+  import type { Fault } from 'tradewind/simulation/plan/faults.ts';
+  import { type Dependency } from 'tradewind/simulation/plan/targets.ts';
+  type SlowServerFault = Extract<Fault, {
+    kind: 'slow-server';
+  }>;
+  /** A server that stands still and runs in turns. It refuses no call. Times are the scheduler's, in microseconds. */
+  export class SlowServer {
+    #private;
+    begin(fault: SlowServerFault, now: number): void;
+    isSlowAt(now: number): boolean;
+    /** Returns how long a call that is made now waits for its dependency to run. */
+    waitUs(target: Dependency, now: number): number;
+    end(): void;
+  }
+  export {};
 }
 
 declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
@@ -13037,6 +13065,7 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
   import type { Dependency } from 'tradewind/simulation/plan/targets.ts';
   import type { PortOperation } from 'tradewind/simulation/runtime/port-operation.ts';
   import { PoisonRecords } from 'tradewind/simulation/faults/poison-records.ts';
+  import { SlowServer } from 'tradewind/internal/simulation/faults/slow-server.ts';
   /** A fault that is armed to hit a later port call. */
   export interface ArmedFault {
     calls: number;
@@ -13066,10 +13095,11 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
   export class ActiveFaults {
     #private;
     /** How often each kind of fault took effect. */
-    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "cancellation" | "away" | "poison-record" | "log-lost" | "partitions-raised" | "database-restored", number>;
+    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "cancellation" | "away" | "slow-server" | "poison-record" | "log-lost" | "partitions-raised" | "database-restored", number>;
     /** Ids of tasks that no service can handle. */
     readonly poisonTaskIds: Set<string>;
     readonly poisonRecords: PoisonRecords;
+    readonly slowServer: SlowServer;
     hasEnded: boolean;
     constructor(services?: readonly DeclaredService[]);
     countInjected(kind: FaultKind): void;
@@ -13285,6 +13315,17 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     kind: 'away';
     absentee: string;
     awayMs: number;
+  }
+  /**
+   * The log, the work queue or `ALL_DATABASES` stands still for `stallMs` and runs for `runsMs`, in turns. That outlasts
+   * all other faults, and ends after `slowMs` or once no work is left.
+   */
+   | {
+    kind: 'slow-server';
+    server: string;
+    slowMs: number;
+    stallMs: number;
+    runsMs: number;
   } | PoisonRecordFault | Disaster;
   /** A loss of durable data, which only `tradewind recover` repairs. Only the scenario `restores` has these faults. */
   export type Disaster = Recovering & ({
