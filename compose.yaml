@@ -96,7 +96,7 @@ services:
       - sh
     command: >-
       postgres -c ssl=on -c ssl_cert_file=/etc/tradewind/postgres.pem -c ssl_key_file=/var/lib/postgresql/key.pem
-      -c hba_file=/etc/tradewind/pg_hba.conf -c shared_buffers=96MB -c max_connections=150
+      -c hba_file=/etc/tradewind/pg_hba.conf -c shared_buffers=96MB -c max_connections=1000
     volumes:
       - postgres:/var/lib/postgresql/data
       - { type: bind, source: ./platform/compose/servers/pg_hba.conf, target: /etc/tradewind/pg_hba.conf, read_only: true, bind: { create_host_path: false } }
@@ -107,7 +107,8 @@ services:
     # The check uses TCP, because a server that is still initialising already answers on its Unix socket.
     healthcheck: { test: [CMD, pg_isready, -q, -h, 127.0.0.1, -U, postgres], <<: *checked }
     shm_size: 128m
-    mem_limit: 512m
+    # A service keeps about eight connections, of 3 MB each.
+    mem_limit: 3g
     cpus: 2
 
 volumes:

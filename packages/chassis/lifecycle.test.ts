@@ -35,3 +35,9 @@ test('if a part does not stop, the others still are, and its error is thrown', a
   await expect(running.stop()).rejects.toThrow('b is broken');
   expect(story.slice(3)).toEqual(['stop c', 'stop b', 'stop a']);
 });
+
+test('the parts of an inner list all begin, even if the first does not start, and no later part does', async () => {
+  const { story, parts: all } = parts({ start: 'a' });
+  await expect(startAll([all.slice(0, 2), ...all.slice(2)], logger)).rejects.toThrow('a is broken');
+  expect(story).toEqual(['start a', 'start b', 'stop b', 'stop a']);
+});

@@ -9,22 +9,32 @@ export interface LifecycleComponent {
 }
 
 /**
- * Starts the parts in order. If one fails, it and the ones before it are stopped, and its error is thrown.
+ * Starts the parts in order, and those of an inner list at once. If one fails, all that have begun are stopped, and its
+ * error is thrown.
  * @returns `stop`, which stops all parts in reverse order, even if one fails. It then throws the first error.
  */
-export async function startAll(parts: LifecycleComponent[], logger: Logger): Promise<Stoppable> {
+export async function startAll(
+  parts: (LifecycleComponent | LifecycleComponent[])[],
+  logger: Logger,
+): Promise<Stoppable> {
+  // A failed component is stopped too, since it may have started partly.
   const started: LifecycleComponent[] = [];
-  for (const part of parts) {
+  const start = async (part: LifecycleComponent) => {
+    started.push(part);
     try {
       await part.start();
     } catch (error) {
       logger.error({ err: error, part: part.name }, 'did not start');
-      // The failed component is stopped too, since it may have started partly.
-      await stopAll([...started, part], logger).catch(() => undefined);
       throw error;
     }
-    started.push(part);
     logger.info({ part: part.name }, 'started');
+  };
+  for (const together of parts) {
+    const outcomes = await Promise.allSettled([together].flat().map(start));
+    const failure = outcomes.find((each) => each.status === 'rejected');
+    if (!failure) continue;
+    await stopAll(started, logger).catch(() => undefined);
+    throw failure.reason;
   }
   let stopped: Promise<void> | undefined;
   return { stop: () => (stopped ??= stopAll(started, logger)) };

@@ -1,4 +1,5 @@
 import { watchConnections, type WatchConnections } from '@tradewind/chassis/connections.ts';
+import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { retryUntilOpen, type StartupRetryWindow } from './startup-retry.ts';
@@ -57,11 +58,11 @@ export class ServiceResources {
 
   /**
    * Opens an adapter on a database, which is checked first: adapters do not tell a refusal from an outage. A database that has
-   * answered before is checked only if the adapter fails, since each connection delays the start.
+   * answered before, as that of a shared pool has, is checked only if the adapter fails, since each connection delays the start.
    */
   openDatabase<T extends Closable>(url: string, open: (url: string) => Promise<T>): Promise<T> {
     return this.open('PostgreSQL', async () => {
-      const hasAnswered = this.#answering.delete(url);
+      const hasAnswered = this.#answering.delete(url) || SharedPool.of(url) !== undefined;
       if (!hasAnswered) await checkDatabase(url);
       const opened = await open(url).catch(async (error: unknown) => {
         if (hasAnswered) await checkDatabase(url);

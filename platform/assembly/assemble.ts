@@ -87,7 +87,7 @@ export function assemble(options: AssemblyOptions) {
     const ports = { http: calls.openClient(runtime), tokens, upstreams, wakeup: brokers.wakeup };
     const door = gateway(manifestOf(system), ports, runtime, limits);
     await amongOthers?.untilAwake();
-    const running = await startAll([...services.map(({ component }) => component), door], logger);
+    const running = await startAll([services.map(({ component }) => component), door], logger);
     closing.push(running.stop, () => door.interruptWaits?.());
     if (rest) closing.push(watchForWork(rest, listWork(services, brokers), amongOthers).stop, stir);
 

@@ -128,3 +128,16 @@ test('a retention that waits is named with its time', () => {
     'The new retention of 6 minutes waits until 2026-03-01T03:00:00Z.',
   );
 });
+
+test('long tables show only the queues and consumers that have something', () => {
+  const names = Array.from({ length: 30 }, (_, at) => `desk${at}`);
+  const queues = names.map((queue) => ({ queue, ready: 0, unsettled: 0, retrying: 0, dead: 0 }));
+  const groups = names.map((group) => ({ group, lag: group === 'desk7' ? 12 : 0 }));
+  expect(formatPlatformSummary({ queues, groups }, NOW)).toBe(
+    `30 of 30 queues are empty; --json lists all.
+
+CONSUMERS  BEHIND
+desk7          12
+29 of 30 consumers are up to date; --json lists all.`,
+  );
+});

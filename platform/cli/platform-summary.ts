@@ -14,6 +14,8 @@ import { formatFields, formatTable } from './table.ts';
 
 /** An outbox whose oldest row is older than this counts as trouble, as it does for the alert. */
 const OUTBOX_LATE_SECONDS = 60;
+/** A table of queues or consumers with more rows than this leaves out those that have only zeros. */
+const MOST_ROWS = 24;
 
 /** The data that `tradewind status` prints. The fields of a component that does not answer are missing. */
 export interface PlatformSummary extends Partners, Delays {
@@ -145,7 +147,7 @@ function formatQueues(queues: QueueDepth[]): string {
     shortenQueueName(queue),
     ...[ready, unsettled, retrying, dead].map((count) => (count === null ? 'unknown' : formatNumber(count))),
   ]);
-  return formatTable(['QUEUE', 'READY', 'UNSETTLED', 'RETRYING', 'DEAD'], rows);
+  return formatCountTable(['QUEUE', 'READY', 'UNSETTLED', 'RETRYING', 'DEAD'], rows, 'queues are empty');
 }
 
 function formatGroups(groups: NonNullable<PlatformSummary['groups']>): string {
@@ -155,7 +157,14 @@ function formatGroups(groups: NonNullable<PlatformSummary['groups']>): string {
     formatNumber(lag),
     ...(parked === undefined ? [] : [formatNumber(parked)]),
   ]);
-  return formatTable(['CONSUMERS', 'BEHIND', ...(told ? ['PARKED'] : [])], rows);
+  return formatCountTable(['CONSUMERS', 'BEHIND', ...(told ? ['PARKED'] : [])], rows, 'consumers are up to date');
+}
+
+function formatCountTable(heads: string[], rows: string[][], whenZero: string): string {
+  const busy = rows.filter(([, ...counts]) => counts.some((count) => count !== '0'));
+  if (rows.length <= MOST_ROWS || busy.length === rows.length) return formatTable(heads, rows);
+  const rest = `${rows.length - busy.length} of ${rows.length} ${whenZero}; --json lists all.`;
+  return busy.length === 0 ? rest : `${formatTable(heads, busy)}\n${rest}`;
 }
 
 function formatCounts(counts: Record<string, number> | null | undefined, none: string): string {

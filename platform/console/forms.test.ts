@@ -54,6 +54,7 @@ test.each([
   ['/views/spa.visits/rebuild', true],
   ['/parked/spa.visits/records', true],
   ['/log/spa/ends', true],
+  ['/worker-states/spa/pause', true],
   ['/personal-data/spa/{person}', true],
   ['/aggregates/desk.room/{id}', true],
   ['/aggregates/{id}', false],

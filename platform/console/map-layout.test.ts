@@ -21,7 +21,7 @@ test('whatever the links are, no box of the map covers another, and each link en
   });
   fc.assert(
     fc.property(links, fc.boolean(), (given, downwards) => {
-      const map = layOutMap(sized, given, downwards);
+      const map = layOutMap(sized, given, downwards, 400);
       const boxes = [...map.services.map(({ box }) => box), ...map.links.map(({ label }) => label)];
       expect(boxes.filter((one, at) => boxes.slice(at + 1).some((other) => overlap(one, other)))).toEqual([]);
       for (const {
@@ -34,4 +34,11 @@ test('whatever the links are, no box of the map covers another, and each link en
     }),
     { seed: 7, numRuns: 60 },
   );
+});
+
+test('services without links fill rows, and not one long column', () => {
+  const sized = Array.from({ length: 20 }, (_, at) => ({ name: `desk${at}`, width: 176, height: 60 }));
+  const only: Link = { from: 'desk0', to: 'desk1', kind: 'events', messages: ['M'], countedBy: [], queues: [] };
+  const { width, height, services } = layOutMap(sized, [only], false, 1_000);
+  expect({ width, height, placed: services.length }).toEqual({ width: 960, height: 380, placed: 20 });
 });

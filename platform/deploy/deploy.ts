@@ -182,7 +182,8 @@ async function rollOut(
   }, PROGRESS_EVERY_MS);
   try {
     const wait = waits ? ['--wait', '--wait-for-jobs'] : ['--no-hooks'];
-    await helm(cluster, [...upgrade, ...wait, '--timeout', `${timeoutMs}ms`], { input, signal });
+    const notes = await helm(cluster, [...upgrade, ...wait, '--timeout', `${timeoutMs}ms`], { input, signal });
+    for (const paragraph of notes.split('\n\n')) if (paragraph.startsWith('WARNING: ')) say(paragraph);
   } catch (cause) {
     const pods = await findUnreadyPods(cluster);
     const hint = pods.length > 0 ? `; not ready: ${pods.join(', ')}; \`kubectl logs\` says why` : '';

@@ -113,6 +113,19 @@ test('a new project gets 48 partitions in production, and one that has 12 keeps 
   expect(folder.read(file)).toMatch(/\nuser:.*partitions: 12\n/s);
 });
 
+test("PostgreSQL's connections grow with the services, and stay when services go", () => {
+  const limitsOf = (system: System) => {
+    generate(folder.projectOf(system));
+    return ['values', 'values-production'].map(
+      (name) => /maxConnections: (\d+)/.exec(folder.read(`deploy/chart/${name}.yaml`))?.[1],
+    );
+  };
+  const twenty = sampleSystem(...Array.from({ length: 20 }, (_, at) => `desk${at}`));
+  expect(limitsOf(two)).toEqual(['250', '500']);
+  expect(limitsOf(twenty)).toEqual(['500', '1000']);
+  expect(limitsOf(two)).toEqual(['500', '1000']);
+});
+
 test('a new project gets CloudNativePG in production, and an older one keeps its pod', () => {
   const file = 'deploy/chart/values-production.yaml';
   generate(folder.projectOf(one));
@@ -154,6 +167,21 @@ describeWith('helm', () => {
   }
   const namesOf = (manifests: Manifest[], kind: string) =>
     manifests.flatMap((each) => (each.kind === kind ? [each.metadata.name] : [])).sort();
+
+  test('the notes warn of more pods than the shared PostgreSQL has connections for', () => {
+    // `helm template` leaves the notes out.
+    const notes =
+      '{ kind: Notes, apiVersion: v1, metadata: { name: {{ include "platform.render.notes" . | quote }} } }';
+    folder.write('deploy/chart/templates/notes.yaml', notes);
+    folder.write(
+      'deploy/chart/values-many.yaml',
+      '{ rooms: { replicas: 42 }, user: { replicas: 9 }, global: { postgres: { ownClusters: [user] } } }',
+    );
+    expect(namesOf(render(two, 'production'), 'Notes').join()).not.toContain('WARNING');
+    expect(namesOf(render(two, 'production', 'many'), 'Notes').join()).toContain(
+      'the 42 pods of the services may open 504 connections, but postgres.maxConnections is 500',
+    );
+  });
 
   test("a system's chart has its databases, topics, users, monitors and dashboards, and nothing of the shop", () => {
     const manifests = render(two, 'production', 'scaling');

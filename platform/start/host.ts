@@ -3,6 +3,7 @@ import { lockDataFolder, type DataFolderLock } from '@tradewind/running-system/d
 import { assertGatewayPortAvailable } from '@tradewind/running-system/gateway-port.ts';
 import { closeAll } from '@tradewind/host/close-all.ts';
 import { checkLeftDatabases, nameOnServer } from './postgres/left-databases.ts';
+import { connectionsFor } from './postgres/server.ts';
 import { supervisePostgres } from './postgres/supervise.ts';
 
 /** A locked data folder with its running PostgreSQL, on which services can be started and stopped. */
@@ -25,6 +26,8 @@ interface HostOptions {
   system: string;
   /** The gateway's port. If it is taken, no server is started. */
   port: number;
+  /** How many services will run, each replica counted. PostgreSQL takes connections for them. */
+  services?: number;
   say(line: string): void;
 }
 
@@ -32,11 +35,12 @@ interface HostOptions {
  * Locks a data folder, and starts its PostgreSQL.
  * @throws FolderInUse, or an Error in one line for a user.
  */
-export async function openHost({ data, system, port, say }: HostOptions): Promise<Host> {
+export async function openHost({ data, system, port, services = 0, say }: HostOptions): Promise<Host> {
   const { folder, announce, release } = lockDataFolder(data, system);
   try {
     await assertGatewayPortAvailable(port);
-    const postgres = await supervisePostgres({ folder: path.join(folder, 'postgres'), say });
+    const settings = { max_connections: String(connectionsFor(services)) };
+    const postgres = await supervisePostgres({ folder: path.join(folder, 'postgres'), settings, say });
     return {
       folder,
       announce,

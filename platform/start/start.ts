@@ -13,7 +13,8 @@ export interface EmbeddedOptions extends Omit<ServicesOptions, 'folder' | 'datab
 /** Starts a system on a PostgreSQL of its own. @throws FolderInUse, or an Error in one line for a user. */
 export async function startEmbedded({ data, ...options }: EmbeddedOptions): Promise<Platform> {
   const { system } = options;
-  const host = await openHost({ ...options, data, system: system.name });
+  const services = system.services.reduce((sum, { name }) => sum + (options.replicas?.[name] ?? 1), 0);
+  const host = await openHost({ ...options, data, system: system.name, services });
   const { folder } = host;
   try {
     const databases = await host.openDatabases(embeddedDatabasesOf(system), disposableDatabasesOf(system));

@@ -54,3 +54,9 @@ test('in a system with tenants, each call and the token name one', () => {
   const text = formatWelcome({ origin: 'http://inn', folder: '/data', manifest, inOneProcess: true });
   expect(text.match(/(?<=tradewind )\w+(?=.* --tenant TENANT)/g)).toEqual(['call', 'call', 'token']);
 });
+
+test('of many routes only the first are listed', () => {
+  const text = welcome(...Array.from({ length: 100 }, (_, at) => `/rooms${at}`));
+  expect(text.match(/^ {2}GET /gm)).toHaveLength(20);
+  expect(text).toContain('  80 more: npx tradewind routes --data /data\n');
+});

@@ -2,6 +2,9 @@ import path from 'node:path';
 import { consoleLink } from '@tradewind/running-system/console-secret.ts';
 import type { Manifest, PublicRoute } from '@tradewind/engine/manifest.ts';
 
+/** Of more routes than this, only the first are listed, so that the console's link stays in view. */
+const MOST_ROUTES = 40;
+
 /** A platform that has begun to serve. */
 export interface Serving {
   origin: string;
@@ -27,7 +30,8 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = 
   const routes = manifest.routes.filter((route) => !generated.includes(route));
   const data = folder === path.resolve('.tradewind') ? '' : ` --data ${quote(folder)}`;
   const asCaller = `${manifest.tenants ? ' --tenant TENANT' : ''}${data}`;
-  const width = Math.max(0, ...routes.map((route) => route.path.length));
+  const listed = routes.length > MOST_ROUTES ? routes.slice(0, MOST_ROUTES / 2) : routes;
+  const width = Math.max(0, ...listed.map((route) => route.path.length));
   // A webhook takes only what its provider has signed.
   const hooks = routes.filter(({ webhook }) => webhook).map((route) => route.path);
   const callable = routes.filter((route) => !hooks.includes(route.path));
@@ -35,7 +39,8 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = 
   return [
     '',
     `${name} (${services.map((each) => each.name).join(', ')}) serves at ${origin}:`,
-    ...routes.map((route) => `  ${route.method.padEnd(6)} ${route.path.padEnd(width)}  ${route.service}`),
+    ...listed.map((route) => `  ${route.method.padEnd(6)} ${route.path.padEnd(width)}  ${route.service}`),
+    ...(listed.length < routes.length ? [`  ${routes.length - listed.length} more: npx tradewind routes${data}`] : []),
     ...upstreams.map((each) => `  *      ${path.posix.join(each.path, '…').padEnd(width)}  ${each.program.name}`),
     ...(routes.length === 0 ? ['  no public route yet'] : []),
     ...(generated.length > 0

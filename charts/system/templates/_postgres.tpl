@@ -113,3 +113,20 @@ psql --no-psqlrc --quiet --username postgres --dbname postgres --file /etc/trade
 pg_ctl stop --wait --mode fast --silent
 exec postgres "$@"
 {{- end }}
+
+{{/* Warns if the services' pods on the release's shared PostgreSQL can open more connections than it takes, at a dozen each. */}}
+{{- define "platform.connectionsWarning" -}}
+{{- $pods := 0 -}}
+{{- range $scope := .Subcharts -}}
+{{- with dig "databases" "DATABASE_URL" "" $scope.Values.AsMap -}}
+{{- $cluster := include "service.clusterOf" (list $.Values.global.postgres .) -}}
+{{- if or (eq $cluster "database") (include "platform.runsPods" (list $ "postgres")) -}}
+{{- $pods = add $pods ($scope.Values.autoscaling.enabled | ternary $scope.Values.autoscaling.maxReplicas $scope.Values.replicas) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if gt (mul $pods 12) (int .Values.postgres.maxConnections) -}}
+WARNING: under load, the {{ $pods }} pods of the services may open {{ mul $pods 12 }} connections, but postgres.maxConnections is {{ int .Values.postgres.maxConnections }}. Raise it,
+or give busy services a PostgreSQL of their own (docs/operate/postgresql.md).
+{{- end -}}
+{{- end }}

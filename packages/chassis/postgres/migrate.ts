@@ -1,8 +1,12 @@
 import { readdir } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import pg from 'pg';
 import type { PostgresClient } from './client.ts';
+import type { Connection } from './connection.ts';
+import { StandardPool } from './pool.ts';
 import { schemaOf } from './schema.ts';
 import { advanceSequences } from './sequences.ts';
+import { SharedPool } from './shared/pool.ts';
 import { StandardClient } from './standard-client.ts';
 import { SILENCE_LIMIT_MS } from './standard.ts';
 
@@ -14,6 +18,11 @@ export interface Migrations {
   table: string;
   /** The schemas that the files create, as in `PostgresClientOptions`. */
   schemas?: readonly string[];
+}
+
+/** Where the migrations of a folder are recorded. */
+interface History extends Pick<Migrations, 'folder' | 'table'> {
+  schema: string;
 }
 
 /** The session may be idle while it holds no lock, since a starved process takes long to load the library. */
@@ -42,19 +51,15 @@ const silent = { info: () => undefined, warn: () => undefined, error: () => unde
  * @throws the driver's error
  */
 export async function migrate({ url, folder, table, schemas }: Migrations): Promise<void> {
+  const own = schemaOf(url);
+  if (own !== undefined && (await isUpToDateByPool(url, { schema: own, table, folder }))) return;
   const dbClient = new StandardClient({ url, queryTimeoutMs: 0, schemas });
   try {
-    const own = schemaOf(url);
     await dbClient.openSession(own === undefined ? SETTINGS : { ...SETTINGS, ...AS_A_GUEST });
     // The migrations of a port may convert times, which must go by the zone that its other statements have.
     await dbClient.query('reset timezone');
     const migrationsSchema = own ?? (await findSchemaOfTable(dbClient, table, schemas));
-    const history = [migrationsSchema, table].map((part) => dbClient.escapeIdentifier(part)).join('.');
-    if (await hasTable(dbClient, history)) {
-      // The table numbers its rows. After a move that copied no sequences, the next row would collide.
-      await advanceSequences(dbClient, [{ table: history, column: 'id' }]);
-      if (await isUpToDate(dbClient, history, folder)) return;
-    }
+    if (await isUpToDate(dbClient, { schema: migrationsSchema, table, folder })) return;
     // The library is slow to load, and Jest cannot load it for a user's test that only imports a view.
     const { runner } = await import('node-pg-migrate');
     // A process that hangs between two statements loses the lock that all starting processes wait for.
@@ -89,12 +94,21 @@ async function hasSchema(client: PostgresClient): Promise<boolean> {
   return (await client.query('select where current_schema() is not null')).rowCount === 1;
 }
 
-async function hasTable(client: PostgresClient, table: string): Promise<boolean> {
-  return (await client.query('select where to_regclass($1) is not null', [table])).rowCount === 1;
+/** Asks the process's shared pool, if it has one: opening a connection costs more than all the rest of the check. */
+async function isUpToDateByPool(url: string, history: History): Promise<boolean> {
+  if (!SharedPool.of(url)) return false;
+  const pool = new StandardPool({ url, connections: 1, settings: {}, queryTimeoutMs: 30_000 });
+  // A session of its own may succeed where the pool has not, as during a pause, and otherwise reports the error.
+  return pool.withConnection((connection) => isUpToDate(connection, history)).catch(() => false);
 }
 
 /** Whether all files have run, in their order. */
-async function isUpToDate(client: PostgresClient, history: string, folder: URL): Promise<boolean> {
-  const { rows } = await client.query<{ name: string }>(`select name from ${history} order by run_on, id`);
+async function isUpToDate(connection: Connection, { schema, table, folder }: History): Promise<boolean> {
+  const name = [schema, table].map((part) => pg.escapeIdentifier(part)).join('.');
+  const found = await connection.query({ text: 'select where to_regclass($1) is not null', values: [name] });
+  if (found.rowCount !== 1) return false;
+  // The table numbers its rows. After a move that copied no sequences, the next row would collide.
+  await advanceSequences(connection, [{ table: name, column: 'id' }]);
+  const { rows } = await connection.query<{ name: string }>(`select name from ${name} order by run_on, id`);
   return (await readdir(folder)).sort().every((file, at) => file === `${rows[at]?.name}.sql`);
 }

@@ -1,3 +1,4 @@
+import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Database } from './database.ts';
@@ -23,16 +24,21 @@ export function postgresLogHolder(url: string, database: Database, { pinPartitio
   return {
     pinPartitions,
     holdsLog: async () => (await database.query<{ holds: boolean }>(HOLDS_LOG))[0]?.holds === true,
-    async holdLog(spread, firsts) {
-      const client = new StandardClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
-      try {
-        await client.openSession({ synchronous_commit: 'on' });
-        await client.query('select hold_log($1, $2)', [spread, firsts]);
-      } catch (error) {
-        throw toStoreError(error);
-      } finally {
-        await client.end();
-      }
+    holdLog(spread, firsts) {
+      const hold = () => holdLog(url, spread, firsts);
+      return SharedPool.of(url)?.inTurn(hold) ?? hold();
     },
   };
+}
+
+async function holdLog(url: string, spread: number, firsts: number[]): Promise<void> {
+  const client = new StandardClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
+  try {
+    await client.openSession({ synchronous_commit: 'on' });
+    await client.query('select hold_log($1, $2)', [spread, firsts]);
+  } catch (error) {
+    throw toStoreError(error);
+  } finally {
+    await client.end();
+  }
 }

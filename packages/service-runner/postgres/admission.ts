@@ -8,7 +8,7 @@ import { startupErrors } from '../errors.ts';
 import { checkSettings } from './check-settings.ts';
 import { checkOrphans } from './orphans.ts';
 import { checkOwnership, claimOwnership, type ServiceDatabase } from './ownership.ts';
-import { withConnection } from './with-connection.ts';
+import { withAnyConnection } from './with-connection.ts';
 
 const SLOW_MS = 10_000;
 
@@ -38,7 +38,7 @@ export async function admit<T>(admission: Admission, open: () => Promise<T>): Pr
   if (!accessOf(declared).databases['DATABASE_URL']) return open();
   const url = admission.url('DATABASE_URL');
   const inDatabase = (work: (database: ServiceDatabase) => Promise<void>) =>
-    withConnection(url, (connection) => work({ declared, url, connection }));
+    withAnyConnection(url, (connection) => work({ declared, url, connection }));
   await retry(() =>
     inDatabase(async (database) => {
       // A system on one database has checked that database already.

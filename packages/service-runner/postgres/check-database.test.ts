@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { afterAll, expect, test } from '@jest/globals';
+import { sql, testServer } from '../../../test/database.ts';
 import { certified } from '../../../test/self-signed.ts';
 import { checkDatabase } from './check-database.ts';
 
@@ -38,4 +39,12 @@ test.each([
     code: 'server-refused',
     message: expect.stringMatching(advice),
   });
+});
+
+test('a server without a free connection is named as the cause, and is tried again', async () => {
+  const url = new URL(await testServer());
+  await sql(url.href, `create role crowded login password 'crowded' connection limit 0`);
+  const checked = checkDatabase(Object.assign(new URL(url), { username: 'crowded', password: 'crowded' }).href);
+  await expect(checked).rejects.toMatchObject({ canRetry: true, message: expect.stringContaining('max_connections') });
+  await sql(url.href, 'drop role crowded');
 });

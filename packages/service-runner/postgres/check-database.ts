@@ -9,6 +9,11 @@ const TIMEOUT_MS = 5_000;
 const PERMANENT_SQLSTATES = ['28', '3D', '42501'];
 /** The driver's codes for a certificate that is not trusted, or a certificate file that cannot be read. */
 const TLS_ERRORS = /CERT|SIGNED|VERIFY|^ERR_TLS|ENOENT|EACCES/;
+/** What to change if a refusal that may pass by itself does not, by SQLSTATE. */
+const CURES: Record<string, string> = {
+  '53300':
+    "no connection is left: raise the server's max_connections (in the chart, postgres.maxConnections), or run fewer processes",
+};
 
 /**
  * Checks that a connection to this database URL succeeds.
@@ -33,9 +38,10 @@ export async function connectChecked(options: PostgresClientOptions): Promise<Po
     const { code = '', message } = cause as { code?: string; message: string };
     const permanent = TLS_ERRORS.test(code) || PERMANENT_SQLSTATES.some((prefix) => code.startsWith(prefix));
     const advice = adviseOnTls(url, code, message);
+    const cure = advice ?? CURES[code];
     throw startupErrors.error(
       permanent || advice ? 'server-refused' : 'server-unreachable',
-      `PostgreSQL, ${target}: ${message || code || 'no connection'}${advice ? `; ${advice}` : ''}`,
+      `PostgreSQL, ${target}: ${message || code || 'no connection'}${cure ? `; ${cure}` : ''}`,
       { cause },
     );
   }

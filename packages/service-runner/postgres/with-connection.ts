@@ -1,5 +1,7 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
+import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { applyStandardSettings } from '@tradewind/chassis/postgres/standard.ts';
 import { startupErrors } from '../errors.ts';
 import { connectChecked } from './check-database.ts';
@@ -27,4 +29,16 @@ export async function withConnection<T>(url: string, work: (connection: Connecti
   } finally {
     await client.end();
   }
+}
+
+/**
+ * Runs `work`, which needs no session, on a connection of the process's shared pool, or else on one of its own.
+ * @throws as `withConnection`
+ */
+export async function withAnyConnection<T>(url: string, work: (connection: Connection) => Promise<T>): Promise<T> {
+  if (!SharedPool.of(url)) return withConnection(url, work);
+  const options = { url, schemas: ['views'], connections: 1, settings: SETTINGS, queryTimeoutMs: QUERY_TIMEOUT_MS };
+  return new StandardPool(options).withConnection(work).catch((error: unknown) => {
+    throw toStartupError(error);
+  });
 }

@@ -28,12 +28,15 @@ import { summarizePostgres } from '../postgres-summary.ts';
 import { readProcessReports } from '../process-reports.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
 import { toDelays, waitForHeldWorkers } from '../saga-delays.ts';
-import { fetchRoutes } from '../served-routes.ts';
+import { fetchRoutes, type ServedRoute } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
 import { resolveTarget, type PlatformTarget } from '../target.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { withLastErrors } from './sagas/find.ts';
 import { formatWhy } from './sagas/format.ts';
+
+/** The routes are fetched once, since their document has megabytes in a large system. */
+type Routes = Promise<ServedRoute[]>;
 
 /** `tradewind status`: shows readiness, counts, queue depths and consumer lag. */
 export function status(program: Command, context: CommandContext): void {
@@ -83,14 +86,16 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
     command,
     context,
     async (api) => {
-      const work = Promise.all([readSagaLists(api).catch(() => []), fetchWorkers(api).catch(() => [])]);
-      const [services, counts, needOperator = [], sources = [], pendingRetention, gaps] = await Promise.all([
-        fetchReadiness(api),
-        describeCounts(api, place, context),
+      // Readiness is asked first: the other questions can keep a large system so busy that its services answer too late.
+      const services = await fetchReadiness(api);
+      const routes = fetchRoutes(api);
+      const work = Promise.all([readSagaLists(api, routes).catch(() => []), fetchWorkers(api, routes).catch(() => [])]);
+      const [counts, needOperator = [], sources = [], pendingRetention, gaps] = await Promise.all([
+        describeCounts(api, routes, place, context),
         work.then((found) => findNeeds(api, ...found)).catch(() => undefined),
-        fetchSources(api).catch(() => undefined),
-        fetchPendingRetention(api).catch(() => undefined),
-        fetchGaps(api).catch(() => []),
+        fetchSources(api, routes).catch(() => undefined),
+        fetchPendingRetention(api, routes).catch(() => undefined),
+        fetchGaps(api, routes).catch(() => []),
       ]);
       return {
         gateway: api.origin,
@@ -161,6 +166,7 @@ async function fetchReadiness(api: OperatorApi): Promise<Record<string, string>>
 /** Fetches the counts from the system's `counts` route. Without such a route, it counts the open sagas. */
 async function describeCounts(
   api: OperatorApi,
+  routes: Routes,
   place: PlatformTarget,
   context: CommandContext,
 ): Promise<PlatformSummary> {
@@ -171,11 +177,11 @@ async function describeCounts(
           ? withOneDatabase(context, async (open) => open.system)
           : context.system.manifest());
   if (path !== undefined) return { system, counts: await fetchCounts(api, path) };
-  return { system, counts: {}, openSagas: await countOpenSagas(api).catch(() => undefined) };
+  return { system, counts: {}, openSagas: await countOpenSagas(api, routes).catch(() => undefined) };
 }
 
-async function countOpenSagas(api: OperatorApi): Promise<PlatformSummary['openSagas']> {
-  const counted = partsIn(await fetchRoutes(api)).sagas.map(async (name) => {
+async function countOpenSagas(api: OperatorApi, routes: Routes): Promise<PlatformSummary['openSagas']> {
+  const counted = partsIn(await routes).sagas.map(async (name) => {
     const { status, body } = await api.send({ method: 'GET', path: `/sagas/${name}?limit=0` });
     return [name, status === 200 ? (body as SagaList).counts : null] as const;
   });
@@ -183,16 +189,16 @@ async function countOpenSagas(api: OperatorApi): Promise<PlatformSummary['openSa
 }
 
 /** Reads the counts of each kind of saga whose service answers, with the saga that has needed an operator longest. */
-async function readSagaLists(api: OperatorApi): Promise<SagaList[]> {
-  const found = partsIn(await fetchRoutes(api)).sagas.map(async (saga) => {
+async function readSagaLists(api: OperatorApi, routes: Routes): Promise<SagaList[]> {
+  const found = partsIn(await routes).sagas.map(async (saga) => {
     const { status, body } = await api.send({ method: 'GET', path: `/sagas/${saga}?needsOperator=true&limit=1` });
     return status === 200 ? [body as SagaList] : [];
   });
   return (await Promise.all(found)).flat();
 }
 
-async function fetchWorkers(api: OperatorApi): Promise<WorkerReport[]> {
-  const found = partsIn(await fetchRoutes(api)).withWorkers.map(async (service) => {
+async function fetchWorkers(api: OperatorApi, routes: Routes): Promise<WorkerReport[]> {
+  const found = partsIn(await routes).withWorkers.map(async (service) => {
     const { status, body } = await api.send({ method: 'GET', path: `/worker-states/${service}` });
     return status === 200 ? (body as { workers: WorkerReport[] }).workers : [];
   });
@@ -217,8 +223,8 @@ async function findNeeds(
 }
 
 /** Asks each source for its lag, since its topic may be on a cluster that only its service reaches. */
-async function fetchSources(api: OperatorApi): Promise<SourceSummary[]> {
-  const found = partsIn(await fetchRoutes(api)).sources.map(async (source) => {
+async function fetchSources(api: OperatorApi, routes: Routes): Promise<SourceSummary[]> {
+  const found = partsIn(await routes).sources.map(async (source) => {
     const { status, body } = await api.send({ method: 'GET', path: `/sources/${source}` });
     return { source, ...(status === 200 ? (body as object) : { fault: 'its service does not answer' }) };
   });
@@ -226,15 +232,15 @@ async function fetchSources(api: OperatorApi): Promise<SourceSummary[]> {
 }
 
 /** Finds a new or shorter period that waits. Nothing goes by it before the wait of each service has ended. */
-async function fetchPendingRetention(api: OperatorApi): Promise<Grace['pending']> {
-  const routes = (await fetchRoutes(api)).filter(({ path }) => /^\/log\/[^/{]+\/retention$/.test(path));
-  const answers = await Promise.all(routes.map(({ path }) => api.send({ method: 'GET', path })));
+async function fetchPendingRetention(api: OperatorApi, routes: Routes): Promise<Grace['pending']> {
+  const periods = (await routes).filter(({ path }) => /^\/log\/[^/{]+\/retention$/.test(path));
+  const answers = await Promise.all(periods.map(({ path }) => api.send({ method: 'GET', path })));
   return answers.flatMap(({ body }) => (body as Grace).pending ?? []).sort((a, b) => b.until - a.until)[0];
 }
 
 /** Asks each view and projection whether it is whole and current. */
-async function fetchGaps(api: OperatorApi): Promise<NonNullable<PlatformSummary['gaps']>> {
-  const { views, projections } = partsIn(await fetchRoutes(api));
+async function fetchGaps(api: OperatorApi, routes: Routes): Promise<NonNullable<PlatformSummary['gaps']>> {
+  const { views, projections } = partsIn(await routes);
   const found = [...views, ...projections].map(async (view) => {
     const reply = await api.send({ method: 'GET', path: `/views/${view}?brief=true` }).catch(() => undefined);
     const { gaps = [] } = reply?.status === 200 ? (reply.body as { gaps?: Gap[] }) : {};

@@ -13,6 +13,9 @@ import { toYaml, toYamlBlock } from './yaml.ts';
 
 /** A raise stops the services, so a new project has more partitions than one PostgreSQL can keep busy. */
 export const PRODUCTION_PARTITIONS = 48;
+const PRODUCTION_REPLICAS = 3;
+/** `spare` is for the console, the Jobs and the further pods of a rollout. A change restarts PostgreSQL, so the steps are large. */
+const CONNECTIONS = { ofPod: 12, spare: 100, step: 250 };
 const OPERATOR = 'tradewind-operator';
 /** The default image of charts/operator. */
 const OPERATOR_IMAGE = 'tradewind/platform';
@@ -50,6 +53,7 @@ export function defaultValues(project: Project): string {
   const servers = operator
     ? readTemplate('servers.yaml', {
         cloudNativePG,
+        maxConnections: maxConnections(project, 'values.yaml', { replicas: 1, least: 250 }),
         operatorImage:
           operator.image.repository === OPERATOR_IMAGE ? '' : `  image: { repository: ${operator.image.repository} }\n`,
       })
@@ -94,7 +98,7 @@ export function productionValues(project: Project): string {
     .filter(serves)
     .map(({ name }) => [
       name,
-      { replicas: 3, resources, ...(name === 'gateway' && { settings: { CONSOLE_URL: '' } }) },
+      { replicas: PRODUCTION_REPLICAS, resources, ...(name === 'gateway' && { settings: { CONSOLE_URL: '' } }) },
     ]);
   const { partOf, version } = project.system;
   const own = toYaml(Object.fromEntries(services) as object, { anchors: true });
@@ -107,7 +111,10 @@ export function productionValues(project: Project): string {
     "# A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.",
     '# docs/operate/kubernetes.md lists the values that you must set yourself.',
     `${own}console: { replicas: 2, callers: [gateway, operator] }\n`,
-    readTemplate('production.yaml', { partitions: String(partitions ?? PARTITIONS) }) +
+    readTemplate('production.yaml', {
+      partitions: String(partitions ?? PARTITIONS),
+      maxConnections: maxConnections(project, 'values-production.yaml', { replicas: PRODUCTION_REPLICAS, least: 500 }),
+    }) +
       postgres +
       (hasLine(project, PATIENCE) ? PATIENCE : forNewProject(project, LEAN_RECEIPTS)) +
       (version === undefined ? '' : `  image:\n    # registry: registry.example.org/\n    ${toYaml({ tag: version })}`),
@@ -133,4 +140,17 @@ function productionPartitions({ root, chart }: Project): number | undefined {
   const file = path.join(root, chart, 'values-production.yaml');
   if (!existsSync(file)) return PRODUCTION_PARTITIONS;
   return Number(/^ {2}partitions: (\d+)/m.exec(readFileSync(file, 'utf8'))?.[1]) || undefined;
+}
+
+/** Returns PostgreSQL's limit for a file of values. It never falls, since a server with a lower limit does not replay the older WAL. */
+function maxConnections(
+  { root, chart, system }: Project,
+  name: string,
+  { replicas, least }: { replicas: number; least: number },
+): string {
+  const { ofPod, spare, step } = CONNECTIONS;
+  const needed = step * Math.ceil((system.services.length * replicas * ofPod + spare) / step);
+  const file = path.join(root, chart, name);
+  const before = existsSync(file) && /^ {2}maxConnections: (\d+)/m.exec(readFileSync(file, 'utf8'))?.[1];
+  return String(Math.max(least, needed, Number(before) || 0));
 }

@@ -20,7 +20,7 @@ postgres:
   image: postgres:17.11
   storage: { size: 100Gi }
   sharedBuffers: 1GB
-  maxConnections: 500
+  maxConnections: {{maxConnections}}
   resources:
     requests: { cpu: "2", memory: 3Gi }
     limits: { memory: 4Gi }

@@ -18,7 +18,7 @@ postgres:
   # -- The part of the memory that is used for shared buffers.
   sharedBuffers: 96MB
   # -- Maximum number of connections; each pod of a service opens up to a dozen.
-  maxConnections: 250
+  maxConnections: {{maxConnections}}
   # -- Whether an exporter in the server's pod exposes PostgreSQL's own metrics, and Prometheus scrapes them. The dashboards need none of them.
   metrics: false
   # -- Image of that exporter.

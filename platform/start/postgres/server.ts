@@ -40,10 +40,15 @@ export interface PostgresOptions {
   say: (line: string) => void;
 }
 
+/** Returns `max_connections` for a number of services. Each connection costs memory, also one that is never opened. */
+export function connectionsFor(services: number): number {
+  return Math.max(200, 100 + 16 * services);
+}
+
 /** The settings of the embedded PostgreSQL: a small footprint, with full durability. */
 const SERVER_SETTINGS: Record<string, string> = {
   shared_buffers: '32MB',
-  max_connections: '200',
+  max_connections: String(connectionsFor(0)),
   fsync: 'on',
   synchronous_commit: 'on',
   wal_compression: 'on',

@@ -55,7 +55,8 @@ class Watcher {
     if (!loaded) return false;
     const { manifest, data, port, inOneProcess } = loaded;
     this.#port = port;
-    const host = (this.#host = await openHost({ data, port, system: manifest.name, say }));
+    const services = manifest.services.length;
+    const host = (this.#host = await openHost({ data, port, system: manifest.name, services, say }));
     const origin = await this.#serve(version, loaded, host, stopRequested);
     if (origin === undefined) return false;
     const { folder } = host;

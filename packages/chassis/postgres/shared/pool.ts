@@ -55,6 +55,7 @@ export class SharedPool {
   readonly #connections: OwnConnections<Session>;
   readonly #sessions = new Set<Session>();
   readonly #host: LaneHost;
+  readonly #beside = new Semaphore(1);
   #ofUserCode: Semaphore | undefined;
   #prepares = true;
   #pinging: Promise<void> | undefined;
@@ -117,6 +118,11 @@ export class SharedPool {
         'DATABASE_CONNECTIONS: must be at least 4 for a system with tables of its own',
       );
     return new Lane(this.#host, options, (this.#ofUserCode ??= new Semaphore(spare)));
+  }
+
+  /** Runs work that opens a connection beside the pool, one at a time, since all services may ask at once. */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return this.#beside.run(work);
   }
 
   broadcast(channel: string, onWakeup: (name: string) => void): Broadcast | undefined {

@@ -120,7 +120,13 @@ async function openStopped(
   const { openHost } = await import('@tradewind/start/host.ts');
   const { embeddedDatabasesOf } = await import('@tradewind/running-system/databases.ts');
   const { disposableDatabasesOf } = await import('@tradewind/start/disposable-databases.ts');
-  const host = await openHost({ data: folder, system: system.name, port: 0, say: err });
+  const host = await openHost({
+    data: folder,
+    system: system.name,
+    port: 0,
+    services: system.services.length,
+    say: err,
+  });
   try {
     const databases = await host.openDatabases(embeddedDatabasesOf(system), disposableDatabasesOf(system));
     return { system, access: () => ({ topology: 'embedded', databases }), close: () => host.close() };

@@ -18,20 +18,43 @@ export interface MapLayout extends Size {
   links: { link: Link; label: Box; path: string }[];
 }
 
+type Sized = { name: string } & Size;
+
 const LABEL: Size = { width: 132, height: 38 };
+const GAP = 18;
+const MARGIN = 4;
 
 /**
  * Places services in ranks, senders of commands first, with a label on each link. Links of a service to itself are left
- * out.
+ * out. Services without links follow in rows beneath, since they would all share the first rank.
  * @param downwards whether the ranks follow each other from top to bottom, and not from left to right.
+ * @param room the width that those rows may fill, if the ranks take less.
  */
-export function layOutMap(services: ({ name: string } & Size)[], all: Link[], downwards: boolean): MapLayout {
+export function layOutMap(services: Sized[], all: Link[], downwards: boolean, room = 0): MapLayout {
+  const links = all.filter(({ from, to }) => from !== to);
+  const isLinked = ({ name }: Sized) => links.some(({ from, to }) => from === name || to === name);
+  const map: MapLayout =
+    links.length > 0
+      ? layOutRanks(services.filter(isLinked), links, downwards)
+      : { width: 0, height: 0, services: [], links: [] };
+  const rowWidth = Math.max(map.width, room);
+  let [left, top] = [Infinity, 0];
+  for (const { name, width, height } of services.filter((each) => !isLinked(each))) {
+    if (left + width + MARGIN > rowWidth) [left, top] = [MARGIN, map.height === 0 ? MARGIN : map.height - MARGIN + GAP];
+    map.services.push({ name, box: { x: left + width / 2, y: top + height / 2, width, height } });
+    map.width = Math.max(map.width, left + width + MARGIN);
+    map.height = Math.max(map.height, top + height + MARGIN);
+    left += width + GAP;
+  }
+  return map;
+}
+
+function layOutRanks(services: Sized[], links: Link[], downwards: boolean): MapLayout {
   // The layout is always computed from left to right, and rotated at the end if needed.
   const turn = <T extends Size>(size: T): T => (downwards ? { ...size, width: size.height, height: size.width } : size);
   const turnPoint = <T extends Point>(point: T): T => (downwards ? { ...point, x: point.y, y: point.x } : point);
-  const links = all.filter(({ from, to }) => from !== to);
   const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>({ multigraph: true });
-  graph.setGraph({ rankdir: 'LR', nodesep: 18, edgesep: 8, ranksep: 96, marginx: 4, marginy: 4 });
+  graph.setGraph({ rankdir: 'LR', nodesep: GAP, edgesep: 8, ranksep: 96, marginx: MARGIN, marginy: MARGIN });
   for (const { name, width, height } of services) graph.setNode(nodeOf(name), turn({ width, height }));
   const edges = links.map((link, at) => {
     const [first, second] = leadsForward(link, links) ? [link.from, link.to] : [link.to, link.from];

@@ -10,6 +10,10 @@ import { rateOf, troubleOf, waitingOf } from './measures.ts';
 
 const NARROW = '(max-width: 48rem)';
 const SHOWN_PARTS = 4;
+/** In a system with more services than this, the cards list no parts, so that the map stays in view. */
+const MOST_WITH_PARTS = 10;
+/** The width that services without links may fill. */
+const ROOM = { narrow: 380, wide: 1_000 };
 /** The smallest scale to which the map is shrunk to fit. Beyond that it scrolls. */
 const SMALLEST_SCALE = 0.8;
 const KINDS: Link['kind'][] = ['commands', 'events', 'calls'];
@@ -56,9 +60,13 @@ export function SystemMap({ traffic }: { traffic: Traffic | undefined }) {
             <LinkLabel link={link} traffic={traffic} status={status} />
           </foreignObject>
         ))}
-        {services.map(({ name, box }, at) => (
+        {services.map(({ name, box }) => (
           <foreignObject key={name} {...placeOf(box)}>
-            <ServiceCard service={system.services[at] as ServiceOutline} traffic={traffic} choose={choose} />
+            <ServiceCard
+              service={system.services.find((each) => each.name === name) as ServiceOutline}
+              traffic={traffic}
+              choose={choose}
+            />
           </foreignObject>
         ))}
       </svg>
@@ -86,11 +94,19 @@ function chooseLayout({ services, links }: Outline, narrow: boolean): MapLayout 
     name,
     width: 176,
     // A service with many links is taller, so that their arrows stay apart.
-    height: Math.max(60 + 18 * Math.min(parts.length, SHOWN_PARTS), 20 * ends.filter((end) => end === name).length),
+    height: Math.max(
+      60 + 18 * Math.min(listedParts(parts, services).length, SHOWN_PARTS),
+      20 * ends.filter((end) => end === name).length,
+    ),
   }));
-  const across = layOutMap(sized, links, false);
-  const downwards = narrow ? layOutMap(sized, links, true) : across;
+  const room = narrow ? ROOM.narrow : ROOM.wide;
+  const across = layOutMap(sized, links, false, room);
+  const downwards = narrow ? layOutMap(sized, links, true, room) : across;
   return downwards.width < across.width ? downwards : across;
+}
+
+function listedParts(parts: ServiceOutline['parts'], services: ServiceOutline[]): ServiceOutline['parts'] {
+  return services.length > MOST_WITH_PARTS ? [] : parts;
 }
 
 function placeOf({ x, y, width, height }: Box) {
@@ -133,7 +149,8 @@ interface CardProps {
 
 function ServiceCard({ service, traffic, choose }: CardProps) {
   const { system, status } = usePlatform();
-  const { name, parts } = service;
+  const { name } = service;
+  const parts = listedParts(service.parts, system.services);
   const shown = parts.length > SHOWN_PARTS ? parts.slice(0, SHOWN_PARTS - 1) : parts;
   const trouble = troubleOf(service, status);
   return (

@@ -17,7 +17,9 @@ export interface Operation {
 
 /** Whether a route is an administration route that the runtime adds, such as those for sagas and parked records. */
 export function isForOperators(path: string): boolean {
-  return /^\/(sagas$|(sagas|views|parked|dead-letters|log|personal-data)\/|aggregates\/[^/.]+\.)/.test(path);
+  return /^\/(sagas$|(sagas|views|parked|dead-letters|worker-states|log|personal-data)\/|aggregates\/[^/.]+\.)/.test(
+    path,
+  );
 }
 
 export function operationsOf({ paths, components }: OpenApiDocument): Operation[] {
