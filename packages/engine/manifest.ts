@@ -49,11 +49,20 @@ export type { PublicRoute };
 /** Paths that the gateway or every service answers itself. */
 const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|$))/;
 
+/** A start asks for the manifest several times, and building it creates every service. */
+const manifests = new WeakMap<System, Manifest>();
+
 /**
  * Builds a system's manifest.
  * @throws CodedError `declaration-invalid` for routes that cannot all be served
  */
 export function manifestOf(system: System): Manifest {
+  const manifest = manifests.get(system) ?? buildManifest(system);
+  manifests.set(system, manifest);
+  return manifest;
+}
+
+function buildManifest(system: System): Manifest {
   const { name, title, version, description, counts, roles, tenants, services } = system;
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
   checkRoutes(routes);

@@ -3,6 +3,7 @@ import { readConfig } from '@tradewind/chassis/config.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { startAll } from '@tradewind/chassis/lifecycle.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { Semaphore } from '@tradewind/chassis/postgres/shared/semaphore.ts';
 import type { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
@@ -136,12 +137,15 @@ async function composeAll(
   { system, services = system.services, amongOthers }: AssemblyOptions,
   compose: (declared: DeclaredService) => Promise<ComposedService>,
 ): Promise<ComposedService[]> {
-  const opening: Promise<ComposedService>[] = [];
-  for (const each of services) {
-    opening.push(compose(each));
-    // On one database the services are opened in turn, since each migration takes a connection beside the pool.
-    if (amongOthers) await opening.at(-1);
-  }
+  // On one database two services are opened at a time, since each may take a connection beside the pool.
+  const turns = new Semaphore(amongOthers ? 2 : services.length);
+  const failed = new AbortController();
+  const opening = services.map((each) =>
+    turns.run(async () => {
+      failed.signal.throwIfAborted();
+      return compose(each).catch((error: unknown) => (failed.abort(error), Promise.reject(error as Error)));
+    }),
+  );
   // Every opening must end before a failure is thrown. Otherwise a service could open after the cleanup has run.
   await Promise.allSettled(opening);
   return Promise.all(opening);

@@ -112,6 +112,17 @@ test('routes are listed, and called with a token and an idempotency key', async 
   expect(await tradewind('call POST /rooms')).toMatchObject(refusal('`tradewind routes`'));
 });
 
+test('status fetches the API document once', async () => {
+  const countFetches = async () => {
+    const metrics = await fetch(`${readAnnouncement(path.join(project, '.tradewind'))?.gateway}/metrics`);
+    const line = /^(?=.*route="\/openapi.json")(?=.*service="gateway")\w+_count\{.* (\d+)$/m.exec(await metrics.text());
+    return Number(line?.[1] ?? 0);
+  };
+  const before = await countFetches();
+  await tradewind('status');
+  expect(await countFetches()).toBe(before + 1);
+});
+
 test('a change without an idempotency key is sent once, and its failure is told as uncertain', async () => {
   expect(await tradewind('call POST /bell')).toMatchObject({ code: 4, err: expect.stringContaining('look before') });
   expect(JSON.parse(await printed('call POST /bell'))).toEqual({ rings: 2 });
