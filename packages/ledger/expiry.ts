@@ -32,7 +32,8 @@ export async function openExpiry(
   const stores = new Map(
     services.filter(({ needs }) => needs.store).map(({ name }) => [topicOf(name), sources.store(name).expiry]),
   );
-  const stored = await Promise.all([...stores.values()].map(async (each) => each?.readHorizon()));
+  // The stores are read in turn, since each read opens a connection.
+  const stored = await Array.fromAsync(stores.values(), async (each) => each?.readHorizon());
   const horizons = stored.map((each) => each?.before ?? 0);
   // The log drops a record by the database's clock if the event's was ahead.
   const misdated = stored.flatMap((each) => each?.misdated ?? []);

@@ -10,7 +10,7 @@ export class Components {
    * @throws Error if two different schemas have the same name
    */
   schema(schema: z.ZodType): JsonSchema {
-    const { $defs = {}, ...rest } = asJson(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }));
+    const { $defs = {}, ...rest } = toJsonSchema(schema);
     for (const [name, definition] of Object.entries($defs as Record<string, JsonSchema>)) this.add(name, definition);
     delete rest['$schema'];
     return rest;
@@ -24,6 +24,11 @@ export class Components {
   }
 }
 
-function asJson(schema: object): JsonSchema {
-  return JSON.parse(JSON.stringify(schema).replaceAll('"#/$defs/', '"#/components/schemas/')) as JsonSchema;
+/** Converting is slow, and the routes for operators have the same schemas in every service. */
+const converted = new WeakMap<z.ZodType, string>();
+
+function toJsonSchema(schema: z.ZodType): JsonSchema {
+  const text = converted.get(schema) ?? JSON.stringify(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }));
+  converted.set(schema, text);
+  return JSON.parse(text.replaceAll('"#/$defs/', '"#/components/schemas/')) as JsonSchema;
 }
