@@ -107,7 +107,7 @@ services:
     # The check uses TCP, because a server that is still initialising already answers on its Unix socket.
     healthcheck: { test: [CMD, pg_isready, -q, -h, 127.0.0.1, -U, postgres], <<: *checked }
     shm_size: 128m
-    # A service keeps about eight connections, of 3 MB each.
+    # A service keeps about eight connections, of 4 MB each.
     mem_limit: 3g
     cpus: 2
 

@@ -123,6 +123,7 @@ test("PostgreSQL's connections grow with the services, and stay when services go
   const twenty = sampleSystem(...Array.from({ length: 20 }, (_, at) => `desk${at}`));
   expect(limitsOf(two)).toEqual(['250', '500']);
   expect(limitsOf(twenty)).toEqual(['500', '1000']);
+  expect(folder.read('deploy/chart/values.yaml')).toContain('limits: { memory: 1792Mi }');
   expect(limitsOf(two)).toEqual(['500', '1000']);
 });
 

@@ -1,6 +1,7 @@
 import type { ServiceProcess } from './service-process.ts';
 
-const READY_WITHIN_MS = 90_000;
+/** All processes share the machine's cores, so many get more time. */
+const READY_WITHIN_MS = { least: 90_000, ofEach: 10_000 };
 
 /**
  * Starts all processes at once, since each waits for its dependencies. The gateway becomes ready as soon as any service
@@ -10,7 +11,8 @@ export async function startAll(processes: ServiceProcess[], meanwhile?: () => Pr
   for (const each of processes) each.start();
   await meanwhile?.();
   const services = processes.filter(({ service }) => service !== 'gateway');
-  const waitFor = (some: ServiceProcess[]) => Promise.all(some.map((each) => each.waitUntilReady(READY_WITHIN_MS)));
+  const withinMs = Math.max(READY_WITHIN_MS.least, READY_WITHIN_MS.ofEach * processes.length);
+  const waitFor = (some: ServiceProcess[]) => Promise.all(some.map((each) => each.waitUntilReady(withinMs)));
   const outcomes = await waitFor(services);
   if (outcomes.includes('ready')) await waitFor(processes.filter((each) => !services.includes(each)));
 }

@@ -16,6 +16,11 @@ export const PRODUCTION_PARTITIONS = 48;
 const PRODUCTION_REPLICAS = 3;
 /** `spare` is for the console, the Jobs and the further pods of a rollout. A change restarts PostgreSQL, so the steps are large. */
 const CONNECTIONS = { ofPod: 12, spare: 100, step: 250 };
+/** PostgreSQL's least connections and its memory limit with them. Each further step of connections adds 1 GiB. */
+const POSTGRES = {
+  default: { name: 'values.yaml', replicas: 1, least: 250, mebibytes: 768 },
+  production: { name: 'values-production.yaml', replicas: PRODUCTION_REPLICAS, least: 500, mebibytes: 4_096 },
+};
 const OPERATOR = 'tradewind-operator';
 /** The default image of charts/operator. */
 const OPERATOR_IMAGE = 'tradewind/platform';
@@ -53,7 +58,7 @@ export function defaultValues(project: Project): string {
   const servers = operator
     ? readTemplate('servers.yaml', {
         cloudNativePG,
-        maxConnections: maxConnections(project, 'values.yaml', { replicas: 1, least: 250 }),
+        ...sizePostgres(project, POSTGRES.default),
         operatorImage:
           operator.image.repository === OPERATOR_IMAGE ? '' : `  image: { repository: ${operator.image.repository} }\n`,
       })
@@ -113,7 +118,7 @@ export function productionValues(project: Project): string {
     `${own}console: { replicas: 2, callers: [gateway, operator] }\n`,
     readTemplate('production.yaml', {
       partitions: String(partitions ?? PARTITIONS),
-      maxConnections: maxConnections(project, 'values-production.yaml', { replicas: PRODUCTION_REPLICAS, least: 500 }),
+      ...sizePostgres(project, POSTGRES.production),
     }) +
       postgres +
       (hasLine(project, PATIENCE) ? PATIENCE : forNewProject(project, LEAN_RECEIPTS)) +
@@ -142,15 +147,16 @@ function productionPartitions({ root, chart }: Project): number | undefined {
   return Number(/^ {2}partitions: (\d+)/m.exec(readFileSync(file, 'utf8'))?.[1]) || undefined;
 }
 
-/** Returns PostgreSQL's limit for a file of values. It never falls, since a server with a lower limit does not replay the older WAL. */
-function maxConnections(
-  { root, chart, system }: Project,
-  name: string,
-  { replicas, least }: { replicas: number; least: number },
-): string {
+/** Sizes PostgreSQL for a file of values. The connections never fall, since a server with a lower limit does not replay the older WAL. */
+function sizePostgres({ root, chart, system }: Project, { name, replicas, least, mebibytes }: typeof POSTGRES.default) {
   const { ofPod, spare, step } = CONNECTIONS;
   const needed = step * Math.ceil((system.services.length * replicas * ofPod + spare) / step);
   const file = path.join(root, chart, name);
   const before = existsSync(file) && /^ {2}maxConnections: (\d+)/m.exec(readFileSync(file, 'utf8'))?.[1];
-  return String(Math.max(least, needed, Number(before) || 0));
+  const connections = Math.max(least, needed, Number(before) || 0);
+  const memory = mebibytes + 1_024 * Math.ceil((connections - least) / step);
+  return {
+    maxConnections: String(connections),
+    postgresMemory: memory % 1_024 === 0 ? `${memory / 1_024}Gi` : `${memory}Mi`,
+  };
 }

@@ -23,7 +23,7 @@ postgres:
   maxConnections: {{maxConnections}}
   resources:
     requests: { cpu: "2", memory: 3Gi }
-    limits: { memory: 4Gi }
+    limits: { memory: {{postgresMemory}} }
 
 rabbitmq:
   image: rabbitmq:4.2.9-management

@@ -14,7 +14,7 @@ postgres:
   # -- Resources of the server, which uses about 230 MB while the services are idle.
   resources:
     requests: { cpu: 250m, memory: 256Mi }
-    limits: { memory: 768Mi }
+    limits: { memory: {{postgresMemory}} }
   # -- The part of the memory that is used for shared buffers.
   sharedBuffers: 96MB
   # -- Maximum number of connections; each pod of a service opens up to a dozen.
