@@ -51,7 +51,7 @@ describeWith('helm', () => {
   });
 
   test('one value sets the session of the consumers, which otherwise keep their default', () => {
-    const sessionOf = (values: object) =>
+    const sessionOf = (values: Record<string, unknown>) =>
       renderManifests([], ...valueArguments(values))
         .filter(({ metadata }) => metadata.name === 'orders')
         .flatMap((each) => podOf(each)?.spec.containers[0]?.env ?? [])

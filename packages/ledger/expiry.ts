@@ -1,3 +1,4 @@
+import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import type { FindTombstones } from '@tradewind/declaration/retention/expires-with.ts';
 import { toHistoryRecord } from '@tradewind/declaration/retention/history.ts';
 import { timesOf } from '@tradewind/declaration/retention/period.ts';
@@ -33,7 +34,7 @@ export async function openExpiry(
     services.filter(({ needs }) => needs.store).map(({ name }) => [topicOf(name), sources.store(name).expiry]),
   );
   // The stores are read in turn, since each read opens a connection.
-  const stored = await Array.fromAsync(stores.values(), async (each) => each?.readHorizon());
+  const stored = await mapInBatches([...stores.values()], 1, async (each) => each?.readHorizon());
   const horizons = stored.map((each) => each?.before ?? 0);
   // The log drops a record by the database's clock if the event's was ahead.
   const misdated = stored.flatMap((each) => each?.misdated ?? []);
