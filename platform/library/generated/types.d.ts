@@ -80,10 +80,27 @@ declare module 'tradewind/chassis/clock.ts' {
     /** The clock for polls and heartbeats, if this process can hold them back while there is nothing to do: see `Rest`. */
     polling?: Clock & {
       keepsLeases?: boolean;
+      partOf?(kind: PartKind, name?: string): RestingPart;
     };
+  }
+  /** The kinds of parts that rest by themselves. A `service` stands for all polls of a service that name no other part. */
+  export type PartKind = 'service' | 'roster' | 'outbox-log' | 'outbox-tasks' | 'timers' | 'parking' | 'group' | 'records' | 'queue' | 'dead-letters';
+  /** A part of a process, such as the timers of one service, whose polls are held back while it has no work. */
+  export interface RestingPart {
+    /** The clock for the part's polls and heartbeats. */
+    clock: Clock;
+    /** Notes that the part has work. */
+    stir(): void;
+    /** Whether a poll may find something. */
+    isAwake(): boolean;
   }
   /** Returns the clock for a poll or a heartbeat, whose timers may be late for as long as the system has nothing to do. */
   export function pollingClock(clock: Clock): Clock;
+  /**
+   * Returns a part of this process. Where nothing rests, it is always awake.
+   * @param name Default: the service whose clock this is
+   */
+  export function restingPart(clock: Clock, kind: PartKind, name?: string): RestingPart;
 }
 
 declare module 'tradewind/chassis/config.ts' {
@@ -6318,7 +6335,7 @@ declare module 'tradewind/internal/ledger/expiry.ts' {
 declare module 'tradewind/internal/log/parking/read-types.ts' {
   import { type KnownMessage } from 'tradewind/messages/codec.ts';
   import type { LogRecord } from 'tradewind/log/port.ts';
-  /** How long a process relies on what it has last read of its group's types. Its redriver reads them every second. */
+  /** How long a process relies on what it has last read of its group's types. Its redriver reads them when they change. */
   export const TYPES_FRESH_MS = 1500;
   /** The types of events that one process reads, beside those that any process of its consumer group reads. */
   export class ReadTypes {
@@ -8150,8 +8167,23 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
 }
 
 declare module 'tradewind/internal/simulation/checks/timeouts.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
+  import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
-  import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
+  import type { Plan } from 'tradewind/simulation/plan/plan.ts';
+  import type { FaultTargets } from 'tradewind/simulation/plan/targets.ts';
+  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
+  interface Simulation {
+    plan: Plan;
+    durable: SystemMemory;
+    clock: Clock;
+    system: {
+      targets: FaultTargets;
+    };
+    breaches: Breach[];
+    declarationOf(service: string): DeclaredService | undefined;
+  }
   /** Checks each commit by which a saga gives up a step: somebody has declared that limit, and no answer came in time. */
   export class TimeoutWatch {
     #private;
@@ -8161,6 +8193,7 @@ declare module 'tradewind/internal/simulation/checks/timeouts.ts' {
     /** Wraps the store of a service. After a restore or between two versions, a timer may not fit its saga, so nothing is checked. */
     around<Store extends EventStore>(store: Store, name: string): Store;
   }
+  export {};
 }
 
 declare module 'tradewind/internal/simulation/faults/slow-server.ts' {
@@ -13927,6 +13960,8 @@ declare module 'tradewind/simulation/story/moment.ts' {
     method: string;
     path: string;
     body: object;
+    /** Set if an operator has sent it to a route that customers may call too. `owner` does not bind an operator. */
+    isAsOperator?: boolean;
     /** The final response, filled in when it arrives. `code` is the problem's code, if any. */
     answer: {
       status?: number;
