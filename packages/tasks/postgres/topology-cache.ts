@@ -73,11 +73,13 @@ export class TopologyCache {
    * @param owner the session that the temporary queues belong to; 0 if there are none.
    */
   async declare(topology: Topology, owner: number): Promise<void> {
+    // Most starts find nothing missing, and then need not wait for the lock that all declarations share.
+    if (owner === 0 && isEmpty(findMissingTopology(await this.refresh(), topology, owner))) return;
     await this.#database.transaction(async (connection) => {
       if (owner !== 0) await connection.rows(LOCK_SESSION, [owner]);
       await connection.rows(LOCK);
       const { exchanges, queues, bindings } = findMissingTopology(await read(connection), topology, owner);
-      if (exchanges.length + queues.length + bindings.length === 0) return;
+      if (isEmpty({ exchanges, queues, bindings })) return;
       const stored = queues.map((queue) => ({
         name: queue.name,
         retry: retryPolicyOf(queue),
@@ -98,6 +100,10 @@ export class TopologyCache {
     await this.#database.rows(DROP, [queues]);
     await this.refresh();
   }
+}
+
+function isEmpty({ exchanges, queues, bindings }: Topology): boolean {
+  return exchanges.length + queues.length + bindings.length === 0;
 }
 
 async function read(connection: Queryable): Promise<StoredTopology> {
