@@ -70,6 +70,11 @@ export class ServiceProcess {
     return this.#process?.pid;
   }
 
+  /** Whether the process has been started, and not stopped since. */
+  get isWanted(): boolean {
+    return this.#wanted;
+  }
+
   /** How often the process was restarted after a crash. */
   get restarts(): number {
     return this.#restarts;

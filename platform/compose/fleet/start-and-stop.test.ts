@@ -1,4 +1,5 @@
 import { devNull } from 'node:os';
+import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { ServiceProcess } from './service-process.ts';
@@ -35,4 +36,17 @@ test.each([
   } finally {
     await stopAll(processes);
   }
+});
+
+test('of many processes only a few start at once, and a stop keeps the others from starting', async () => {
+  const url = `http://127.0.0.1:${(await findFreePorts(1))[0]}`;
+  const options = { url, admin: url, env: {}, log: devNull, program: ['--eval', 'process.on("message", () => {})'] };
+  const names = Array.from({ length: 20 }, (_, at) => `desk${at}`);
+  const processes = names.map((name) => new ServiceProcess({ ...options, service: name, name, say: () => undefined }));
+  const starting = startAll(processes).catch((error: Error) => error.message);
+  await setImmediate();
+  expect(processes.filter(({ isWanted }) => isWanted)).toHaveLength(6);
+  await stopAll(processes);
+  expect(await starting).toBe('the start was cancelled');
+  expect(processes.filter(({ isWanted }) => isWanted)).toHaveLength(0);
 });
