@@ -33,7 +33,8 @@ export async function openExpiry(
     services.filter(({ needs }) => needs.store).map(({ name }) => [topicOf(name), sources.store(name).expiry]),
   );
   // The stores are read in turn, since each read opens a connection.
-  const stored = await Array.fromAsync(stores.values(), async (each) => each?.readHorizon());
+  const stored = [];
+  for (const each of stores.values()) stored.push(await each?.readHorizon());
   const horizons = stored.map((each) => each?.before ?? 0);
   // The log drops a record by the database's clock if the event's was ahead.
   const misdated = stored.flatMap((each) => each?.misdated ?? []);
