@@ -25,13 +25,11 @@ export function formatUp(serving: Serving): string {
  * goes wrong.
  */
 export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = {} }: Serving): string {
-  const { name, services, upstreams = [] } = manifest;
+  const { name, services } = manifest;
   const generated = manifest.routes.filter((route) => isForOperators(route, manifest));
   const routes = manifest.routes.filter((route) => !generated.includes(route));
   const data = folder === path.resolve('.tradewind') ? '' : ` --data ${quote(folder)}`;
   const asCaller = `${manifest.tenants ? ' --tenant TENANT' : ''}${data}`;
-  const listed = routes.length > MOST_ROUTES ? routes.slice(0, MOST_ROUTES / 2) : routes;
-  const width = Math.max(0, ...listed.map((route) => route.path.length));
   // A webhook takes only what its provider has signed.
   const hooks = routes.filter(({ webhook }) => webhook).map((route) => route.path);
   const callable = routes.filter((route) => !hooks.includes(route.path));
@@ -39,10 +37,7 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = 
   return [
     '',
     `${name} (${services.map((each) => each.name).join(', ')}) serves at ${origin}:`,
-    ...listed.map((route) => `  ${route.method.padEnd(6)} ${route.path.padEnd(width)}  ${route.service}`),
-    ...(listed.length < routes.length ? [`  ${routes.length - listed.length} more: npx tradewind routes${data}`] : []),
-    ...upstreams.map((each) => `  *      ${path.posix.join(each.path, '…').padEnd(width)}  ${each.program.name}`),
-    ...(routes.length === 0 ? ['  no public route yet'] : []),
+    ...listRoutes(routes, manifest, data),
     ...(generated.length > 0
       ? [`  and ${generated.length} for operators under ${rootsOf(generated)}: see ${origin}/docs`]
       : []),
@@ -57,6 +52,18 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = 
     `  metrics  ${inOneProcess ? `${origin}/metrics` : `at the addresses in ${path.join(folder, 'scrape-targets.json')}`}`,
     `  log      ${path.join(folder, inOneProcess ? 'platform.log' : 'logs')}`,
   ].join('\n');
+}
+
+function listRoutes(routes: PublicRoute[], { upstreams = [] }: Manifest, dataFlag: string): string[] {
+  const listed = routes.length > MOST_ROUTES ? routes.slice(0, MOST_ROUTES / 2) : routes;
+  const width = Math.max(0, ...listed.map((route) => route.path.length));
+  const unlisted = routes.length - listed.length;
+  return [
+    ...listed.map((route) => `  ${route.method.padEnd(6)} ${route.path.padEnd(width)}  ${route.service}`),
+    ...(unlisted > 0 ? [`  ${unlisted} more: npx tradewind routes${dataFlag}`] : []),
+    ...upstreams.map((each) => `  *      ${path.posix.join(each.path, '…').padEnd(width)}  ${each.program.name}`),
+    ...(routes.length === 0 ? ['  no public route yet'] : []),
+  ];
 }
 
 /**

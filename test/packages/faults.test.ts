@@ -157,5 +157,6 @@ test.each([
   ['work-await', 1, 'mistakes.ts:8: the bank is down'],
 ])('the simulation names the place of %s', (job, code, text) => {
   project.env['JOB'] = job;
-  expect(tradewind('simulate', '--seeds', '1')).toEqual({ code, said: expect.stringContaining(text) });
+  // In some seeds, the saga gives up and withdraws its command before that has used up its attempts.
+  expect(tradewind('simulate', '--seeds', '10')).toEqual({ code, said: expect.stringContaining(text) });
 });

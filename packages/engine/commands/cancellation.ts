@@ -1,9 +1,9 @@
 import type { Cancelled } from '@tradewind/declaration/commands/withdrawal.ts';
-import { hadEffect, recordAnswer, type Receipt, type RecordedAnswer } from './receipt.ts';
+import { hadEffect, recordAnswer, type Receipt } from './receipt.ts';
 
 // This file decides what the cancellation of a saga means for a command that the saga had no answer to.
 
-const CANCELLED: RecordedAnswer = { outcome: 'rejected', detail: 'its saga was cancelled', withdrawn: true };
+const CANCELLED = { outcome: 'rejected', detail: 'its saga was cancelled', withdrawn: true } as const;
 
 /** What is known of a command that nothing will undo: it is `done`, or it has `begun` and its outcome is unknown. */
 export type LeftEffect = 'done' | 'begun';
@@ -33,6 +33,11 @@ export function recordCancellation(
  */
 export function isCancelledBeforeUndo(receipt: Receipt, sentAt: string): boolean {
   return isOnlyCancelled(receipt) && Date.parse(sentAt) <= Number(receipt.cancelledAt);
+}
+
+/** Whether it was the cancellation of its saga that has withdrawn a command, and not an operator. */
+export function isWithdrawnByCancellation({ answer }: Receipt): boolean {
+  return answer?.outcome === 'rejected' && answer.detail === CANCELLED.detail;
 }
 
 /** Whether a receipt has nothing but the mark of a cancellation, which does not show what a restore may have lost. */

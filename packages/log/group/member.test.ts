@@ -12,7 +12,8 @@ async function startMembers() {
   const [clock, durable, wakeup] = [new VirtualClock(), new DurableLog(), localWakeup()];
   await memoryLog({ clock, durable }).ensureTopics([{ name: 't', partitions: 2 }]);
   const direct = memoryGroupStore(durable, clock);
-  const bed = { clock, delay: async (_member: string): Promise<void> => undefined, acquired: 0 };
+  const delay: (member: string) => Promise<void> = () => Promise.resolve();
+  const bed = { clock, delay, acquired: 0 };
   const store: GroupStore = {
     ...direct,
     heartbeat: (membership, ttlMs) => bed.delay(membership.member).then(() => direct.heartbeat(membership, ttlMs)),

@@ -198,13 +198,20 @@ export class GroupMember implements Subscription {
     );
     this.#dropLost(view);
     if (clock.polling) this.#watchPartitions(view);
-    this.#hasRested = clock.polling !== undefined && this.#leasedUntil > 0 && sent > this.#leasedUntil - leaseMs / 2;
-    const isSlow = this.#leasedUntil > 0 && clock.elapsed() - sent > leaseMs / 4;
-    this.#slowBeats = isSlow ? (this.#slowBeats + 1) % BALANCE_EVERY_SLOW_BEATS : 0;
-    this.#leasedUntil = sent + leaseMs;
+    this.#noteRenewal(sent);
     if (this.#hasRested) this.#part.stir();
     this.#fetcher.notifyCapacity();
     if (!this.#stopping && !this.#hasRested && this.#slowBeats === 0) await this.#balance(view);
+  }
+
+  /** Notes that the heartbeat sent at `sent` was answered, and whether it followed a rest or was slow. */
+  #noteRenewal(sent: number): void {
+    const { clock, leaseMs } = this.#runtime;
+    const isFirst = this.#leasedUntil <= 0;
+    this.#hasRested = clock.polling !== undefined && !isFirst && sent > this.#leasedUntil - leaseMs / 2;
+    const isSlow = !isFirst && clock.elapsed() - sent > leaseMs / 4;
+    this.#slowBeats = isSlow ? (this.#slowBeats + 1) % BALANCE_EVERY_SLOW_BEATS : 0;
+    this.#leasedUntil = sent + leaseMs;
   }
 
   /** Drops the partitions that other members have acquired. */

@@ -1,3 +1,5 @@
+import { isWithdrawnByCancellation } from '@tradewind/engine/commands/cancellation.ts';
+import { receiptLevels } from '@tradewind/engine/commands/receipt-store.ts';
 import { supersededBy } from '@tradewind/engine/dead-letters/reports.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { check } from '@tradewind/ledger/check.ts';
@@ -70,7 +72,10 @@ function* checkDeadLetters({ durable, activeFaults: { poisonTaskIds } }: Simulat
       const { id, correlationid } = envelope;
       const dataOf = (level: string) => durable.of(name.replace(/\..*/, '')).store.levels.get(level)?.data;
       aside.add(id);
-      if (!poisonTaskIds.has(id) && supersededBy(envelope, dataOf) !== 'withdrawn')
+      // A command that fails until its saga times out is a mistake, although the cancellation withdraws it.
+      const isEndedByHand =
+        supersededBy(envelope, dataOf) === 'withdrawn' && !isWithdrawnByCancellation(receiptLevels.pick(dataOf, id));
+      if (!poisonTaskIds.has(id) && !isEndedByHand)
         yield {
           invariant: 'no-dead-letters',
           subject: correlationid,

@@ -125,15 +125,18 @@ function findTimeout(service: DeclaredService, timers: Map<string, Timer>, [writ
   if (!writes.some(({ events }) => events.some(givesUp))) return undefined;
   const { set = [], clear = [] } = effects?.timers ?? {};
   const [before] = [...set.map(({ id }) => id), ...clear].flatMap((id) => timers.get(id) ?? []);
-  const { saga = '', id = '' } = (before?.data ?? {}) as TimerData;
+  return before && findExpired(service, before, set, now);
+}
+
+/** Finds the waits of the timer `before` that have expired, and that do not go on in the timers that are `set` now. */
+function findExpired(service: DeclaredService, before: Timer, set: readonly Timer[], now: number) {
+  const { saga = '', id = '' } = (before.data ?? {}) as TimerData;
   const definition = findSaga(service.parts, saga)?.definition;
   const goOn = set.flatMap(awaitedBy).map(({ commandId }) => commandId);
-  const steps = (before ? awaitedBy(before) : []).filter(({ step, commandId, dueAt = now }) => {
+  const steps = awaitedBy(before).filter(({ step, commandId, dueAt = now }) => {
     const kind = definition?.steps.get(step)?.kind;
     return (
-      (kind === 'command' || kind === 'event') &&
-      dueAt <= Math.max(now, before?.dueAt ?? now) &&
-      !goOn.includes(commandId)
+      (kind === 'command' || kind === 'event') && dueAt <= Math.max(now, before.dueAt) && !goOn.includes(commandId)
     );
   });
   return definition && steps.length > 0 ? { service: service.name, definition, id, steps } : undefined;

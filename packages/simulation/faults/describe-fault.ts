@@ -116,9 +116,8 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
     case 'partitions-raised':
       return `an operator raises the partitions to ${fault.partitions}`;
     case 'away':
-      return `${describeTarget(fault.absentee)} goes away for ${formatSpan(fault.awayMs)}`;
     case 'slow-server':
-      return `${describeTarget(fault.server)} stands still for ${formatSpan(fault.stallMs)} of each ${formatSpan(fault.stallMs + fault.runsMs)}, for up to ${formatSpan(fault.slowMs)}`;
+      return ofLongFault(fault);
     case 'cancellation':
       return 'an operator cancels the next saga that waits for an answer';
     case 'poison':
@@ -126,4 +125,11 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
     default:
       return `the next ${fault.times} batches of ${fault.lane === 'log' ? 'events' : 'commands'} ${PUBLISH_FAULTS[fault.kind]}`;
   }
+}
+
+function ofLongFault(fault: Extract<Fault, { kind: 'away' | 'slow-server' }>): string {
+  if (fault.kind === 'away') return `${describeTarget(fault.absentee)} goes away for ${formatSpan(fault.awayMs)}`;
+  const { server, stallMs, runsMs, slowMs } = fault;
+  const stutter = `${formatSpan(stallMs)} of each ${formatSpan(stallMs + runsMs)}`;
+  return `${describeTarget(server)} stands still for ${stutter}, for up to ${formatSpan(slowMs)}`;
 }
