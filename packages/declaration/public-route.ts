@@ -14,6 +14,10 @@ export interface PublicRoute {
   tokenOptional?: boolean;
   /** Whether the service answers a repeated `Idempotency-Key` as it did the first time. */
   idempotent?: boolean;
+  /** Whether it does so for a request that has such a key, and takes requests without one too. */
+  keyOptional?: boolean;
+  /** Whether the route's errors have the shape that the system declares. */
+  ownShape?: boolean;
   /** When there are too many requests, those of a lower priority are refused first. Default 0. */
   priority?: number;
   /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
@@ -28,11 +32,7 @@ export interface PublicRoute {
 
 /** @throws CodedError `declaration-invalid` for a header that the gateway must not forward */
 export function toPublicRoute({ service, route }: { service: string; route: Route }): PublicRoute {
-  const { method, path, roles, needsToken, idempotent, priority, live } = route;
-  const headers = route.headers?.map((name) => name.toLowerCase());
-  const refused = headers?.find((name) => !mayNameHeader(name));
-  if (refused !== undefined)
-    refuseDeclaration(`${method} ${path} names the header "${refused}", which the gateway does not take from a client`);
+  const { method, path, roles, needsToken, idempotent, keyOptional, ownShape, priority, live } = route;
   return {
     method,
     path,
@@ -40,10 +40,21 @@ export function toPublicRoute({ service, route }: { service: string; route: Rout
     ...(roles.length === 0 && !needsToken && { tokenOptional: true }),
     ...(idempotent && { idempotent }),
     ...(priority !== undefined && { priority }),
-    ...(headers && { headers }),
+    ...(keyOptional && { keyOptional }),
+    ...(ownShape && { ownShape }),
+    ...toHeaderFields(route),
     ...(live && { live }),
     ...toBodyFields(route),
   };
+}
+
+function toHeaderFields({ method, path, headers: needed, optionalHeaders }: Route): Pick<PublicRoute, 'headers'> {
+  if (!needed && !optionalHeaders) return {};
+  const headers = [needed ?? [], optionalHeaders ?? []].flat().map((name) => name.toLowerCase());
+  const refused = headers.find((name) => !mayNameHeader(name));
+  if (refused !== undefined)
+    refuseDeclaration(`${method} ${path} names the header "${refused}", which the gateway does not take from a client`);
+  return { headers };
 }
 
 function toBodyFields({ method, path, bodyLimit, webhook }: Route): Pick<PublicRoute, 'bodyLimit' | 'webhook'> {

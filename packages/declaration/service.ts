@@ -199,7 +199,7 @@ function withUsedParts(name: string, listed: readonly Part[]): Part[] {
 
 function describeStranger(listed: Part | undefined): string {
   return listed?.kind === 'query'
-    ? `the query ${listed.name} as a part or in "uses", but only a route can use it: get(path, query)`
+    ? `the query ${listed.name} as a part or in "uses", but only a route can use it: get(path, query), or "uses" of route(…)`
     : 'something that is not a part of a service';
 }
 

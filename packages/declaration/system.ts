@@ -9,6 +9,7 @@ import type { Upstream } from './programs/upstream.ts';
 import { checkFolds } from './retention/check-folds.ts';
 import type { Folds } from './retention/expires-with.ts';
 import { findDoubtsOfPeriod, checkSamePeriod } from './retention/period.ts';
+import { checkErrorShape, type ErrorShape } from './routes/error-shape.ts';
 import { checkPlatformRole } from './routes/roles.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
 import type { StandIn } from './stand-in.ts';
@@ -63,6 +64,8 @@ export interface SystemDefinition {
   version?: string;
   /** The description in the OpenAPI document. */
   description?: string;
+  /** The body of errors, for the routes of `route(…)` and for unknown paths, such as `{ message: '{detail}' }`. Default: RFC 9457. */
+  errors?: ErrorShape;
   /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
   counts?: string;
   /** The file whose default export adds pages to the console, relative to the system's file. */
@@ -122,6 +125,7 @@ const OPTIONS: KnownOptions<SystemDefinition> = {
   title: 'plain',
   version: 'plain',
   description: 'plain',
+  errors: 'plain',
   counts: 'plain',
   console: 'plain',
   external: 'plain',
@@ -159,6 +163,7 @@ export function system(name: string, definition: SystemDefinition): SystemDeclar
   ];
   checkPlatformRole(name, definition);
   checkDefaults(name, definition);
+  checkErrorShape(name, definition.errors);
   return { ...definition, kind: 'system', name, warnings };
 }
 

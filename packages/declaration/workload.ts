@@ -23,6 +23,8 @@ export interface RequestOptions {
   roles?: readonly string[];
   /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */
   key?: string;
+  /** Further headers, such as `If-Match`. */
+  headers?: Record<string, string>;
 }
 
 /** Random choices that are determined by the simulation's seed. */

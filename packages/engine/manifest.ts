@@ -21,7 +21,7 @@ import { createParts, createService } from './create-service.ts';
 /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
 export interface Manifest extends Pick<
   System,
-  'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams'
+  'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors'
 > {
   /** Whether the system has tenants. */
   tenants?: true;
@@ -82,6 +82,7 @@ function buildManifest(system: System): Manifest {
     ...(description !== undefined && { description }),
     ...(counts !== undefined && { counts }),
     ...(roles && { roles }),
+    ...(system.errors && { errors: system.errors }),
     ...(tenants && tenantFieldsOf(system)),
     services: services.map(toServiceManifest),
     routes: offered,

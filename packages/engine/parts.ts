@@ -13,6 +13,7 @@ import { createAggregate } from './aggregates/create.ts';
 import { createStateRoute, createCommandRoute } from './aggregates/routes.ts';
 import { consumeCommands } from './commands/consume.ts';
 import { createDispatcher } from './commands/dispatcher.ts';
+import { createOwnRoute } from './own-routes/create.ts';
 import { readOwnEvent } from './programs/messages.ts';
 import { openRemote } from './programs/open.ts';
 import { createAnswerRoute } from './questions/answer.ts';
@@ -29,6 +30,7 @@ export const partsEngine = {
   createAggregate,
   createStateRoute,
   createCommandRoute,
+  createOwnRoute,
   createWorker,
   createReaction,
   createWebhook,

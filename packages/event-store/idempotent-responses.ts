@@ -3,7 +3,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { IdempotencyKey, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { answersRequest, type RecoveredWrite } from './key-digest.ts';
-import type { EventStore, StoredResponse, Version } from './port.ts';
+import { storeErrors, type EventStore, type StoredResponse, type Version } from './port.ts';
 
 /** What a request wrote to its first stream, as it was recovered from the log. */
 export interface RecoveredRequest {
@@ -64,6 +64,12 @@ export class IdempotentResponses {
         throw error;
       }
     });
+  }
+
+  /** Throws if the key has a response. Within `work`, that makes `respondOnce` return this response. */
+  async checkUnused({ scope, key, alias }: IdempotencyKey): Promise<void> {
+    for (const each of alias === undefined ? [key] : [alias, key])
+      if (await this.#store.findResponse(scope, each)) throw storeErrors.error('key-used');
   }
 
   async #findResponse(

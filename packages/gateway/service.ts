@@ -5,6 +5,7 @@ import { DEFAULT_BODY_LIMIT, type BodyRules } from '@tradewind/chassis/http/body
 import { authorize } from '@tradewind/chassis/http/caller.ts';
 import type { HttpClient, HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { endToEndHeaders } from '@tradewind/chassis/http/end-to-end.ts';
+import { hasKey } from '@tradewind/chassis/http/idempotency.ts';
 import { applyPreconditions } from '@tradewind/chassis/http/preconditions.ts';
 import type { Handler, RawRequest, RawResponse, RoutedRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
@@ -20,6 +21,7 @@ import { createAdmission } from './http/admission.ts';
 import { warnOfOmission, watchOmissions } from './http/all-tenants.ts';
 import { describeCalls } from './http/calls.ts';
 import { clientNetwork, createClientAddress } from './http/client-address.ts';
+import { withErrorShape } from './http/error-shape.ts';
 import { toServiceHeaders } from './http/headers.ts';
 import { isLogRoute, LogReaders } from './http/log-readers.ts';
 import { createLoggedSend } from './http/logged-send.ts';
@@ -29,7 +31,7 @@ import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-pref
 import { ReadWaits } from './http/read-waits.ts';
 import { createReadinessCheck } from './http/readiness.ts';
 import { RequestsInFlight } from './http/requests-in-flight.ts';
-import { createChangingRouter, isServiceRoute } from './http/routing.ts';
+import { createChangingRouter, hasOwnShape, isServiceRoute } from './http/routing.ts';
 import { partyOf, type Party } from './http/shares.ts';
 import { createStartLines, type StartLimits } from './http/starts.ts';
 import { WebhookRefusals } from './http/webhook-refusals.ts';
@@ -169,12 +171,15 @@ export function gateway(
     const match = router().find('POST', splitTarget(path).path);
     return match.type === 'found' && isServiceRoute(match.entry) ? match.entry.webhook : undefined;
   });
+  const handler = createBaseHandler({ name: 'gateway', problems: {} }, runtime, route, refusals.noteResponse);
 
   return {
     name: 'gateway',
     routes: [],
     problems: {},
-    handler: createBaseHandler({ name: 'gateway', problems: {} }, runtime, route, refusals.noteResponse),
+    handler: withErrorShape(handler, manifest.errors, (raw) =>
+      hasOwnShape(router().find(raw.method, splitTarget(raw.path).path)),
+    ),
     bodies: {
       limitOf: (request) => router().limitOf(request),
       unfinishedBytes,
@@ -299,13 +304,14 @@ function toClientResponse(
  * outcome is not left unknown.
  */
 function toServiceRequest(
-  { service, idempotent, priority }: PublicRoute,
+  entry: PublicRoute,
   { method, path, body, signal }: RawRequest,
   { headers, deadline, client }: Required<Pick<HttpRequest, 'headers' | 'deadline' | 'client'>>,
 ): HttpRequest {
+  const { service, priority } = entry;
   const request: HttpRequest = { service, method, path, headers, deadline, client, acceptsRest: true };
   if (priority !== undefined) request.priority = priority;
-  if (idempotent) request.repeatable = true;
+  if (hasKey(entry, headers)) request.repeatable = true;
   if (body.length) request.body = body;
   if (signal && (method === 'GET' || method === 'HEAD')) request.signal = signal;
   return request;

@@ -68,8 +68,8 @@ export type StoreRow =
   | { type: 'unsent'; message: Envelope }
   | { type: 'level'; level: Level }
   | { type: 'timer'; id: string }
-  /** A 2xx response that is stored under an idempotency key. */
-  | ({ type: 'response' } & Pick<StoredResponse, 'status' | 'body' | 'at'>);
+  /** A 2xx response that is stored under an idempotency key. `after` is the token of its write, if a header has that. */
+  | ({ type: 'response'; after?: string | null | undefined } & Pick<StoredResponse, 'status' | 'body' | 'at'>);
 
 /** Data outside of the event stores and the log, such as tables of your own, with a way to read it in each topology. */
 export interface OwnSource<Reader> {

@@ -111,6 +111,8 @@ export type ContractOf<S extends string, C, E, Q extends Record<string, Question
     readonly questions: Questions<Q>;
   };
 
+const SERVICE = Symbol.for('tradewind.service');
+
 const KINDS: KnownOptions<Omit<Contract, 'service' | 'warnings'>> = {
   commands: 'plain',
   events: 'plain',
@@ -203,7 +205,13 @@ function toCommand(service: string, name: string, spec: MessageSpec): CommandTyp
   const { exchange = commandExchange, routingKey, formerly = name } = detailsOf(spec);
   const message = toMessage(service, name, spec);
   const queue = `${service}.${kebabCase(formerly)}`;
-  return Object.assign(message, { kind: 'command' as const, exchange, queue, routingKey });
+  const make = (data: unknown) => Object.defineProperty(message(data), SERVICE, { value: service });
+  return Object.assign(make, message, { kind: 'command' as const, exchange, queue, routingKey });
+}
+
+/** Returns the service whose contract has made a command, since two services may have commands of the same name. */
+export function serviceOfCommand(command: unknown): string | undefined {
+  return (command as { [SERVICE]?: string } | null | undefined)?.[SERVICE];
 }
 
 function toQuestion(service: string, name: string, spec: QuestionSpec): QuestionType {

@@ -127,7 +127,8 @@ export class RetryingClient {
       method,
       headers: {
         authorization: `Bearer ${await this.#options.token()}`,
-        ...(accept === undefined ? {} : { accept }),
+        // A client that names the type of problems gets them as they are, whatever shape a system gives its errors.
+        accept: accept ?? '*/*, application/problem+json',
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         ...(key === undefined ? {} : { 'idempotency-key': key }),
       },

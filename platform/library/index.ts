@@ -35,6 +35,7 @@ export { projection } from '@tradewind/tables/projection/projection.ts';
 export { query } from '@tradewind/tables/query/query.ts';
 export { post } from '@tradewind/declaration/routes/post.ts';
 export { get } from '@tradewind/declaration/routes/route.ts';
+export { route } from '@tradewind/declaration/routes/own-route.ts';
 export { webhook } from '@tradewind/declaration/webhooks/webhook.ts';
 export { source } from '@tradewind/declaration/sources/source.ts';
 export { remote } from '@tradewind/declaration/programs/remote.ts';

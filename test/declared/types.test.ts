@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { manifestOf } from '@tradewind/engine/manifest.ts';
@@ -8,7 +8,7 @@ import ts from 'typescript';
 // The files are checked against the types that the package ships, with the options that docs/reference/declaration.md gives.
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const HEAD = `import { createClient } from 'tradewind/client';
-import { aggregate, contract, get, id, invariant, part, post, Refusal, saga, service, system, versions, view, webhook, worker, z } from 'tradewind';\n`;
+import { aggregate, contract, get, id, invariant, part, post, Refusal, route, saga, service, system, versions, view, webhook, worker, z } from 'tradewind';\n`;
 
 /** Writes a system in which each of `count` things has its own id field, five messages, and every kind of part. */
 function largeSystem(count: number): string {
@@ -64,7 +64,38 @@ const API = `${SHED}
 `;
 const callWith = (call: string) => `${API}\n${call}; // mistake`;
 
+const OWN = `${SHED}
+  const ages = view('ages', { from: [shed], row: rider, key: 'riderId', on: { Joined: (_, data) => data } });
+  const trip = saga(shed, 'trip', { input: bike, id: 'bikeId' }).wait('1s');
+  const joining = route('PUT', '/riders/{riderId}/{age}', { uses: [riders, bikes, ages, trip], params: z.object({ age: z.int() }),
+    body: z.object({ isNew: z.boolean() }), answers: { 200: z.object({ rides: z.int() }), 204: null },
+    write: async ({ params, body }, { use }) => (body.isNew || (await use(ages).get(params.riderId))?.age ? shed.Join(params) : undefined),
+    answer: (written) => (written ? { status: 200, body: { rides: written.state + written.events.length } } : { status: 204 }) });
+  const starting = route('POST', '/trips', { uses: [trip], answers: { 201: z.string() },
+    write: (_, { newId }) => ({ start: trip, input: { bikeId: newId() } }), answer: ({ id }) => ({ status: 201, body: id }),
+    read: async (_, { use, written }) => ({ status: 201, body: (await use(trip).load(written.id))?.input.bikeId ?? '' }) });
+  const kinds = z.object({ kind: z.enum(['a', 'b']), tags: z.array(z.object({ of: z.enum(['x']) })) });
+  const literal = route('POST', '/kinds', { uses: [bikes], answers: { 200: kinds, 202: kinds }, write: () => shed.Lend({ bikeId: 'b' }),
+    answer: () => ({ status: 202, body: { kind: 'a', tags: [] } }),
+    async read({ caller }) { if (caller.id) return { status: 200, body: { kind: 'b', tags: [{ of: 'x' }] } }; return { status: 202, body: { kind: 'a', tags: [] } }; } });
+  const own = service(shed, [joining, starting, literal]);
+  const api = createClient<typeof own>({ url: '' });
+`;
+const routeWith = (options: string) =>
+  `${SHED} route('POST', '/riders', { uses: [riders], body: rider, answers: { 200: z.object({ age: z.int() }) },\n${options} // mistake\n});`;
+const JOIN = 'write: ({ body }) => shed.Join(body),';
+
+/** The service of the manual's page on routes, without its imports. */
+const TODOS = /^const fields.*?^]\);$/ms.exec(readFileSync(path.join(ROOT, 'docs/build/routes.md'), 'utf8'))![0];
+
 const RUNNING: Record<string, string> = {
+  "the manual's routes": `${TODOS.replace('export default', 'const own =')} export default system('todos', { services: [own] });`,
+  'routes of their own shape, and their client': `${OWN}
+    export async function use(): Promise<number> {
+      const answer = await api.request('PUT', '/riders/{riderId}/{age}', { params: { riderId: 'a', age: 7 }, body: { isNew: true } });
+      return answer.status === 200 ? answer.body.rides : (await api.request('POST', '/trips')).body.length;
+    }
+    export default system('shed', { services: [own] });`,
   'a client of two services': `${API}
     export async function use(): Promise<number[]> {
       const { id, outcome } = await api.post('/trips', { age: 7, km: '12' }, { waitSeconds: 5 });
@@ -161,6 +192,23 @@ const hookWith = (options: string) =>
 
 /** Each mistake, with what its one error must say. The error must be on the line that is marked. */
 const MISTAKES: Record<string, [source: string, says: string]> = {
+  'a status that a route does not list': [
+    routeWith(`${JOIN} answer: () => ({ status: 201, body: { age: 1 } })`),
+    `'201' is not assignable`,
+  ],
+  'an answer without a field of its schema': [
+    routeWith(`${JOIN} answer: () => ({ status: 200, body: {} })`),
+    `'age' is missing`,
+  ],
+  'a lookup of a part that a route does not use': [
+    routeWith(`read: (_, { use }) => (use(bikes), { status: 200, body: { age: 1 } })`),
+    'is not assignable to parameter',
+  ],
+  'a command that no aggregate of a route decides': [routeWith(`write: () => shed.Lend({ bikeId: 'b' })`), `"Lend"`],
+  'a request without the body of its route': [
+    `${OWN}\napi.request('PUT', '/riders/{riderId}/{age}', { params: { riderId: 'a', age: 7 } }); // mistake`,
+    `'body' is missing`,
+  ],
   'a path that no service has': [callWith(`api.get('/rider')`), `'"/rider"' is not assignable`],
   'a write to a path that is only read': [
     callWith(`api.post('/ages/{age}', { age: 1 })`),

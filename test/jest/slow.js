@@ -40,6 +40,7 @@ export const SLOW = [
   'test/planted-bugs/',
   'test/recovery',
   'test/retention/',
+  'test/routes/seeds',
   'test/tables/given',
   'test/tables/planted',
   'test/tables/rolled-back',

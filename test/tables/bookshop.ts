@@ -8,6 +8,7 @@ import {
   projection,
   query,
   Refusal,
+  route,
   saga,
   service,
   system,
@@ -165,6 +166,16 @@ export function bookshop({
       get('/my-accounts', list, { owner: 'readerId' }),
       get('/accounts/{readerId}', one, { owner: 'readerId' }),
       get('/invoices', invoices),
+      route('GET', '/statements/{readerId}', {
+        owner: 'readerId',
+        uses: [one, list],
+        query: z.object({ withList: z.boolean().default(false) }),
+        answers: { 200: z.object({ cents: z.int().optional(), listed: z.int().optional() }) },
+        read: async ({ params, query: { withList } }, { use }) => ({
+          status: 200,
+          body: { cents: (await use(one)(params))?.cents, listed: withList ? (await use(list)({})).length : undefined },
+        }),
+      }),
       ...(report
         ? [
             get(

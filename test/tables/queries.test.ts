@@ -45,6 +45,19 @@ test('a single query gets a parameter `limit` of its own', async () => {
   expect((await shop.send('GET /accounts/a?limit=0')).body).toMatchObject({ code: 'row-unknown' });
 });
 
+test('a route of its own shape runs queries for its tenant and its owner, after the writes that it is given', async () => {
+  const west = { operator: 'olga', tenant: 'west' };
+  const { after } = (await shop.send('POST /purchases', { readerId: 'w', cents: 7 }, west)).body;
+  expect((await shop.send(`GET /statements/w?withList=true&after=${after}`, undefined, west)).body).toEqual({
+    cents: 7,
+    listed: 1,
+  });
+  const asAda = (target: string) => shop.send(`GET /statements/${target}`, undefined, ADA);
+  expect([(await asAda('a')).body, (await asAda('b')).body]).toEqual([{ cents: 10 }, {}]);
+  // The list forgets to filter by its owner.
+  expect((await asAda('a?withList=true')).status).toBe(500);
+});
+
 test('a read with `after` shows that write', async () => {
   const south = { operator: 'olga', tenant: 'south' };
   for (let cents = 1; cents <= 5; cents += 1) {

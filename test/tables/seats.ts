@@ -69,6 +69,8 @@ export function seating({ listsBell, deadline, timeout = '2s', afterTake, onRing
 }
 
 const visits = workload({
+  // The step for a taken seat fails on purpose, and uses up its attempts if a fault delays the saga's timeout.
+  ignore: ['no-dead-letters'],
   visits: {
     async guest({ id: jobId, post, random }) {
       await post('/jobs', { jobId, seat: random.pick([jobId, jobId, 'taken', 'best']) });

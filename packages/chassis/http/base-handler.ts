@@ -26,8 +26,14 @@ export function createBaseHandler(
 ): Handler {
   const requestCame = createRequestMetrics(metrics, name);
 
-  const problemOf = (error: unknown, raw: RawRequest, about: RequestFields): RawResponse => {
-    const { response, unexpected } = mapErrorToProblem(error, problems, about.requestId);
+  const problemOf = (
+    error: unknown,
+    raw: RawRequest,
+    about: RequestFields,
+    operation: RoutedRequest['operation'],
+  ): RawResponse => {
+    const kinds = operation?.ownProblems ? { ...problems, ...operation.ownProblems } : problems;
+    const { response, unexpected } = mapErrorToProblem(error, kinds, about.requestId);
     if (unexpected)
       logger.error(
         { err: withoutTexts(error, privateTextsOf(raw)), ...describeRequest(about) },
@@ -57,7 +63,7 @@ export function createBaseHandler(
     try {
       answer = await respond(trace, begun);
     } catch (error) {
-      answer = problemOf(error, raw, { ...trace, correlationId });
+      answer = problemOf(error, raw, { ...trace, correlationId }, operation);
     }
     span.end(answer.status);
     const { path: template, method } = operation ?? NO_OPERATION;

@@ -13,6 +13,14 @@ const QUOTED_KEY = /^"((?:[\x20\x21\x23-\x5b\x5d-\x7e]|\\["\\]){1,128})"(?:; *[a
 
 export { DEFAULT_KEYS_KEPT } from './keys-kept.ts';
 
+/** Whether a request counts as one with an idempotency key, which may be sent again. */
+export function hasKey(
+  { idempotent, keyOptional }: Pick<Route, 'idempotent' | 'keyOptional'>,
+  headers: Record<string, string>,
+): boolean {
+  return idempotent === true || (keyOptional === true && headers['idempotency-key'] !== undefined);
+}
+
 /**
  * Reads a request's idempotency key, with its scope (caller and operation) and a fingerprint of method, path and body.
  * The order of the body's fields does not matter.
@@ -27,7 +35,11 @@ export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest
     );
   const content = `${raw.method} ${raw.path}\n${canonicalJson(body)}`;
   const fingerprint = createHash('sha256').update(content).digest('base64url');
-  return { scope: `${identityOf(caller) ?? 'anonymous'} ${route.operationId}`, ...spellings, fingerprint };
+  return {
+    scope: `${identityOf(caller) ?? 'anonymous'} ${route.keyScope ?? route.operationId}`,
+    ...spellings,
+    fingerprint,
+  };
 }
 
 function parseKey(header: string): Pick<IdempotencyKey, 'key' | 'alias'> | undefined {

@@ -1,7 +1,7 @@
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { toNativeSignal } from '../light-signal.ts';
 import { authorize, decodeCaller } from './caller.ts';
-import { readIdempotencyKey } from './idempotency.ts';
+import { hasKey, readIdempotencyKey } from './idempotency.ts';
 import { validate, requestInvalid } from './validation.ts';
 import { checkStorable, parseJson } from './json.ts';
 import { readVersionCheck } from './preconditions.ts';
@@ -9,6 +9,10 @@ import { Problem } from './problem.ts';
 import type { RawRequest } from './raw.ts';
 import type { RouteRequest, RouteResponse, Route } from './route.ts';
 import type { TraceContext } from './trace-context.ts';
+
+const JSON_ALONE = /^application\/json$/;
+/** Also matches types such as `application/merge-patch+json`. */
+const ANY_JSON = /^application\/([\w.-]+\+)?json$/;
 
 /** The context of a request once its route has been found. */
 export interface Invocation {
@@ -44,8 +48,8 @@ export async function invoke(
   if (deadline <= now)
     throw new Problem('deadline-exceeded', 'The deadline had passed when the request arrived; nothing was done.');
   checkStorable(params, 'path');
-  const json = route.body ? parseBody(raw) : undefined;
-  const idempotency = route.idempotent ? { idempotency: readIdempotencyKey(route, caller, raw, json) } : {};
+  const json = route.body ? parseBody(raw, route) : undefined;
+  const idempotency = hasKey(route, raw.headers) ? { idempotency: readIdempotencyKey(route, caller, raw, json) } : {};
   return call(route, {
     params: route.params ? validate(route.params, params, 'path') : params,
     query: route.query ? validate(route.query, parseQuery(query), 'query') : {},
@@ -103,13 +107,13 @@ function parseQuery(text: string): Record<string, string | string[]> {
 }
 
 /** Parses the JSON body; undefined if there is none. The schema decides whether one is required. */
-function parseBody({ headers, body }: RawRequest): unknown {
+function parseBody({ headers, body }: RawRequest, { ownShape }: Route): unknown {
   if (body.length === 0) return undefined;
   if ((headers['content-encoding'] ?? 'identity').toLowerCase() !== 'identity')
     throw unsupported({ 'accept-encoding': 'identity' });
   const [type = '', ...parameters] = (headers['content-type'] ?? '').toLowerCase().split(';');
   const charset = parameters.map((part) => /^\s*charset="?([^"]*)"?\s*$/.exec(part)?.[1]).find(Boolean) ?? 'utf-8';
-  if (type.trim() !== 'application/json' || !['utf-8', 'utf8'].includes(charset))
+  if (!(ownShape ? ANY_JSON : JSON_ALONE).test(type.trim()) || !['utf-8', 'utf8'].includes(charset))
     throw unsupported({ accept: 'application/json' });
   return parseJson(body);
 }

@@ -17,11 +17,11 @@ import type { ResponseSpec, Route } from './route.ts';
 
 type DescribedService = Pick<Service, 'routes' | 'problems' | 'keysKept'>;
 
-function describeIdempotencyKey(kept = DEFAULT_KEYS_KEPT): Parameter {
+function describeIdempotencyKey(required: boolean, kept = DEFAULT_KEYS_KEPT): Parameter {
   return {
     name: 'Idempotency-Key',
     in: 'header',
-    required: true,
+    required,
     description: `One key per intended effect; \`k\` and \`"k"\` are the same key. For ${kept}, the same request under the same key gets the first answer again. After that it has a second effect.`,
     schema: { type: 'string', minLength: 1, maxLength: 128, pattern: '^[!-~]+$' },
   };
@@ -50,7 +50,7 @@ export function generateOpenApi(service: DescribedService, info: OpenApiInfo): O
 }
 
 function describeOperation(route: Route, { problems, keysKept }: DescribedService, components: Components): Operation {
-  const { operationId, summary, tag, audience, roles, body, rawBody } = route;
+  const { operationId, summary, tag, audience, body, rawBody } = route;
   return {
     operationId,
     summary,
@@ -60,10 +60,7 @@ function describeOperation(route: Route, { problems, keysKept }: DescribedServic
       'x-id-field': route.idField,
       ...(route.impliesId && { 'x-implies-id': true }),
     }),
-    security: [
-      ...(roles.length === 0 || roles.includes('anonymous') ? [{}] : []),
-      ...(roles.length ? [{ bearer: [] }] : []),
-    ],
+    security: describeSecurity(route),
     parameters: describeParameters(route, components, keysKept),
     ...(body
       ? {
@@ -78,6 +75,13 @@ function describeOperation(route: Route, { problems, keysKept }: DescribedServic
   };
 }
 
+function describeSecurity({ roles, takesToken }: Route): Operation['security'] {
+  return [
+    ...(roles.length === 0 || roles.includes('anonymous') ? [{}] : []),
+    ...(roles.length > 0 || takesToken ? [{ bearer: [] }] : []),
+  ];
+}
+
 function describeParameters(route: Route, components: Components, keysKept: string | undefined): Parameter[] {
   const names = [...route.path.matchAll(/\{(\w+\+?)\}/g)].map((found) => found[1] ?? '');
   const known = route.params ? propertiesOf(route.params, components).properties : {};
@@ -89,15 +93,22 @@ function describeParameters(route: Route, components: Components, keysKept: stri
       ...splitDescription(known[name] ?? { type: 'string' }),
     })),
     ...(route.query ? describeQuery(route.query, components) : []),
-    ...(route.headers ?? []).map((name): Parameter => ({
-      name,
-      in: 'header',
-      required: true,
-      schema: { type: 'string' },
-    })),
-    ...(route.idempotent ? [describeIdempotencyKey(keysKept)] : []),
+    ...describeHeaders(route, keysKept),
     ...conditionParameters(route),
     ...(route.live ? [lastEventId] : []),
+  ];
+}
+
+function describeHeaders(route: Route, keysKept: string | undefined): Parameter[] {
+  const { headers = [], optionalHeaders = [], idempotent = false, keyOptional } = route;
+  return [
+    ...[...headers, ...optionalHeaders].map((name): Parameter => ({
+      name,
+      in: 'header',
+      required: headers.includes(name),
+      schema: { type: 'string' },
+    })),
+    ...(idempotent || keyOptional ? [describeIdempotencyKey(idempotent, keysKept)] : []),
   ];
 }
 

@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import type { ProblemKinds } from './problem.ts';
 import type { TraceContext } from './trace-context.ts';
 
 /** A request and its response as bytes and headers: the interface between handlers and sockets or the simulation. */
@@ -37,7 +38,7 @@ export interface RawResponse {
 
 /** The result of routing a request: the function that answers it, and the matched operation, if any. */
 export interface RoutedRequest {
-  operation?: { method: string; path: string };
+  operation?: { method: string; path: string; ownProblems?: ProblemKinds };
   /** The correlation id from the request's path, if it has one. */
   correlationId?: string | undefined;
   /**

@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream';
 import type { z } from 'zod';
 import type { VersionCheck } from './preconditions.ts';
+import type { ProblemKinds } from './problem.ts';
 import type { RawRequest } from './raw.ts';
 
 /**
@@ -42,7 +43,7 @@ export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown>
   tenant?: string;
   /** The time at which the caller stops waiting, in epoch milliseconds. */
   deadline: number;
-  /** Set on routes with `idempotent: true`: key, scope and fingerprint of the request. */
+  /** Set on routes that take an `Idempotency-Key`, if the request has one: key, scope and fingerprint of the request. */
   idempotency?: IdempotencyKey;
   /**
    * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version of
@@ -99,6 +100,8 @@ export interface Route<
   /** The path in OpenAPI syntax, such as `/orders/{orderId}`. */
   path: string;
   operationId: string;
+  /** The name under which idempotency keys are stored, if that is not `operationId`. */
+  keyScope?: string | undefined;
   summary: string;
   tag: string;
   /** `internal` routes are not offered by the gateway. */
@@ -112,10 +115,14 @@ export interface Route<
   tenanted?: boolean | 'by-content';
   /** Makes the gateway require a token even though `roles` is empty. */
   needsToken?: boolean;
+  /** Tells OpenAPI that a route without `roles` also answers by the caller's token, if there is one. */
+  takesToken?: boolean | undefined;
   /** The route's priority for load shedding: the gateway refuses lower priorities first. Default 0. */
   priority?: number;
   /** Whether the route requires an `Idempotency-Key` header. */
   idempotent?: boolean;
+  /** Whether the route takes that header without requiring it. The gateway repeats only the requests that have it. */
+  keyOptional?: boolean;
   /**
    * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
    */
@@ -126,6 +133,8 @@ export interface Route<
   rawBody?: string;
   /** Headers that a request must have, and that the gateway forwards besides its usual ones. `handle` checks them. */
   headers?: readonly string[];
+  /** Further headers that the gateway forwards, and that a request may lack. */
+  optionalHeaders?: readonly string[];
   /** The largest body that the route takes, in bytes. Default 100 KB. */
   bodyLimit?: number;
   /** The field of the body or the path that names the thing which the route changes. */
@@ -142,6 +151,10 @@ export interface Route<
   responses: Record<number, ResponseSpec>;
   /** The codes of the route's own problems. The general ones are added. */
   problems: string[];
+  /** The kinds of problems that hold for this route alone. They go before those of its service, and the general ones. */
+  ownProblems?: ProblemKinds;
+  /** Whether the user has chosen the route's whole shape. Its errors then have the shape that the system declares, if any. */
+  ownShape?: boolean;
   handle(request: RouteRequest<z.infer<P>, z.infer<Q>, z.infer<B>>): Promise<RouteResponse>;
 }
 

@@ -45,6 +45,8 @@ export interface RunningAggregate {
   readonly actsOutside: false;
   /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
   load(id: string): Promise<VersionedState<unknown>>;
+  /** Finds the id of the current tenant's aggregate that has a value of `unique`. */
+  findId(field: string, value: unknown): Promise<string | undefined>;
   inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
   execute(command: Named, context: ExecutionContext): Promise<AggregateExecution>;
   executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;

@@ -2,11 +2,10 @@ import { serveInMemory } from '@tradewind/chassis/http/express/serve-in-memory.t
 import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import { pascalCase } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { RequestHandler } from 'express';
 import { NEEDS, type Needs, type Part, type PartContext } from '../part.ts';
-import { toRouteSpec, type RouteOptions } from '../routes/route.ts';
+import { operationIdOf, toRouteSpec, type RouteOptions } from '../routes/route.ts';
 
 export { callerOf } from '@tradewind/chassis/http/express/serve-in-memory.ts';
 
@@ -66,7 +65,8 @@ export function router(path: string, create: CreateRouter, options: RouterOption
       const toRoute = (method: Route['method'], template: string): Route => ({
         method,
         path: template,
-        operationId: method.toLowerCase() + pascalCase(template.replace('{', 'by-')),
+        operationId: operationIdOf(method, template),
+        takesToken: true,
         summary,
         tag: context.contract.service,
         audience: 'public',

@@ -4,11 +4,13 @@ import type { RouteSpec } from './route.ts';
 
 /** Builds the fields of a route definition that all declared routes share. */
 export function describeRoute({ contract }: PartContext, route: RouteSpec, summary: string) {
-  const { path, operationId, roles, tenanted = false, bodyLimit } = route;
+  const { path, operationId, keyScope, takesToken, roles, tenanted = false, bodyLimit } = route;
   const tag = pascalCase(contract.service);
   return {
     path,
     operationId,
+    keyScope,
+    takesToken,
     roles,
     tenanted,
     tag,

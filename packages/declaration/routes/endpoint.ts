@@ -21,8 +21,15 @@ export type Offering<Name extends string, Path extends string, Target, Owner, Fi
   ? unknown
   : { readonly [Key in `${Name} ${Path}`]?: Endpoint<Target, Owner, Fields> };
 
+/** The phantom field of a route of `route(…)`, named like `route PUT /rooms/{number}`. */
+export type OwnOffering<Method extends string, Path extends string, Shapes> = string extends Path
+  ? unknown
+  : { readonly [Key in `route ${Method} ${Path}`]?: Shapes };
+
 /** The names of the phantom fields in a union of routes or services. */
-export type EndpointName<Of> = Of extends unknown ? Extract<keyof Of, `${'GET' | 'POST'} /${string}`> : never;
+export type EndpointName<Of> = Of extends unknown
+  ? Extract<keyof Of, `${'GET' | 'POST'} /${string}` | `route ${string}`>
+  : never;
 
 export type EndpointOf<Of, Name> = Of extends unknown ? (Name extends keyof Of ? NonNullable<Of[Name]> : never) : never;
 

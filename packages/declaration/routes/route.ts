@@ -81,9 +81,20 @@ export function declareRoute(
   const { roles, takes, shows } = options;
   for (const [option, list = []] of Object.entries({ roles, takes, shows }))
     if (!Array.isArray(list)) refuseDeclaration(`the option ${option} of ${subject} must be a list`);
-  const route = toTenantedSpec(verb, path, options);
+  const spec = toTenantedSpec(verb, path, options);
+  const route = {
+    ...spec,
+    operationId: operationIdOf(verb, path),
+    keyScope: spec.operationId,
+    takesToken: true as const,
+  };
   if (verb === 'get') refuseFieldOptions(route, ['takes', 'fixed'], 'it has no body');
   return withWarnings(toPart(route), doubts);
+}
+
+/** Makes the id of a user's operation, such as `getRoomsByRoomId`. The runtime's own routes keep their released ids, which have a slash. */
+export function operationIdOf(method: string, path: string): string {
+  return method.toLowerCase() + pascalCase(path.slice(1).replaceAll('{', 'by-'));
 }
 
 /** Refuses options that a kind of route could not keep. */

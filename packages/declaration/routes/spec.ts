@@ -56,6 +56,10 @@ export interface RouteSpec extends RuledOptions<never, never>, FieldOptions {
   /** Names of the path's parameters. */
   params: string[];
   operationId: string;
+  /** The name under which releases store the route's idempotency keys. */
+  keyScope?: string;
+  /** Set for a route that the user has declared. */
+  takesToken?: true;
   /** Whether the route runs for the tenant of each request. */
   tenanted?: boolean;
   roles: NonNullable<RouteOptions['roles']>;

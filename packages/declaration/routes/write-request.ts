@@ -101,7 +101,7 @@ export class WriteRequest {
 }
 
 /** A field that is no text, such as a number, is read from the text in the path. */
-function toPathSchema(field: z.ZodType): z.ZodType {
+export function toPathSchema(field: z.ZodType): z.ZodType {
   const { type } = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
   return type === 'string' ? field : fromText(field);
 }

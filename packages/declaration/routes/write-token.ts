@@ -1,6 +1,9 @@
 /** The most tokens that the `after` of one read may list, separated by commas. */
 export const MAX_AWAITED_WRITES = 20;
 
+/** The response header in which a route of `route(…)` gives the token of its write. */
+export const AFTER_HEADER = 'tradewind-after';
+
 /** Identifies a write by the stream version that it produced. A view can wait for it, which gives read-your-writes. */
 export interface Write {
   service: string;

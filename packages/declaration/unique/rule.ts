@@ -132,7 +132,8 @@ export function computableValuesOf(rules: UniqueRules, state: unknown): ByField 
   return Object.fromEntries(entries);
 }
 
-function toText(value: unknown): string | undefined {
+/** Returns the text under which a value is reserved; undefined if it counts as no value. */
+export function toText(value: unknown): string | undefined {
   const parts: unknown[] = Array.isArray(value) ? value : [value];
   const isAbsent = parts.some((part) => part === undefined || part === null) || parts.every((part) => part === '');
   return isAbsent || value === false ? undefined : JSON.stringify(parts.map(partToText));

@@ -23,7 +23,7 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
-import { scopedText } from '@tradewind/messages/tenant.ts';
+import { scopedId, scopedText, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { Delivered } from '../commands/delivered.ts';
 import type { Executor } from '../commands/executor.ts';
 import type { UniqueValues } from '../unique/unique-values.ts';
@@ -71,6 +71,14 @@ export class AggregateExecutor implements Executor, RunningAggregate {
   load(id: string): Promise<VersionedState<unknown>> {
     const scoped = scopedText(currentTenant(), String(id));
     return this.#states.loadOne(this.#streamOf(scoped), true);
+  }
+
+  async findId(field: string, value: unknown): Promise<string | undefined> {
+    const { name, unique = {} } = this.#rules;
+    if (!this.#unique || !Object.hasOwn(unique, field))
+      throw new TypeError(`the aggregate ${name} has no unique ${field}`);
+    const stream = await this.#unique.find(this.#streamOf(scopedId(currentTenant(), 'any')), field, value);
+    return stream && unscopedId(stream.slice(this.#streamOf('').length));
   }
 
   inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T> {

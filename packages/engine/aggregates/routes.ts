@@ -1,5 +1,5 @@
 import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
-import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type RouteRequest, type RouteResponse } from '@tradewind/chassis/http/route.ts';
 import type { PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
 import { ownedFieldsOf, type AggregatePart } from '@tradewind/declaration/routes/aggregate-routes.ts';
@@ -20,17 +20,16 @@ import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { dependOn, toLiveRoute } from '@tradewind/declaration/runtime/live/live-route.ts';
 import { STREAMS } from '@tradewind/declaration/runtime/live/protocol.ts';
 import { toShownState } from '@tradewind/declaration/state/snapshot.ts';
-import { commitStep } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse } from '@tradewind/event-store/port.ts';
-import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType, type Named } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
+import { aggregateUnknown, checkOwned, commitCommand } from './commit-command.ts';
 
 export const aggregateProblems: ProblemKinds = {
   'aggregate-unknown': {
@@ -68,8 +67,9 @@ export function createStateRoute(
       const { stream, version, state, hasExpired } = await context.use(aggregate).load(id);
       if (hasExpired) refuseExpired();
       dependOn(() => [stream]);
-      if (version === 0 || !isOwnedBy(caller, route, { ...asRecord(state), [idField]: id })) throw unknown(name);
-      if (!isAllowed(caller, route, state)) throw unknown(name);
+      if (version === 0 || !isOwnedBy(caller, route, { ...asRecord(state), [idField]: id }))
+        throw aggregateUnknown(name);
+      if (!isAllowed(caller, route, state)) throw aggregateUnknown(name);
       return { status: 200, body: { id, version, state: toShown(route, toShownState(state)) } };
     },
   });
@@ -123,38 +123,26 @@ interface CommandRequest {
   command: ReturnType<CommandType>;
 }
 
-async function decideAndAppend(
+function decideAndAppend(
   context: PartContext,
   { aggregate, route, request, id, command }: CommandRequest,
   keep: (response: RouteResponse) => StoredResponse,
 ): Promise<RouteResponse> {
-  const executor = context.use(aggregate);
-  const lineage = toLineage(id, request);
-  const checkRights = ({ version, state }: { version: number; state: unknown }): void => {
-    const owned = { ...asRecord(state), [aggregate.rules.id]: unscopedId(id) };
-    if (version > 0 && !isOwnedBy(request.caller, route, owned)) throw unknown(aggregate.rules.name);
-    checkAllowed(request.caller, route, command.data, state);
-  };
-  const attempt = async (): Promise<RouteResponse> => {
-    const { before, write, levels, events, refusal, committed } = await executor.execute(command, {
-      lineage,
-      fresh: true,
-    });
-    if (before) checkRights(before);
-    if (refusal || !write || !before) throw refusal ?? new Error('a command that is not refused has a write');
-    const after = encodeWrite({
-      ...before,
-      service: context.contract.service,
-      version: before.version + events.length,
-    });
-    const response = { status: 200, body: { id: unscopedId(id), after, events: toShownEvents(route, events) } };
-    const effects = { response: keep(response), ...(levels && { levels }) };
-    await commitStep(context, { store: context.store, writes: [write], effects, committed });
-    return response;
-  };
-  const response = await executor.inTurn(command, lineage, () => retryOnConflict(context.runtime, attempt));
-  if (response === 'already-handled') throw new Error('a request has no inbox row');
-  return response;
+  const { caller } = request;
+  return commitCommand(context, {
+    aggregate,
+    command,
+    lineage: toLineage(id, request),
+    check(before) {
+      checkOwned(aggregate, { caller, guard: route, id }, before);
+      checkAllowed(caller, route, command.data, before.state);
+    },
+    respond({ after: { stream, version }, events }) {
+      const after = encodeWrite({ service: context.contract.service, stream, version });
+      const response = { status: 200, body: { id: unscopedId(id), after, events: toShownEvents(route, events) } };
+      return { response, stored: keep(response) };
+    },
+  });
 }
 
 function remakeResponse({ contract }: PartContext, route: RouteSpec): RemakeResponse {
@@ -188,8 +176,4 @@ export function findAggregate({ parts }: PartContext, command: CommandType, take
     aggregates.find(({ commands }) => commands.some((each) => nameOf(each) === nameOf(command))) ??
     refuseDeclaration(`${taker} takes ${nameOf(command)}, which no aggregate of its service decides: use a saga`)
   );
-}
-
-function unknown(name: string): Problem {
-  return new Problem('aggregate-unknown', `There is no such ${name}.`);
 }

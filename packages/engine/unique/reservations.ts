@@ -42,6 +42,17 @@ export class Reservations {
     return holdingLevels.readAll(this.#context.store, streams);
   }
 
+  /** Finds a stream whose value of a field has this digest. */
+  async findHolder(field: string, digest: string): Promise<string | undefined> {
+    const { data } = await reservationLevels.read(this.#context.store, digest);
+    for (let at = 0; at < data.streams.length; at += RIVALS_AT_ONCE) {
+      const readings = await this.read(data.streams.slice(at, at + RIVALS_AT_ONCE));
+      const holder = readings.find(({ digests }) => digests[field] === digest);
+      if (holder) return holder.stream;
+    }
+    return undefined;
+  }
+
   /** Computes the values of aggregates from their events. Streams without events are left out. */
   async read(streams: string[]): Promise<Reading[]> {
     if (streams.length === 0) return [];

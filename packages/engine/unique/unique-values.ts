@@ -3,6 +3,7 @@ import type { PartContext } from '@tradewind/declaration/part.ts';
 import type { Review } from '@tradewind/declaration/recovery.ts';
 import {
   computableValuesOf,
+  toText,
   valuesOf,
   ValueTaken,
   type ByField,
@@ -49,6 +50,18 @@ export class UniqueValues {
     const taken = duplicates.find(({ field, streams }) => field in gained && streams.includes(stream));
     if (taken) throw new ValueTaken(this.#rules.name, taken.field);
     return levels;
+  }
+
+  /**
+   * Finds the stream that has a value. A reservation only says where to look, so the values of its streams are computed again.
+   * @param like any stream of the tenant to look in.
+   */
+  async find(like: string, field: string, value: unknown): Promise<string | undefined> {
+    const text = toText(value);
+    if (text === undefined) return undefined;
+    await this.#follower.ensureRecent();
+    const { [field]: digest = '' } = await this.#reservations.digests.of(like, { [field]: text });
+    return this.#reservations.findHolder(field, digest);
   }
 
   /** Reserves the values of the stored aggregates, and only then lets commands in. */

@@ -22,6 +22,8 @@ const announcement = z.object({
       service: z.string().regex(/^[a-z][a-z0-9-]*$/),
       tokenOptional: z.boolean().exactOptional(),
       idempotent: z.boolean().exactOptional(),
+      keyOptional: z.boolean().exactOptional(),
+      ownShape: z.boolean().exactOptional(),
       priority: z.number().exactOptional(),
       headers: z.array(z.string()).exactOptional(),
       bodyLimit: z.int().positive().max(MAX_BODY_LIMIT).exactOptional(),

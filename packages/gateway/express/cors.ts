@@ -11,6 +11,7 @@ const EXPOSED_HEADERS = [
   'RateLimit-Policy',
   'Retry-After',
   'Traceparent',
+  'Tradewind-After',
   'WWW-Authenticate',
   'X-Request-Id',
 ];

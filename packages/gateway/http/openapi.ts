@@ -4,6 +4,7 @@ import type { JsonSchema, OpenApiDocument, Operation } from '@tradewind/chassis/
 import { describeProblems } from '@tradewind/chassis/http/openapi/problems.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Manifest, PublicRoute } from '@tradewind/engine/manifest.ts';
+import { describeShapedErrors } from './error-shape.ts';
 
 const FETCH_TIMEOUT_MS = 2_000;
 const CACHE_TTL_MS = 30_000;
@@ -12,7 +13,9 @@ const INCOMPLETE_CACHE_TTL_MS = 2_000;
 
 const REFERENCE = /"#\/components\/schemas\/([^"]+)"/g;
 
-export type PublicApi = Pick<Manifest, 'name' | 'title' | 'version' | 'description' | 'routes'>;
+const ABOUT_ERRORS = 'Errors are problem details (RFC 9457) with a stable `code`.';
+
+export type PublicApi = Pick<Manifest, 'name' | 'title' | 'version' | 'description' | 'routes' | 'errors'>;
 
 interface ServiceDocument {
   service: string;
@@ -93,14 +96,14 @@ async function fetchDocument(
 /** Merges the operations that are public and have a route in the gateway. */
 export function mergeDocuments(
   sources: ServiceDocument[],
-  { name, title = name, version = 'unversioned', description = '', routes }: PublicApi,
+  { name, title = name, version = 'unversioned', description = '', routes, errors }: PublicApi,
 ): OpenApiDocument {
   const merged: OpenApiDocument = {
     openapi: '3.1.0',
     info: {
       title,
       version,
-      description: `${description} Errors are problem details (RFC 9457) with a stable \`code\`.`.trimStart(),
+      description: errors ? description : `${description} ${ABOUT_ERRORS}`.trimStart(),
     },
     paths: {},
     components: { schemas: {}, securitySchemes: {} },
@@ -113,7 +116,7 @@ export function mergeDocuments(
       const [path, method] = [route.path, route.method.toLowerCase()];
       const operation = paths[path]?.[method];
       if (operation?.['x-audience'] === 'public')
-        merged.paths[path] = { ...merged.paths[path], [method]: withGatewaySecurity(operation, route) };
+        merged.paths[path] = { ...merged.paths[path], [method]: asOffered(operation, route, errors) };
     }
   }
   const tags = Object.values(merged.paths)
@@ -128,6 +131,11 @@ export function mergeDocuments(
     tags: [...new Set(tags)].map((tag) => ({ name: tag })),
     components: { ...merged.components, schemas: findReferencedSchemas(merged) },
   };
+}
+
+function asOffered(operation: Operation, route: PublicRoute, errors: PublicApi['errors']): Operation {
+  const secured = withGatewaySecurity(operation, route);
+  return errors && route.ownShape ? describeShapedErrors(secured, errors) : secured;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { bodyRulesOf, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
-import { createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
+import { createRouter, splitTarget, type RouteMatch } from '@tradewind/chassis/http/router.ts';
 import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
 import type { FoundRoute } from '../directory/route-directory.ts';
 import { createUpstreamRouter } from '../upstreams/routes.ts';
@@ -39,4 +39,9 @@ type RoutedOperation = FoundRoute | (typeof ownOperations)[number];
 
 export function isServiceRoute(entry: RoutedOperation): entry is FoundRoute {
   return 'service' in entry;
+}
+
+/** Whether the errors of a request get the system's shape: it has no route, or one of `route(…)`. */
+export function hasOwnShape(match: RouteMatch<RoutedOperation>): boolean {
+  return match.type !== 'found' || (isServiceRoute(match.entry) && match.entry.ownShape === true);
 }

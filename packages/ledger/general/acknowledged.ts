@@ -13,8 +13,8 @@ export function acknowledged(streams: Streams, context: AuditContext, judgesIds:
   const writes = context.keep<Write>('acknowledged writes');
   const ids = context.table<true>();
   const on: Handlers = {
-    response({ service, body, at }) {
-      const { after } = (body ?? {}) as { after?: unknown };
+    response({ service, body, after: ofHeader, at }) {
+      const { after = ofHeader } = (body ?? {}) as { after?: unknown };
       const write = typeof after === 'string' ? decodeWrite(after) : undefined;
       // A recent response may name a write in another service's store, which may have been read before that write.
       if (write?.version && (write.service === service || context.predatesCheck(at))) writes.set(String(after), write);

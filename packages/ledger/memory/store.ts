@@ -1,3 +1,4 @@
+import { AFTER_HEADER } from '@tradewind/declaration/routes/write-token.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import type { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import type { StoreProgress, StoreRow, StoreSource } from '../sources.ts';
@@ -29,8 +30,9 @@ export function memoryStore(kept: DurableState): StoreSource {
 
 function* unreadRows(kept: DurableState, progress: Partial<StoreProgress> = {}): Iterable<StoreRow> {
   const { from, responsesSince = -Infinity } = progress;
-  for (const { status, body, at } of kept.responses.values())
-    if (status >= 200 && status < 300 && at >= responsesSince) yield { type: 'response', status, body, at };
+  for (const { status, headers, body, at } of kept.responses.values())
+    if (status >= 200 && status < 300 && at >= responsesSince)
+      yield { type: 'response', status, body, after: headers[AFTER_HEADER], at };
   for (const { event } of from ? kept.eventsAfter(from.mark) : kept.events) yield { type: 'event', envelope: event };
 }
 

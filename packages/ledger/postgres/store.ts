@@ -1,3 +1,4 @@
+import { AFTER_HEADER } from '@tradewind/declaration/routes/write-token.ts';
 import { horizonLevel, type Horizon } from '@tradewind/event-store/horizon.ts';
 import type { Level } from '@tradewind/event-store/port.ts';
 import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
@@ -8,7 +9,7 @@ import { findHighWaterMark } from './high-water-mark.ts';
 import { firstRow, standardSnapshot, type Snapshot } from './snapshot.ts';
 
 const RESPONSES = `
-  select status, body, at::float8 as at from answers
+  select status, body, headers ->> '${AFTER_HEADER}' as after, at::float8 as at from answers
   where status between 200 and 299 and ($1::bigint is null or at >= $1)`;
 /**
  * Finds out whether the store has the tables `relay_position` and `levels`. They are missing until a process of this
@@ -55,7 +56,10 @@ export function postgresStore(url: string): StoreSource {
       const mark = Math.max(progress?.from?.mark ?? 0, (progress && (await findHighWaterMark(url))) ?? 0);
       yield* standardSnapshot(url, async function* (from): AsyncIterable<StoreRow> {
         const since = progress?.responsesSince ?? null;
-        for await (const response of from.rows<{ status: number; body: unknown; at: number }>(RESPONSES, [since]))
+        for await (const response of from.rows<{ status: number; body: unknown; after: string | null; at: number }>(
+          RESPONSES,
+          [since],
+        ))
           yield { type: 'response', ...response };
         yield* readEvents(from, mark, progress);
         yield* readRest(from, levels);

@@ -26,6 +26,8 @@ import { acceptOnce, startOnce } from './accept.ts';
 import { createStartCheck } from './check-start.ts';
 import { decidedResponse, toReplay, withOutcome } from './outcome.ts';
 
+type Guards = Pick<RouteSpec, 'owner' | 'allow'>;
+
 const progressSchema = z.strictObject({
   id: z.string(),
   status: z.enum(['running', 'completing', 'compensating', 'compensation-failed', 'ended']),
@@ -83,11 +85,7 @@ export function createCancelRoute(
     handle(request) {
       const key = requireIdempotencyKey(request);
       const id = scopedId(request.tenant, param.read(request.params));
-      const check = (state: SagaState): void => {
-        checkVisible(sagas, state, request.caller, route);
-        if (outcomeOf(state) === 'confirmed') throw new Problem('saga-confirmed', `This ${name} is confirmed.`);
-        if (isHeld(state)) throw new Problem('saga-confirmed', `This ${name} is done: only its parent can cancel it.`);
-      };
+      const check = (state: SagaState) => checkCancellable(sagas, state, request.caller, route);
       const cause = toLineage(id, request);
       return accept(key, id, (respond) => sagas.cancel(id, 'requested', { cause, check, respond }));
     },
@@ -112,21 +110,27 @@ export function createProgressRoute(context: PartContext, sagas: Sagas, route: R
       if (hasExpired) refuseExpired();
       dependOn(() => [stream]);
       checkVisible(sagas, state, caller, route);
-      const body = {
-        id,
-        status: state.status,
-        outcome: outcomeOf(state),
-        ...cancellationOf(state),
-        steps: stepsAt(state),
-        input: toShown(route, sagas.inputOf(state)),
-      };
-      return { status: 200, body };
+      const progress = toProgress(sagas, id, state);
+      return { status: 200, body: { ...progress, input: toShown(route, progress.input) } };
     },
   });
   return toLiveRoute(get, STREAMS);
 }
 
-function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: RouteSpec): void {
+export function toProgress(sagas: Sagas, id: string, state: SagaState) {
+  const [outcome, steps, input] = [outcomeOf(state), stepsAt(state), sagas.inputOf(state)];
+  return { id, status: state.status, outcome, ...cancellationOf(state), steps, input };
+}
+
+/** @throws Problem `saga-unknown` · `saga-confirmed` */
+export function checkCancellable(sagas: Sagas, state: SagaState, caller: Caller, route: Guards): void {
+  const { title: name } = sagas.definition;
+  checkVisible(sagas, state, caller, route);
+  if (outcomeOf(state) === 'confirmed') throw new Problem('saga-confirmed', `This ${name} is confirmed.`);
+  if (isHeld(state)) throw new Problem('saga-confirmed', `This ${name} is done: only its parent can cancel it.`);
+}
+
+function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: Guards): void {
   if (state.status === 'absent' || !isVisible(caller, route, sagas.inputOf(state)))
     throw new Problem('saga-unknown', `There is no such ${sagas.definition.title}.`);
 }

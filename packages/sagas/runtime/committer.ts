@@ -23,7 +23,7 @@ export interface InputOptions {
   /** Called with the saga as the store holds it now. It throws to refuse the input. */
   check?(saga: SagaState): void;
   /** Makes the response to store with the transition, from the version that the saga's stream gets. */
-  respond?(written: { stream: string; version: number }): StoredResponse;
+  respond?(written: { stream: string; version: number }): StoredResponse | undefined;
 }
 
 /** One input for a saga, with what is known of the request, message or timer that brought it. */

@@ -127,10 +127,10 @@ export class SagaTimers {
       const [step, kept] = [this.#commands.stepOf(pending.step), this.#findEntry(before, entry)];
       if (kept && !isExpired(kept, now, step.kind === 'command')) return { ...kept, dueAt: kept.dueAt ?? now };
       // A command that is sent again without an event keeps its attempt, so its timer counts the further ones.
-      const resent = kept && step.kind === 'command' ? { resent: (kept.resent ?? 0) + 1 } : undefined;
-      const attempt = pending.attempt + (resent?.resent ?? 0);
+      const resent = step.kind === 'command' ? countResends(kept) : 0;
+      const attempt = pending.attempt + resent;
       const forMs = timeoutOf(step, { ...pending, attempt }, saga.status, this.#answerTimes.timeoutOf([entry]));
-      return { ...entry, ...resent, dueAt: now + forMs, forMs };
+      return { ...entry, ...(resent > 0 && { resent }), dueAt: now + forMs, forMs };
     });
     const dueAt = Math.min(now + LONGEST_WAIT_MS, ...awaited.map((each) => each.dueAt));
     const since = firstAsked(awaited, before, now);
@@ -161,4 +161,9 @@ export class SagaTimers {
   #findEntry(data: TimerData | undefined, { commandId, attempt }: AwaitedStep): AwaitedStep | undefined {
     return data?.awaited?.find((each) => each.commandId === commandId && each.attempt === attempt);
   }
+}
+
+/** Counts the resends of a command with the one that is due now. It has had none if no timer has awaited it. */
+function countResends(kept: { resent?: number } | undefined): number {
+  return kept ? (kept.resent ?? 0) + 1 : 0;
 }

@@ -23,7 +23,7 @@ import { toMendInput, type Mending } from '../mending/to-input.ts';
 import { qualifiedName } from '../needs.ts';
 import { causeOf, SagaChanges, type Cause, type ChangeParts } from './changes.ts';
 import { SagaCommands } from './commands.ts';
-import { Committer, type InputOptions } from './committer.ts';
+import { Committer, type Handling, type InputOptions } from './committer.ts';
 import { Family, type Kin } from './family.ts';
 import { SagaInputs, type Addressed } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
@@ -222,15 +222,20 @@ export class Sagas implements Kin {
         // An event of the saga's own service may have started it in a shared commit, in this process or another.
         const begins = !this.#inputs.isOwnStart(envelope);
         if (begins || this.peek(id).version === 0) await this.#committer.handle(id, { cause, inbox, toInput, begins });
-      } else {
-        if ('step' in addressed.input) this.#answeredAt = Date.parse(envelope.time);
-        const { id, input, rivals } = addressed;
-        if (envelope.taken && 'isAnswer' in input) continue;
-        if (await this.#missesDeadline(id, rivals ?? [input], envelope)) continue;
-        const toInput = rivals ? (saga: SagaState) => this.#chooseStep(id, saga, rivals, envelope) : () => input;
-        await this.#committer.handleMessage(id, { cause, inbox, toInput, answerTo: envelope.causationid });
-      }
+      } else await this.#handleInput(addressed, envelope, { cause, inbox });
     }
+  }
+
+  async #handleInput(
+    { id, input, rivals }: Exclude<Addressed, { start: unknown }>,
+    envelope: Envelope & TakenAttribute,
+    handling: Pick<Handling, 'cause' | 'inbox'>,
+  ): Promise<void> {
+    if ('step' in input) this.#answeredAt = Date.parse(envelope.time);
+    if (envelope.taken && 'isAnswer' in input) return;
+    if (await this.#missesDeadline(id, rivals ?? [input], envelope)) return;
+    const toInput = rivals ? (saga: SagaState) => this.#chooseStep(id, saga, rivals, envelope) : () => input;
+    await this.#committer.handleMessage(id, { ...handling, toInput, answerTo: envelope.causationid });
   }
 
   /**
@@ -242,10 +247,11 @@ export class Sagas implements Kin {
     const steps = inputs.flatMap((each) => ('step' in each && this.#commands.findStep(each.step)) || []);
     const waits = inputs.some((each) => 'isAnswer' in each) ? [] : steps.filter(hasDeadline);
     const timer = waits.length > 0 ? await findTimer(store, this.definition, id) : undefined;
-    // The sender's clock may be ahead, so an event that is read before the deadline always counts.
     const deadline = timer && this.#timers.deadlineOf(timer);
-    const missed = deadline?.steps.find((step) => waits.includes(step));
-    if (!timer || !deadline || !missed || Math.min(Date.parse(time), runtime.clock.now()) <= deadline.at) return false;
+    if (!deadline) return false;
+    const missed = deadline.steps.find((step) => waits.includes(step));
+    // The sender's clock may be ahead, so an event that is read before the deadline always counts.
+    if (!missed || Math.min(Date.parse(time), runtime.clock.now()) <= deadline.at) return false;
     if (!missed.traits?.includes('tolerated') || (await this.#deadlines.hasUnread(id, deadline.at, missed.name)))
       return true;
     await this.handleTimer(timer);

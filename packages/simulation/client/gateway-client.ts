@@ -20,6 +20,7 @@ export interface GatewayRequest {
   key?: string;
   body?: object;
   accept?: string;
+  headers?: Record<string, string>;
   /** A body that is sent as it is, in the place of `body`, and its headers, with lower-case names. */
   raw?: { body: Buffer; headers: Record<string, string> };
 }
@@ -82,7 +83,8 @@ export class GatewayClient {
   }
 
   #noteStart(asked: GatewayRequest, { status, body }: GatewayReply): void {
-    if (status === 202 && Object.values(asked.body ?? {}).includes(body['id'] ?? NaN)) this.starts.push(asked);
+    if (status === 202 && Object.values(asked.body ?? {}).includes(asRecord(body)['id'] ?? NaN))
+      this.starts.push(asked);
   }
 
   acceptedUnder(key: string): GatewayRequest[] {
@@ -149,16 +151,27 @@ export function toRawContent(
   body: string | Uint8Array,
   headers: Record<string, string>,
 ): NonNullable<GatewayRequest['raw']> {
-  const inLowerCase = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value] as const);
-  return { body: Buffer.from(body), headers: Object.fromEntries(inLowerCase) };
+  return { body: Buffer.from(body), headers: inLowerCase(headers) };
 }
 
-function toContent({ as, key, body, accept, raw }: GatewayRequest): Pick<HttpRequest, 'headers' | 'body'> {
+function inLowerCase(headers: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
+}
+
+function toContent({
+  as,
+  key,
+  body,
+  accept,
+  headers: own = {},
+  raw,
+}: GatewayRequest): Pick<HttpRequest, 'headers' | 'body'> {
   const headers = {
     ...(as !== undefined && { authorization: `Bearer ${as}` }),
     ...(key !== undefined && { 'idempotency-key': key }),
     ...(body && { 'content-type': 'application/json' }),
     ...(accept !== undefined && { accept }),
+    ...inLowerCase(own),
   };
   if (raw) return { headers: { ...headers, ...raw.headers }, body: raw.body };
   return { headers, ...(body && { body: JSON.stringify(body) }) };

@@ -45,15 +45,20 @@ export function workloadFromRoutes({ name, services }: System): PlayedWorkload {
           random.chance(0.5) && starts.length > 0 ? starts : random.chance(0.7) ? openers : writes,
         );
         const own = FEW + Number(/\d+$/.exec(visitor.id));
-        const { body } = await first.send(visitor, (field) => (first.isNewId(field) ? own : random.int(1, FEW)));
+        const answer = await first.send(visitor, (field) => (first.isNewId(field) ? own : random.int(1, FEW)));
         for (const next of requests.filter((each) => each !== first && each.root === first.root)) {
           if (!random.chance(0.3)) continue;
           await visitor.sleep(random.int(0, random.pick([30, 1_000])));
-          await next.send(visitor, () => random.int(1, FEW), body.id);
+          await next.send(visitor, () => random.int(1, FEW), idIn(answer));
         }
       },
     },
   };
+}
+
+/** Returns the id that a write has created: that in its answer, or the end of its `Location`. */
+function idIn({ body, headers: { location } }: Answer): unknown {
+  return asRecord(body)['id'] ?? (location && decodeURIComponent(location.slice(location.lastIndexOf('/') + 1)));
 }
 
 /** Makes the requests of one route from its schemas. */
@@ -63,14 +68,19 @@ class GuessedRequest {
   readonly root: string | undefined;
   readonly startsSaga: boolean;
   readonly #params: ReturnType<typeof examplesOf> | undefined;
+  readonly #query: ReturnType<typeof examplesOf> | undefined;
   readonly #body: ReturnType<typeof examplesOf> | undefined;
 
   constructor(route: Route) {
-    const { path, params, body, responses } = route;
+    const { path, params, query, body, responses, ownShape } = route;
     this.route = route;
     this.root = path.split('/')[1];
     this.startsSaga = 202 in responses && !path.includes('{');
     this.#params = params && examplesOf(params);
+    const needed = Object.entries(ownShape && query instanceof z.ZodObject ? query.shape : {}).filter(
+      ([, schema]) => !z.safeParse(schema, undefined).success,
+    );
+    this.#query = needed.length > 0 ? examplesOf(z.object(Object.fromEntries(needed))) : undefined;
     this.#body = body && examplesOf(body);
   }
 
@@ -89,10 +99,11 @@ class GuessedRequest {
     const { method, path: template, roles } = this.route;
     const options = { random: visitor.random, numberOf };
     const params = asRecord(this.#params?.(options));
-    const known = typeof id === 'string' ? [id] : [];
-    const path = template.replaceAll(/\{(\w+)\}/g, (_, name: string) =>
+    const known = typeof id === 'string' || typeof id === 'number' ? [String(id)] : [];
+    const filled = template.replaceAll(/\{(\w+)\}/g, (_, name: string) =>
       encodeURIComponent(known.shift() ?? String(params[name] ?? numberOf(name))),
     );
+    const path = filled + toQueryString(this.#query?.(options));
     const body = this.#body?.(options) as object | undefined;
     const own = roles.includes('customer') ? {} : { roles };
     const caller =
@@ -102,4 +113,11 @@ class GuessedRequest {
     if (method === 'GET') return visitor.get(path, caller);
     return method === 'POST' ? visitor.post(path, body, caller) : visitor.send(method, path, body, caller);
   }
+}
+
+function toQueryString(fields: unknown): string {
+  const pairs = Object.entries(asRecord(fields)).flatMap(([name, value]) =>
+    [value].flat().map((each): [string, string] => [name, String(each)]),
+  );
+  return pairs.length > 0 ? `?${new URLSearchParams(pairs).toString()}` : '';
 }

@@ -29,7 +29,7 @@ interface Visit extends Step {
 
 type Who = Pick<Visitor, 'id' | 'tenant'>;
 type Checks<Result> = Record<string, (inspector: Inspector) => Result | Promise<Result>>;
-type Content = Pick<GatewayRequest, 'as' | 'key' | 'body' | 'raw'>;
+type Content = Pick<GatewayRequest, 'as' | 'key' | 'body' | 'headers' | 'raw'>;
 
 /** A workload to run. If it `isGuessed` from schemas, requests of its set-up may be refused. */
 export type PlayedWorkload = Workload & { isGuessed?: true };
@@ -202,6 +202,7 @@ class WorkloadRun implements DriverRun<Visit> {
         as: callerOf(tenant, options),
         ...(method !== 'GET' && { key: options?.key ?? toKey(name) }),
         ...(body && { body }),
+        ...(options?.headers && { headers: options.headers }),
       }));
     return {
       id,

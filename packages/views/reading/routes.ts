@@ -99,7 +99,7 @@ function valuesOf(filters: object, query: Record<string, unknown>): Record<strin
   >;
 }
 
-function refuseQuery(error: unknown): never {
+export function refuseQuery(error: unknown): never {
   if (!(error instanceof QueryRefused)) throw error;
   const detail = `${error.message.charAt(0).toUpperCase()}${error.message.slice(1)}.`;
   throw requestInvalid([{ pointer: jsonPointer(['query', error.parameter]), detail }]);
@@ -107,7 +107,7 @@ function refuseQuery(error: unknown): never {
 
 export function describeRead(
   { name }: { name: string },
-  { path, params, operationId, roles, summary, tenanted = false }: RouteSpec,
+  { path, params, operationId, takesToken, roles, summary, tenanted = false }: RouteSpec,
   otherwise: string,
 ) {
   return {
@@ -115,6 +115,7 @@ export function describeRead(
     audience: 'public' as const,
     path,
     operationId,
+    takesToken,
     roles,
     tenanted,
     summary: summary ?? otherwise,
@@ -131,11 +132,11 @@ function shapeOf<Schema>(names: string[], schema: Schema): Record<string, Schema
  * Adds the condition that a customer owns the row. It comes first, so that a list reads no index entries of others.
  * @returns undefined if the customer asks for the rows of someone else
  */
-function restrict(
-  fields: Record<string, string | undefined>,
-  { owner }: RouteSpec,
+export function restrict<Value>(
+  fields: Readonly<Record<string, Value>>,
+  { owner }: Pick<RouteSpec, 'owner'>,
   caller: Caller,
-): Record<string, string | undefined> | undefined {
+): Record<string, Value | string> | undefined {
   if (owner === undefined || caller.role !== 'customer') return fields;
   const { [owner]: asked = caller.customerId, ...others } = fields;
   return asked === caller.customerId ? { [owner]: asked, ...others } : undefined;

@@ -1,6 +1,6 @@
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import { MAX_WAIT_SECONDS } from '@tradewind/declaration/routes/prefer-wait.ts';
-import type { Outcome, Written } from './routes.ts';
+import type { Outcome, OwnAnswer, Written } from './routes.ts';
 import {
   Attempt,
   mayBeRenewed,
@@ -22,7 +22,12 @@ const MIN_WAIT_PAUSE_MS = 500;
  * @param waitSeconds how long the server may hold the answer back.
  * @throws RequestFailed, or what the function for the token throws if nothing has been sent
  */
-export async function call(connection: Connection, request: ApiRequest, waitSeconds = 0): Promise<unknown> {
+export async function call(
+  connection: Connection,
+  request: ApiRequest,
+  waitSeconds = 0,
+  read = readJson,
+): Promise<unknown> {
   const { retryForMs = RETRY_FOR_MS, onRetry } = connection.options;
   const headers = withWait(request.headers, waitSeconds);
   let until: number | undefined;
@@ -30,7 +35,7 @@ export async function call(connection: Connection, request: ApiRequest, waitSeco
   for (let failures = 0; ; failures += 1) {
     const attempt = new Attempt(connection, { ...request, headers }, ANSWER_WITHIN_MS + 1_000 * waitSeconds);
     try {
-      return await attempt.within((await attempt.send('application/json')).json());
+      return await read(attempt);
     } catch (error) {
       const pauseMs = pauseAfter(failures, attempt.retryAfterMs);
       until ??= Date.now() + retryForMs;
@@ -43,6 +48,19 @@ export async function call(connection: Connection, request: ApiRequest, waitSeco
       attempt.end();
     }
   }
+}
+
+async function readJson(attempt: Attempt): Promise<unknown> {
+  return attempt.within((await attempt.send('application/json')).json());
+}
+
+/** Reads the answer of a route with a shape of its own. */
+export async function readWhole(attempt: Attempt): Promise<OwnAnswer> {
+  const response = await attempt.send();
+  const { status, headers } = response;
+  const isJson = /\bjson\b/.test(headers.get('content-type') ?? '');
+  const parse = (text: string): unknown => (text === '' ? undefined : isJson ? JSON.parse(text) : text);
+  return { status, headers, body: await attempt.within(response.text().then(parse)) };
 }
 
 /** Sends a write, and repeats it under its key until its saga has an outcome or the time is up. */

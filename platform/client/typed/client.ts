@@ -1,7 +1,9 @@
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
-import { call, write } from './call.ts';
+import type { Method } from '@tradewind/declaration/routes/own-route-types.ts';
+import { AFTER_HEADER } from '@tradewind/declaration/routes/write-token.ts';
+import { call, readWhole, write } from './call.ts';
 import { OwnWrites } from './own-writes.ts';
-import type { GetOf, PathOf, PostOf, Waiting } from './routes.ts';
+import type { GetOf, OwnAnswer, OwnOf, OwnPathOf, PathOf, PostOf, Waiting } from './routes.ts';
 import { isSame, Session, type Who } from './session.ts';
 import { fillPath, type Fields } from './target.ts';
 import { NO_TOKEN, type ClientOptions } from './transport.ts';
@@ -29,6 +31,17 @@ type GetArguments<Services, Path> = Path extends string
 type PostArguments<Services, Path> = Path extends string
   ? Arguments<PostOf<Services, Path>['fields'], WriteOptions & PostOf<Services, Path>['options']>
   : never;
+type OwnArguments<Services, Verb extends Method, Path> = Path extends string
+  ? Arguments<OwnOf<Services, Verb, Path>['fields'] & Pick<OwnFields, 'headers'>, WriteOptions>
+  : never;
+
+interface OwnFields {
+  params?: Fields;
+  query?: Fields;
+  body?: unknown;
+  /** Further headers, such as `If-Match`. */
+  headers?: Record<string, string>;
+}
 
 /**
  * Calls the declared routes of services. The fields of a call fill the parameters of its path; the others are its query
@@ -50,6 +63,12 @@ export interface Client<Services> {
     path: Path,
     ...rest: PostArguments<Services, Path>
   ): Promise<PostOf<Services, Path>['answer']>;
+  /** Calls a route that `route(…)` declares. A write has one effect, and a read shows what this client has written. */
+  request<Verb extends Method, Path extends OwnPathOf<Services, Verb>>(
+    method: Verb,
+    path: Path,
+    ...rest: OwnArguments<Services, Verb, Path>
+  ): Promise<OwnOf<Services, Verb, Path>['answer']>;
 }
 
 /**
@@ -62,8 +81,9 @@ export function createClient(options: ClientOptions): object {
   const writes = new OwnWrites();
   const connection = { options, session: new Session(options) };
 
-  const prepare = (route: string, fields: Fields, signal: CallOptions['signal']): Read => {
-    const { path, rest } = fillPath(route, fields);
+  const prepare = (route: string, fields: Fields, signal: CallOptions['signal'], inQuery?: Fields): Read => {
+    const { path, rest: left } = fillPath(route, fields);
+    const rest = inQuery ?? left;
     let awaited: ReturnType<OwnWrites['awaitedBy']> | undefined;
     const query = ({ tenant }: Who) => {
       awaited = writes.awaitedBy(route, tenant, Date.now());
@@ -88,14 +108,45 @@ export function createClient(options: ClientOptions): object {
     ) {
       const { path, rest } = fillPath(route, fields);
       const headers = { 'content-type': 'application/json', 'idempotency-key': key };
-      let writer: Who | undefined;
-      // A key counts for one user of one tenant, so under the token of another a repeated write would be a new one.
-      const query = (who: Who) => (isSame((writer ??= who), who) ? {} : refuseOtherSession(who, key));
+      const { query, tenant } = inOneSession(key);
       const request = { method: 'POST' as const, path, query, headers, body: JSON.stringify(rest), signal };
       const written = await write(connection, request, waitSeconds);
-      writes.add(written.after, writer?.tenant, Date.now());
+      writes.add(written.after, tenant(), Date.now());
       return written;
     },
+    async request(
+      method: Method,
+      route: string,
+      fields: OwnFields = {},
+      { key = newKey(), signal }: WriteOptions = {},
+    ) {
+      const { params = {}, query: inQuery = {}, body, headers: own } = fields;
+      const { request: read, markShown } = prepare(route, params, signal, inQuery);
+      const { query, tenant } = inOneSession(key, inQuery);
+      const headers = {
+        ...own,
+        'idempotency-key': key,
+        ...(body !== undefined && { 'content-type': 'application/json' }),
+      };
+      const request =
+        method === 'GET'
+          ? { ...read, headers: { ...own } }
+          : { ...read, method, query, headers, body: JSON.stringify(body) };
+      const answer = (await call(connection, request, 0, readWhole)) as OwnAnswer;
+      const after = answer.headers.get(AFTER_HEADER);
+      if (after) writes.add(after, tenant(), Date.now());
+      markShown();
+      return answer;
+    },
+  };
+}
+
+/** A key counts for one user of one tenant, so under the token of another a repeated write would be a new one. */
+function inOneSession(key: string, fields: Fields = {}) {
+  let writer: Who | undefined;
+  return {
+    query: (who: Who) => (isSame((writer ??= who), who) ? fields : refuseOtherSession(who, key)),
+    tenant: () => writer?.tenant,
   };
 }
 

@@ -1,5 +1,6 @@
 import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import type { Chosen, EndpointName, EndpointOf } from '@tradewind/declaration/routes/endpoint.ts';
+import type { BodySchemaOf, Method } from '@tradewind/declaration/routes/own-route-types.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import type { Query, QueryOptions } from '@tradewind/tables/query/definition.ts';
@@ -11,6 +12,35 @@ import type { z } from 'zod';
 /** The paths that the services offer for a method. */
 export type PathOf<Services, Method extends 'GET' | 'POST'> = PathIn<EndpointName<Services>, Method>;
 type PathIn<Name, Method extends string> = Name extends `${Method} ${infer Path}` ? Path : never;
+
+/** The paths that the services offer for a method with `route(…)`. */
+export type OwnPathOf<Services, Verb extends Method> = PathIn<EndpointName<Services>, `route ${Verb}`>;
+
+/** What a request to a route of `route(…)` has, and what it gets. */
+export type OwnOf<Services, Verb extends Method, Path extends string> =
+  EndpointOf<Services, `route ${Verb} ${Path}`> extends {
+    params: infer Params;
+    query: infer Query;
+    body: infer Body;
+    answers: infer Answers;
+  }
+    ? {
+        fields: Named<'params', Params> &
+          Named<'query', Query> &
+          (undefined extends Body ? { body?: Body } : { body: Body });
+        answer: { [Status in keyof Answers]: OwnAnswer<Status, BodySchemaOf<Answers[Status]>> }[keyof Answers];
+      }
+    : never;
+
+type Named<Name extends string, Fields> = object extends Fields
+  ? Partial<Record<Name, Fields>>
+  : Record<Name, Flat<Fields>>;
+
+export interface OwnAnswer<Status = number, Schema = z.ZodUnknown> {
+  status: Status;
+  headers: Headers;
+  body: Schema extends z.ZodType ? z.output<Schema> : undefined;
+}
 
 export type GetOf<Services, Path extends string> =
   EndpointOf<Services, `GET ${Path}`> extends {

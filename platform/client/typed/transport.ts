@@ -1,5 +1,6 @@
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
+import type { Method } from '@tradewind/declaration/routes/own-route-types.ts';
 import type { Credentials, Session, Who } from './session.ts';
 import { withQuery, type Fields } from './target.ts';
 
@@ -25,7 +26,7 @@ export interface Connection {
 }
 
 export interface ApiRequest {
-  method: 'GET' | 'POST';
+  method: Method;
   path: string;
   /** Returns the query of an attempt, once it is known whose token that has. It may refuse the attempt by throwing. */
   query(who: Who): Fields;
@@ -36,6 +37,8 @@ export interface ApiRequest {
 
 export const NO_TOKEN = 'no-token';
 export const RETRY_FOR_MS = 30_000;
+/** Naming the type of problems gets them as they are, whatever shape a system gives its errors. */
+const ANY_ANSWER = 'application/json, application/problem+json, */*;q=0.5';
 const PAUSE = { firstMs: 200, maxMs: 5_000 };
 
 /** One try of a request. It fails when its server is silent for too long, or when the caller's signal aborts. */
@@ -60,21 +63,25 @@ export class Attempt {
 
   /**
    * Sends the request.
-   * @param type the media type that a successful answer must have.
+   * @param type the media type that a successful answer must have. Without it, the route has a shape of its own.
    * @throws RequestFailed, or the reason of the caller's signal
    */
-  async send(type: string): Promise<Response> {
+  async send(type?: string): Promise<Response> {
     const { url, tenant, fetch: send = fetch } = this.#options;
     const { method, path, query, headers, body = null, signal } = this.#request;
     signal?.throwIfAborted();
     const { token, ...who } = await this.#readCredentials();
     signal?.throwIfAborted();
     // A header that cannot be sent is the caller's mistake, and throws here, where it is not tried again.
-    const all = new Headers({ ...headers, accept: type, ...(token && { authorization: `Bearer ${token}` }) });
+    const all = new Headers({
+      ...headers,
+      accept: type ?? ANY_ANSWER,
+      ...(token && { authorization: `Bearer ${token}` }),
+    });
     const target = url.replace(/\/+$/, '') + withQuery(path, { tenant, ...query(who) });
     this.sentAs = who;
     const response = await this.within(send(target, { method, headers: all, body, signal: this.#ending.signal }));
-    if (response.ok && response.headers.get('content-type')?.startsWith(type)) return response;
+    if (isAnswer(response, type)) return response;
     this.retryAfterMs = readRetryAfter(response.headers.get('retry-after'), Date.now());
     throw this.#failed(toProblem(response.status, await this.within(response.text())));
   }
@@ -122,6 +129,13 @@ export class Attempt {
   #failed(problem: ProblemDetails, options?: ErrorOptions): RequestFailed {
     return new RequestFailed(problem, { ...options, key: this.#request.headers['idempotency-key'] });
   }
+}
+
+/** A route with a shape of its own may answer with a status up to 499. A proxy's error page is no JSON. */
+function isAnswer({ ok, status, headers }: Response, type: string | undefined): boolean {
+  const has = (wanted: string) => headers.get('content-type')?.startsWith(wanted) === true;
+  if (type !== undefined) return ok && has(type);
+  return status < 400 || (status < 500 && status !== 429 && has('application/json'));
 }
 
 /** Reads a problem. An answer that is none, such as the error page of a proxy, gets the code `answer-unexpected`. */

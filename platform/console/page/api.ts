@@ -127,6 +127,7 @@ export async function send(method: string, path: string, options: SendOptions): 
   const { body, key = crypto.randomUUID(), token, traceId, deadlineMs } = options;
   const id = traceId ?? newTraceId();
   const headers = {
+    accept: '*/*, application/problem+json',
     traceparent: `00-${id}-${id.slice(16)}-${method === 'GET' && !traceId ? '00' : '01'}`,
     ...(method !== 'GET' && { 'idempotency-key': key }),
     ...(body !== undefined && { 'content-type': 'application/json' }),

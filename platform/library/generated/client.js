@@ -28,6 +28,10 @@ var RequestFailed = class extends Error {
   }
 };
 
+// packages/declaration/routes/write-token.ts
+var MAX_AWAITED_WRITES = 20;
+var AFTER_HEADER = "tradewind-after";
+
 // packages/declaration/routes/prefer-wait.ts
 var MAX_WAIT_SECONDS = 30;
 
@@ -53,6 +57,7 @@ function withQuery(path, fields) {
 // platform/client/typed/transport.ts
 var NO_TOKEN = "no-token";
 var RETRY_FOR_MS = 3e4;
+var ANY_ANSWER = "application/json, application/problem+json, */*;q=0.5";
 var PAUSE = { firstMs: 200, maxMs: 5e3 };
 var Attempt = class {
   /** The wait that the server has asked for with its failure. */
@@ -73,7 +78,7 @@ var Attempt = class {
   }
   /**
    * Sends the request.
-   * @param type the media type that a successful answer must have.
+   * @param type the media type that a successful answer must have. Without it, the route has a shape of its own.
    * @throws RequestFailed, or the reason of the caller's signal
    */
   async send(type) {
@@ -82,11 +87,15 @@ var Attempt = class {
     signal?.throwIfAborted();
     const { token, ...who } = await this.#readCredentials();
     signal?.throwIfAborted();
-    const all = new Headers({ ...headers, accept: type, ...token && { authorization: `Bearer ${token}` } });
+    const all = new Headers({
+      ...headers,
+      accept: type ?? ANY_ANSWER,
+      ...token && { authorization: `Bearer ${token}` }
+    });
     const target = url.replace(/\/+$/, "") + withQuery(path, { tenant, ...query(who) });
     this.sentAs = who;
     const response = await this.within(send(target, { method, headers: all, body, signal: this.#ending.signal }));
-    if (response.ok && response.headers.get("content-type")?.startsWith(type)) return response;
+    if (isAnswer(response, type)) return response;
     this.retryAfterMs = readRetryAfter(response.headers.get("retry-after"), Date.now());
     throw this.#failed(toProblem(response.status, await this.within(response.text())));
   }
@@ -131,6 +140,11 @@ var Attempt = class {
     return new RequestFailed(problem, { ...options, key: this.#request.headers["idempotency-key"] });
   }
 };
+function isAnswer({ ok, status, headers }, type) {
+  const has = (wanted) => headers.get("content-type")?.startsWith(wanted) === true;
+  if (type !== void 0) return ok && has(type);
+  return status < 400 || status < 500 && status !== 429 && has("application/json");
+}
 function toProblem(status, text) {
   try {
     const problem = JSON.parse(text);
@@ -176,7 +190,7 @@ function mayBeRenewed(error, session) {
 // platform/client/typed/call.ts
 var ANSWER_WITHIN_MS = 15e3;
 var MIN_WAIT_PAUSE_MS = 500;
-async function call(connection, request, waitSeconds = 0) {
+async function call(connection, request, waitSeconds = 0, read = readJson) {
   const { retryForMs = RETRY_FOR_MS, onRetry } = connection.options;
   const headers = withWait(request.headers, waitSeconds);
   let until;
@@ -184,7 +198,7 @@ async function call(connection, request, waitSeconds = 0) {
   for (let failures = 0; ; failures += 1) {
     const attempt = new Attempt(connection, { ...request, headers }, ANSWER_WITHIN_MS + 1e3 * waitSeconds);
     try {
-      return await attempt.within((await attempt.send("application/json")).json());
+      return await read(attempt);
     } catch (error) {
       const pauseMs = pauseAfter(failures, attempt.retryAfterMs);
       until ??= Date.now() + retryForMs;
@@ -197,6 +211,16 @@ async function call(connection, request, waitSeconds = 0) {
       attempt.end();
     }
   }
+}
+async function readJson(attempt) {
+  return attempt.within((await attempt.send("application/json")).json());
+}
+async function readWhole(attempt) {
+  const response = await attempt.send();
+  const { status, headers } = response;
+  const isJson = /\bjson\b/.test(headers.get("content-type") ?? "");
+  const parse = (text) => text === "" ? void 0 : isJson ? JSON.parse(text) : text;
+  return { status, headers, body: await attempt.within(response.text().then(parse)) };
 }
 async function write(connection, request, waitSeconds = 0) {
   const until = Date.now() + 1e3 * waitSeconds;
@@ -223,9 +247,6 @@ function mayRetry(error, { session }) {
 function toLastError(error, wasSent) {
   return error.code === NO_TOKEN && !wasSent ? error.cause : error;
 }
-
-// packages/declaration/routes/write-token.ts
-var MAX_AWAITED_WRITES = 20;
 
 // platform/client/typed/own-writes.ts
 var REMEMBERED_MS = 6e4;
@@ -382,8 +403,9 @@ function createClient(options) {
   if (typeof options?.url !== "string") throw new TypeError("createClient needs the option url");
   const writes = new OwnWrites();
   const connection = { options, session: new Session(options) };
-  const prepare = (route, fields, signal) => {
-    const { path, rest } = fillPath(route, fields);
+  const prepare = (route, fields, signal, inQuery) => {
+    const { path, rest: left } = fillPath(route, fields);
+    const rest = inQuery ?? left;
     let awaited;
     const query = ({ tenant }) => {
       awaited = writes.awaitedBy(route, tenant, Date.now());
@@ -402,13 +424,35 @@ function createClient(options) {
     async post(route, fields = {}, { key = newKey(), signal, waitSeconds } = {}) {
       const { path, rest } = fillPath(route, fields);
       const headers = { "content-type": "application/json", "idempotency-key": key };
-      let writer;
-      const query = (who) => isSame(writer ??= who, who) ? {} : refuseOtherSession(who, key);
+      const { query, tenant } = inOneSession(key);
       const request = { method: "POST", path, query, headers, body: JSON.stringify(rest), signal };
       const written = await write(connection, request, waitSeconds);
-      writes.add(written.after, writer?.tenant, Date.now());
+      writes.add(written.after, tenant(), Date.now());
       return written;
+    },
+    async request(method, route, fields = {}, { key = newKey(), signal } = {}) {
+      const { params = {}, query: inQuery = {}, body, headers: own } = fields;
+      const { request: read, markShown } = prepare(route, params, signal, inQuery);
+      const { query, tenant } = inOneSession(key, inQuery);
+      const headers = {
+        ...own,
+        "idempotency-key": key,
+        ...body !== void 0 && { "content-type": "application/json" }
+      };
+      const request = method === "GET" ? { ...read, headers: { ...own } } : { ...read, method, query, headers, body: JSON.stringify(body) };
+      const answer = await call(connection, request, 0, readWhole);
+      const after = answer.headers.get(AFTER_HEADER);
+      if (after) writes.add(after, tenant(), Date.now());
+      markShown();
+      return answer;
     }
+  };
+}
+function inOneSession(key, fields = {}) {
+  let writer;
+  return {
+    query: (who) => isSame(writer ??= who, who) ? fields : refuseOtherSession(who, key),
+    tenant: () => writer?.tenant
   };
 }
 function refuseOtherSession({ user }, key) {

@@ -27,6 +27,7 @@ declare module 'tradewind' {
   export { query } from 'tradewind/internal/tables/query/query.ts';
   export { post } from 'tradewind/declaration/routes/post.ts';
   export { get } from 'tradewind/declaration/routes/route.ts';
+  export { route } from 'tradewind/internal/declaration/routes/own-route.ts';
   export { webhook } from 'tradewind/internal/declaration/webhooks/webhook.ts';
   export { source } from 'tradewind/internal/declaration/sources/source.ts';
   export { remote } from 'tradewind/internal/declaration/programs/remote.ts';
@@ -289,6 +290,8 @@ declare module 'tradewind/chassis/http/idempotency.ts' {
   import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
   import type { Caller, IdempotencyKey, Route, RouteRequest } from 'tradewind/chassis/http/route.ts';
   export { DEFAULT_KEYS_KEPT } from 'tradewind/internal/chassis/http/keys-kept.ts';
+  /** Whether a request counts as one with an idempotency key, which may be sent again. */
+  export function hasKey({ idempotent, keyOptional }: Pick<Route, 'idempotent' | 'keyOptional'>, headers: Record<string, string>): boolean;
   /**
    * Reads a request's idempotency key, with its scope (caller and operation) and a fingerprint of method, path and body.
    * The order of the body's fields does not matter.
@@ -371,6 +374,7 @@ declare module 'tradewind/chassis/http/problem.ts' {
 
 declare module 'tradewind/chassis/http/raw.ts' {
   import type { Readable } from 'node:stream';
+  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
   import type { TraceContext } from 'tradewind/internal/chassis/http/trace-context.ts';
   /** A request and its response as bytes and headers: the interface between handlers and sockets or the simulation. */
   export interface RawRequest {
@@ -409,6 +413,7 @@ declare module 'tradewind/chassis/http/raw.ts' {
     operation?: {
       method: string;
       path: string;
+      ownProblems?: ProblemKinds;
     };
     /** The correlation id from the request's path, if it has one. */
     correlationId?: string | undefined;
@@ -427,6 +432,7 @@ declare module 'tradewind/chassis/http/route.ts' {
   import type { Readable } from 'node:stream';
   import type { z } from 'zod';
   import type { VersionCheck } from 'tradewind/chassis/http/preconditions.ts';
+  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
   import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
   /**
    * The identity of a request's sender. `service` is another service of the platform; `listener` is a program that reads
@@ -477,7 +483,7 @@ declare module 'tradewind/chassis/http/route.ts' {
     tenant?: string;
     /** The time at which the caller stops waiting, in epoch milliseconds. */
     deadline: number;
-    /** Set on routes with `idempotent: true`: key, scope and fingerprint of the request. */
+    /** Set on routes that take an `Idempotency-Key`, if the request has one: key, scope and fingerprint of the request. */
     idempotency?: IdempotencyKey;
     /**
      * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version of
@@ -527,6 +533,8 @@ declare module 'tradewind/chassis/http/route.ts' {
     /** The path in OpenAPI syntax, such as `/orders/{orderId}`. */
     path: string;
     operationId: string;
+    /** The name under which idempotency keys are stored, if that is not `operationId`. */
+    keyScope?: string | undefined;
     summary: string;
     tag: string;
     /** `internal` routes are not offered by the gateway. */
@@ -540,10 +548,14 @@ declare module 'tradewind/chassis/http/route.ts' {
     tenanted?: boolean | 'by-content';
     /** Makes the gateway require a token even though `roles` is empty. */
     needsToken?: boolean;
+    /** Tells OpenAPI that a route without `roles` also answers by the caller's token, if there is one. */
+    takesToken?: boolean | undefined;
     /** The route's priority for load shedding: the gateway refuses lower priorities first. Default 0. */
     priority?: number;
     /** Whether the route requires an `Idempotency-Key` header. */
     idempotent?: boolean;
+    /** Whether the route takes that header without requiring it. The gateway repeats only the requests that have it. */
+    keyOptional?: boolean;
     /**
      * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
      */
@@ -554,6 +566,8 @@ declare module 'tradewind/chassis/http/route.ts' {
     rawBody?: string;
     /** Headers that a request must have, and that the gateway forwards besides its usual ones. `handle` checks them. */
     headers?: readonly string[];
+    /** Further headers that the gateway forwards, and that a request may lack. */
+    optionalHeaders?: readonly string[];
     /** The largest body that the route takes, in bytes. Default 100 KB. */
     bodyLimit?: number;
     /** The field of the body or the path that names the thing which the route changes. */
@@ -570,6 +584,10 @@ declare module 'tradewind/chassis/http/route.ts' {
     responses: Record<number, ResponseSpec>;
     /** The codes of the route's own problems. The general ones are added. */
     problems: string[];
+    /** The kinds of problems that hold for this route alone. They go before those of its service, and the general ones. */
+    ownProblems?: ProblemKinds;
+    /** Whether the user has chosen the route's whole shape. Its errors then have the shape that the system declares, if any. */
+    ownShape?: boolean;
     handle(request: RouteRequest<z.infer<P>, z.infer<Q>, z.infer<B>>): Promise<RouteResponse>;
   }
   export interface ResponseSpec {
@@ -2216,6 +2234,10 @@ declare module 'tradewind/declaration/public-route.ts' {
     tokenOptional?: boolean;
     /** Whether the service answers a repeated `Idempotency-Key` as it did the first time. */
     idempotent?: boolean;
+    /** Whether it does so for a request that has such a key, and takes requests without one too. */
+    keyOptional?: boolean;
+    /** Whether the route's errors have the shape that the system declares. */
+    ownShape?: boolean;
     /** When there are too many requests, those of a lower priority are refused first. Default 0. */
     priority?: number;
     /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
@@ -2381,6 +2403,8 @@ declare module 'tradewind/declaration/routes/route.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function declareRoute(verb: 'get' | 'post', path: string, options: RouteOptions & FieldOptions, toPart: (route: RouteSpec) => Part): Part;
+  /** Makes the id of a user's operation, such as `getRoomsByRoomId`. The runtime's own routes keep their released ids, which have a slash. */
+  export function operationIdOf(method: string, path: string): string;
   /** Refuses options that a kind of route could not keep. */
   export function refuseFieldOptions(route: RouteSpec, options: (keyof FieldOptions)[], reason: string): void;
   /**
@@ -2430,6 +2454,8 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
       data: unknown;
     };
   }
+  /** A field that is no text, such as a number, is read from the text in the path. */
+  export function toPathSchema(field: z.ZodType): z.ZodType;
   /** Whether the caller may read or change a record with these fields, by the route's `owner` option. */
   export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, fields: unknown): boolean;
   /**
@@ -2583,6 +2609,7 @@ declare module 'tradewind/declaration/system.ts' {
   import type { Objective } from 'tradewind/declaration/objective.ts';
   import type { Upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
   import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
+  import { type ErrorShape } from 'tradewind/internal/declaration/routes/error-shape.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
   import type { StandIn } from 'tradewind/internal/declaration/stand-in.ts';
   import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
@@ -2632,6 +2659,8 @@ declare module 'tradewind/declaration/system.ts' {
     version?: string;
     /** The description in the OpenAPI document. */
     description?: string;
+    /** The body of errors, for the routes of `route(…)` and for unknown paths, such as `{ message: '{detail}' }`. Default: RFC 9457. */
+    errors?: ErrorShape;
     /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
     counts?: string;
     /** The file whose default export adds pages to the console, relative to the system's file. */
@@ -2707,6 +2736,8 @@ declare module 'tradewind/declaration/workload.ts' {
     roles?: readonly string[];
     /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */
     key?: string;
+    /** Further headers, such as `If-Match`. */
+    headers?: Record<string, string>;
   }
   /** Random choices that are determined by the simulation's seed. */
   export interface Choices {
@@ -2929,7 +2960,7 @@ declare module 'tradewind/event-store/continuity/port.ts' {
 declare module 'tradewind/event-store/idempotent-responses.ts' {
   import type { IdempotencyKey, RouteResponse } from 'tradewind/chassis/http/route.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { EventStore, StoredResponse, Version } from 'tradewind/event-store/port.ts';
+  import { type EventStore, type StoredResponse, type Version } from 'tradewind/event-store/port.ts';
   /** What a request wrote to its first stream, as it was recovered from the log. */
   export interface RecoveredRequest {
     stream: string;
@@ -2956,6 +2987,8 @@ declare module 'tradewind/event-store/idempotent-responses.ts' {
      * @param remake without it, a retry whose response was lost gets the problem `request-already-done`.
      */
     respondOnce(key: IdempotencyKey, now: number, work: (keep: (response: RouteResponse) => StoredResponse) => Promise<RouteResponse>, remake?: RemakeResponse): Promise<RouteResponse>;
+    /** Throws if the key has a response. Within `work`, that makes `respondOnce` return this response. */
+    checkUnused({ scope, key, alias }: IdempotencyKey): Promise<void>;
   }
 }
 
@@ -3465,6 +3498,76 @@ declare module 'tradewind/internal/chassis/http/keys-kept.ts' {
   export const DEFAULT_KEYS_KEPT = "24h";
 }
 
+declare module 'tradewind/internal/chassis/http/openapi/document.ts' {
+  /** The parts of OpenAPI 3.1 that the platform writes and reads. */
+  export interface OpenApiDocument {
+    openapi: '3.1.0';
+    info: OpenApiInfo;
+    tags?: {
+      name: string;
+    }[];
+    paths: Record<string, Record<string, Operation>>;
+    components: {
+      schemas: Record<string, JsonSchema>;
+      securitySchemes: Record<string, object>;
+    };
+    /** The gateway's routes whose services have not sent it their document, as while they are down. */
+    'x-undescribed-routes'?: {
+      method: string;
+      path: string;
+      idempotent: boolean;
+    }[];
+  }
+  export interface OpenApiInfo {
+    title: string;
+    version: string;
+    description?: string;
+  }
+  export interface Operation {
+    operationId: string;
+    summary: string;
+    tags: string[];
+    /** Who the operation is for. The gateway offers only public operations. */
+    'x-audience': 'public' | 'internal';
+    /** The field that names the aggregate or saga. The order of requests matters only if they agree in this field. */
+    'x-id-field'?: string;
+    /** Set if a request without that field gets a fixed id or that of its caller, and no generated one. */
+    'x-implies-id'?: boolean;
+    security: Record<string, string[]>[];
+    parameters: Parameter[];
+    requestBody?: {
+      description?: string;
+      required: boolean;
+      content: Record<string, MediaTypeObject>;
+    };
+    responses: Record<string, ResponseObject>;
+  }
+  export interface Parameter {
+    name: string;
+    in: 'path' | 'query' | 'header';
+    required: boolean;
+    description?: string;
+    schema: JsonSchema;
+  }
+  export interface MediaTypeObject {
+    schema: JsonSchema;
+    examples?: Record<string, {
+      summary?: string;
+      value: unknown;
+    }>;
+  }
+  export interface ResponseObject {
+    description: string;
+    headers?: Record<string, {
+      description: string;
+      schema: JsonSchema;
+    }>;
+    content?: Record<string, MediaTypeObject>;
+  }
+  /** A schema in JSON Schema 2020-12. */
+  export type JsonSchema = Record<string, unknown>;
+}
+
 declare module 'tradewind/internal/chassis/http/request-failed.ts' {
   import type { ProblemDetails } from 'tradewind/chassis/http/problem.ts';
   /** The codes that callers most often tell apart. docs/reference/errors.md has all, and a `Refusal` has one of your own. */
@@ -3650,6 +3753,8 @@ declare module 'tradewind/internal/declaration/commands/execution.ts' {
     readonly actsOutside: false;
     /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
     load(id: string): Promise<VersionedState<unknown>>;
+    /** Finds the id of the current tenant's aggregate that has a value of `unique`. */
+    findId(field: string, value: unknown): Promise<string | undefined>;
     inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
     execute(command: Named, context: ExecutionContext): Promise<AggregateExecution>;
     executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
@@ -4040,8 +4145,12 @@ declare module 'tradewind/internal/declaration/routes/endpoint.ts' {
   export type Offering<Name extends string, Path extends string, Target, Owner, Fields = Chosen> = string extends Path ? unknown : {
     readonly [Key in `${Name} ${Path}`]?: Endpoint<Target, Owner, Fields>;
   };
+  /** The phantom field of a route of `route(…)`, named like `route PUT /rooms/{number}`. */
+  export type OwnOffering<Method extends string, Path extends string, Shapes> = string extends Path ? unknown : {
+    readonly [Key in `route ${Method} ${Path}`]?: Shapes;
+  };
   /** The names of the phantom fields in a union of routes or services. */
-  export type EndpointName<Of> = Of extends unknown ? Extract<keyof Of, `${'GET' | 'POST'} /${string}`> : never;
+  export type EndpointName<Of> = Of extends unknown ? Extract<keyof Of, `${'GET' | 'POST'} /${string}` | `route ${string}`> : never;
   export type EndpointOf<Of, Name> = Of extends unknown ? (Name extends keyof Of ? NonNullable<Of[Name]> : never) : never;
   /** The phantom fields of a service's routes, each with the events that the service can publish. */
   export type Endpoints<Parts, Event> = {
@@ -4049,6 +4158,252 @@ declare module 'tradewind/internal/declaration/routes/endpoint.ts' {
       event: Event;
     };
   };
+}
+
+declare module 'tradewind/internal/declaration/routes/error-shape.ts' {
+  import type { JsonSchema } from 'tradewind/internal/chassis/http/openapi/document.ts';
+  import type { ProblemDetails } from 'tradewind/chassis/http/problem.ts';
+  /**
+   * The body of a system's errors, as JSON with placeholders such as `{detail}`. It is data, since the gateway loads no code of
+   * the system.
+   */
+  export type ErrorShape = string | number | boolean | null | readonly ErrorShape[] | {
+    readonly [field: string]: ErrorShape;
+  };
+  /** @throws CodedError `declaration-invalid` unless the shape is JSON whose placeholders exist */
+  export function checkErrorShape(system: string, shape: ErrorShape | undefined): void;
+  /** Fills a shape in. A placeholder that is a whole text keeps the type of its value. */
+  export function toErrorBody(shape: ErrorShape, problem: ProblemDetails): unknown;
+  /** Returns the JSON Schema of the bodies that `toErrorBody` makes. */
+  export function describeErrorShape(shape: ErrorShape): JsonSchema;
+}
+
+declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
+  import type { Contract, EventIn } from 'tradewind/messages/contract.ts';
+  import type { z } from 'zod';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { RouteOptions, RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
+  export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  /** What a route can name in `uses`: any part, or a query. */
+  export type Usable = Part | {
+    readonly kind: 'query';
+    readonly name: string;
+  };
+  /** One status of a route: the schema of its body, `null` if it has none, or these with texts for OpenAPI. */
+  export type AnswerSpec = z.ZodType | null | {
+    body?: z.ZodType;
+    description?: string;
+    headers?: Record<string, string>;
+  };
+  export type Answers = Record<number, AnswerSpec>;
+  /** The status of a refusal, with texts for OpenAPI if it needs any. */
+  export type RefusalSpec = number | {
+    status: number;
+    title?: string;
+    help?: string;
+  };
+  /** The schema of the body that an `AnswerSpec` describes. */
+  export type BodySchemaOf<Spec> = Spec extends import('tradewind/internal/schema.ts').Schema ? Spec : Spec extends {
+    body: infer Body;
+  } ? Body : undefined;
+  /** What a route answers with: one of its `answers`. */
+  export type Reply<Given = Answers> = {
+    [Status in keyof Given]: {
+      status: Status;
+      headers?: Record<string, string>;
+      /** The version of the aggregate that the body shows. It goes into the `ETag`, which `If-Match` can then name. */
+      version?: number;
+    } & (BodySchemaOf<Given[Status]> extends import('tradewind/internal/schema.ts').Schema ? {
+      body: DeepReadonly<z.output<BodySchemaOf<Given[Status]>>>;
+    } : {
+      body?: undefined;
+    });
+  }[keyof Given];
+  type DeepReadonly<Value> = Value extends string | number | Date ? Value : Value extends object ? {
+    readonly [Field in keyof Value]: DeepReadonly<Value[Field]>;
+  } : Value;
+  export type ParamsIn<Path> = Path extends `${string}{${infer Param}}${infer Rest}` ? Param | ParamsIn<Rest> : never;
+  /** A request that has passed the route's roles and schemas. */
+  export interface OwnRequest<Params = unknown, Query = unknown, Body = unknown> {
+    params: Params;
+    query: Query;
+    body: Body;
+    /** The usual headers and those that the route names, in lower case. */
+    headers: Record<string, string | undefined>;
+    caller: RuleCaller;
+    /** When the caller stops waiting, in epoch milliseconds. */
+    deadline: number;
+    /** The ids to pass on with a call of another system. */
+    requestId: string;
+    traceparent?: string | undefined;
+  }
+  /** An aggregate that has events. */
+  export interface Found<State = unknown> {
+    id: string;
+    version: number;
+    state: State;
+  }
+  export interface AggregateReader<State = unknown> {
+    /** Reads an aggregate as the store holds it now; undefined if it has no events. */
+    load(id: string): Promise<Found<State> | undefined>;
+    /** Finds the aggregate that has a value of `unique`, written as that function returns it. */
+    find(field: string, value: unknown): Promise<Found<State> | undefined>;
+  }
+  export interface SagaProgress<Input = unknown> {
+    id: string;
+    status: 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
+    outcome?: 'confirmed' | 'cancelled' | undefined;
+    reason?: string;
+    detail?: string;
+    steps: string[];
+    input: Input;
+  }
+  /** Runs a query. A list has 50 rows unless the page says otherwise. */
+  export type QueryReader<Input = unknown, Result = unknown> = (input: Input, page?: {
+    limit?: number;
+    offset?: number;
+  }) => Promise<Result>;
+  /** What `use` gives for a part. */
+  export type ReaderOf<Used> = Used extends {
+    kind: 'aggregate';
+    types?: {
+      state: infer State;
+    };
+  } ? AggregateReader<State> : Used extends {
+    kind: 'saga';
+    types?: {
+      input: infer Input;
+    };
+  } ? {
+    load(id: string): Promise<SagaProgress<Input> | undefined>;
+  } : Used extends {
+    kind: 'query';
+    single: infer Single;
+    types?: {
+      input: infer Input;
+      row: infer Row;
+    };
+  } ? QueryReader<Input, Single extends true ? Row | undefined : Row[]> : Used extends Part<infer Value> ? Value : never;
+  export interface Lookups<Used = Usable> {
+    use<Wanted extends Used>(part: Wanted): ReaderOf<Wanted>;
+    /** Makes a random UUID, which a simulation can replay. */
+    newId(): string;
+    /** The time in epoch milliseconds. */
+    now(): number;
+  }
+  type Deciding<C extends Contract, State, Decides> = {
+    kind: 'aggregate';
+    contract: C;
+    types?: {
+      state: State;
+      decides: Decides;
+    };
+  };
+  /** The one write of a request: a command for an aggregate in `uses`, or the start or the cancellation of a saga there. */
+  export type WriteTo<Used> = Used extends Deciding<infer C, unknown, infer Decides> ? ReturnType<C['commands'][Decides & keyof C['commands']]> : Used extends {
+    kind: 'saga';
+    types?: {
+      input: infer Input;
+      names: infer Names;
+    };
+  } ? {
+    start: Used;
+    input: Input | (Names extends {
+      sent: infer Sent;
+    } ? Sent : never);
+  } | {
+    cancel: Used;
+    id: string;
+  } : never;
+  /** Names a committed write. */
+  export interface Written {
+    /** The id of the aggregate or saga. */
+    id: string;
+    /** The token that a view takes as `after`. */
+    after: string;
+  }
+  /** What `answer` gets for a write. */
+  export type ResultOf<Used, Write> = Write extends {
+    type: infer Command;
+  } ? Used extends Deciding<infer C, infer State, infer Decides> ? Command extends Decides ? Written & Found<State> & {
+    events: EventIn<C>[];
+  } : never : never : Write extends object ? Written : undefined;
+  export interface OwnRouteOptions extends Omit<RouteOptions, 'shared'> {
+    /** With `owner`: the parts of `uses` that have no owner. Without it, `true` says that customers share all that the route reaches. */
+    shared?: boolean | readonly Usable[];
+    /** Default: one that is made of the method and the path. Idempotency keys are kept under it. */
+    operationId?: string;
+    /** The route's tag in the OpenAPI document. Default: the service's name. */
+    tag?: string;
+    /** When there are too many requests, those of a lower priority are refused first. Default 0. */
+    priority?: number;
+    /** Further request headers that the gateway passes on. */
+    headers?: readonly string[];
+    /** Whether a write needs the header `Idempotency-Key`. Default: `optional`. */
+    key?: 'optional' | 'required';
+    /** The status for the code of each `Refusal`, and for general problems such as `request-invalid`. Default: 409 for a `Refusal`. */
+    refusals?: Record<string, RefusalSpec>;
+  }
+  export interface OwnRouteDefinition<Request = OwnRequest, Used = Usable, Given = Answers, Write = unknown, Answered = Reply, Read = Reply> extends OwnRouteOptions {
+    /** The statuses that the route answers with. An answer has only the fields of its schema. */
+    answers: Given;
+    /** Looks up what it needs, and returns the one write of the request, or nothing. It must have no effect itself. */
+    write?(request: Request, context: Lookups<Used>): Write | Promise<Write>;
+    /** Makes the answer to a write. It must be pure: it runs before the commit, and may run again for a repeated request. */
+    answer?(written: ResultOf<Used, Write>, request: Request): Answered;
+    /** Answers from what it looks up. After a `write`, views and queries show that write, and `answer` counts if this fails. */
+    read?(request: Request, context: Lookups<Used> & {
+      written: WrittenBy<Write>;
+    }): Read | Promise<Read>;
+  }
+  type WrittenBy<Write> = Write extends object ? Written : undefined;
+  /** A route of `route(…)`, with its options checked. */
+  export interface OwnRoute extends OwnRouteDefinition<OwnRequest, Usable, Answers, object | undefined> {
+    method: Method;
+    path: string;
+    operationId: string;
+    roles: NonNullable<RouteOptions['roles']>;
+    uses: readonly Usable[];
+    params?: z.ZodObject | undefined;
+    query?: z.ZodObject | undefined;
+    body?: z.ZodType | undefined;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/routes/own-route.ts' {
+  import { z } from 'zod';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { OwnOffering } from 'tradewind/internal/declaration/routes/endpoint.ts';
+  import type { Answers, Method, OwnRequest, OwnRoute, OwnRouteDefinition, ParamsIn, Reply, Usable, WriteTo } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  type Empty = z.ZodObject<Record<never, never>>;
+  type PathParams<Path, Given> = Record<Exclude<ParamsIn<Path>, keyof Given>, string> & Given;
+  type OutputOf<Schema extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Schema['shape'] extends never ? unknown : z.output<Schema>;
+  type InputOf<Schema extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Schema['shape'] extends never ? unknown : z.input<Schema>;
+  type EmitsOf<Used> = Used extends {
+    emits?: infer Emits extends string;
+  } ? string extends Emits ? never : Emits : never;
+  /**
+   * Declares a route of any method and shape, on the parts in `uses`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function route<Verb extends Method, Path extends string, Given extends Answers, const Uses extends readonly Usable[] = [], Params extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Query extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Body extends import('tradewind/internal/schema.ts').Schema = z.ZodUndefined, Write extends WriteTo<Uses[number]> | undefined = WriteTo<Uses[number]> | undefined, const Answered extends Reply<Given> = Reply<Given>, const Read extends Reply<Given> = Reply<Given>>(method: Verb, path: Path, definition: {
+    /** The aggregates, sagas, views, queries, questions and other parts that the route reads or writes. */
+    uses?: Uses;
+    /** The schemas of those parameters of the path that are not just any text. */
+    params?: Params;
+    query?: Query;
+    body?: Body;
+  } & OwnRouteDefinition<NoInfer<OwnRequest<PathParams<Path, OutputOf<Params>>, OutputOf<Query>, z.output<Body>>>, Uses[number], Given, Write, Answered, Read>): Part<undefined, EmitsOf<Uses[number]>> & OwnOffering<Verb, Path, {
+    params: PathParams<Path, InputOf<Params>>;
+    query: InputOf<Query>;
+    body: z.input<Body>;
+    answers: Given;
+  }>;
+  export function isSharedIn({ shared }: {
+    shared?: OwnRoute['shared'] | undefined;
+  }, used: Usable): boolean;
+  export {};
 }
 
 declare module 'tradewind/internal/declaration/routes/pending-read.ts' {
@@ -4136,6 +4491,10 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
     /** Names of the path's parameters. */
     params: string[];
     operationId: string;
+    /** The name under which releases store the route's idempotency keys. */
+    keyScope?: string;
+    /** Set for a route that the user has declared. */
+    takesToken?: true;
     /** Whether the route runs for the tenant of each request. */
     tenanted?: boolean;
     roles: NonNullable<RouteOptions['roles']>;
@@ -4679,6 +5038,8 @@ declare module 'tradewind/internal/declaration/unique/rule.ts' {
   export function valuesOf(rules: UniqueRules, state: unknown): ByField;
   /** Works like `valuesOf`, but leaves out the fields whose functions fail. */
   export function computableValuesOf(rules: UniqueRules, state: unknown): ByField;
+  /** Returns the text under which a value is reserved; undefined if it counts as no value. */
+  export function toText(value: unknown): string | undefined;
   export {};
 }
 
@@ -4873,6 +5234,7 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
     readonly actsOutside = false;
     constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues);
     load(id: string): Promise<VersionedState<unknown>>;
+    findId(field: string, value: unknown): Promise<string | undefined>;
     inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
     /** Like `inTurn`, for a command that may share its turn. Unique values are reserved against the store, so their commands share none. */
     inBatch(delivered: Delivered, ways: Ways<Delivered>): Promise<unknown>;
@@ -4909,6 +5271,8 @@ declare module 'tradewind/internal/engine/commands/cancellation.ts' {
    * @param sentAt the time of the copy's envelope
    */
   export function isCancelledBeforeUndo(receipt: Receipt, sentAt: string): boolean;
+  /** Whether it was the cancellation of its saga that has withdrawn a command, and not an operator. */
+  export function isWithdrawnByCancellation({ answer }: Receipt): boolean;
   /** Whether a receipt has nothing but the mark of a cancellation, which does not show what a restore may have lost. */
   export function isOnlyCancelled(receipt: Receipt): boolean;
   /** Whether a receipt shows neither a call, nor an answer, nor a compensation. */
@@ -5360,7 +5724,7 @@ declare module 'tradewind/internal/engine/manifest.ts' {
   import { type Source } from 'tradewind/internal/declaration/sources/source.ts';
   import type { System } from 'tradewind/declaration/system.ts';
   /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
-  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams'> {
+  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors'> {
     /** Whether the system has tenants. */
     tenants?: true;
     services: ServiceManifest[];
@@ -5458,6 +5822,11 @@ declare module 'tradewind/internal/engine/unique/unique-values.ts' {
      * @throws ValueTaken
      */
     reserve(before: State, { stream, version, state }: State): Promise<LevelChange[]>;
+    /**
+     * Finds the stream that has a value. A reservation only says where to look, so the values of its streams are computed again.
+     * @param like any stream of the tenant to look in.
+     */
+    find(like: string, field: string, value: unknown): Promise<string | undefined>;
     /** Reserves the values of the stored aggregates, and only then lets commands in. */
     start(consume: () => Promise<Stoppable[]>): Promise<Stoppable[]>;
     /** Reserves the values of recovered aggregates. The log may have lost the event that freed a value, and kept its next reservation. */
@@ -6441,7 +6810,9 @@ declare module 'tradewind/internal/messages/question.ts' {
 }
 
 declare module 'tradewind/internal/platform/client/typed/client.ts' {
-  import type { GetOf, PathOf, PostOf } from 'tradewind/internal/platform/client/typed/routes.ts';
+  import type { Method } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  import type { GetOf, OwnOf, OwnPathOf, PathOf, PostOf } from 'tradewind/internal/platform/client/typed/routes.ts';
+  import { type Fields } from 'tradewind/internal/platform/client/typed/target.ts';
   import { type ClientOptions } from 'tradewind/internal/platform/client/typed/transport.ts';
   export interface CallOptions {
     /** Ends the call, which then throws the signal's reason. A watch just ends. */
@@ -6455,6 +6826,14 @@ declare module 'tradewind/internal/platform/client/typed/client.ts' {
   type Arguments<Given, Options> = object extends Given ? [fields?: Given, options?: Options] : [fields: Given, options?: Options];
   type GetArguments<Services, Path> = Path extends string ? Arguments<GetOf<Services, Path>['fields'], CallOptions> : never;
   type PostArguments<Services, Path> = Path extends string ? Arguments<PostOf<Services, Path>['fields'], WriteOptions & PostOf<Services, Path>['options']> : never;
+  type OwnArguments<Services, Verb extends Method, Path> = Path extends string ? Arguments<OwnOf<Services, Verb, Path>['fields'] & Pick<OwnFields, 'headers'>, WriteOptions> : never;
+  interface OwnFields {
+    params?: Fields;
+    query?: Fields;
+    body?: unknown;
+    /** Further headers, such as `If-Match`. */
+    headers?: Record<string, string>;
+  }
   /**
    * Calls the declared routes of services. The fields of a call fill the parameters of its path; the others are its query
    * or its body. Each method throws `RequestFailed` where the route answers with a problem.
@@ -6466,6 +6845,8 @@ declare module 'tradewind/internal/platform/client/typed/client.ts' {
     watch<Path extends PathOf<Services, 'GET'>>(path: Path, ...rest: GetArguments<Services, Path>): AsyncGenerator<GetOf<Services, Path>['answer'], void>;
     /** Sends a write, with one effect however often it has to be tried. */
     post<Path extends PathOf<Services, 'POST'>>(path: Path, ...rest: PostArguments<Services, Path>): Promise<PostOf<Services, Path>['answer']>;
+    /** Calls a route that `route(…)` declares. A write has one effect, and a read shows what this client has written. */
+    request<Verb extends Method, Path extends OwnPathOf<Services, Verb>>(method: Verb, path: Path, ...rest: OwnArguments<Services, Verb, Path>): Promise<OwnOf<Services, Verb, Path>['answer']>;
   }
   /**
    * Creates a client, for a browser or Node.js. `Services` is a union of the types of services, such as
@@ -6478,6 +6859,7 @@ declare module 'tradewind/internal/platform/client/typed/client.ts' {
 declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   import type { Aggregate } from 'tradewind/declaration/parts/aggregate.ts';
   import type { Chosen, EndpointName, EndpointOf } from 'tradewind/internal/declaration/routes/endpoint.ts';
+  import type { BodySchemaOf, Method } from 'tradewind/internal/declaration/routes/own-route-types.ts';
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { Saga } from 'tradewind/sagas/saga.ts';
   import type { Query, QueryOptions } from 'tradewind/internal/tables/query/definition.ts';
@@ -6486,6 +6868,30 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   /** The paths that the services offer for a method. */
   export type PathOf<Services, Method extends 'GET' | 'POST'> = PathIn<EndpointName<Services>, Method>;
   type PathIn<Name, Method extends string> = Name extends `${Method} ${infer Path}` ? Path : never;
+  /** The paths that the services offer for a method with `route(…)`. */
+  export type OwnPathOf<Services, Verb extends Method> = PathIn<EndpointName<Services>, `route ${Verb}`>;
+  /** What a request to a route of `route(…)` has, and what it gets. */
+  export type OwnOf<Services, Verb extends Method, Path extends string> = EndpointOf<Services, `route ${Verb} ${Path}`> extends {
+    params: infer Params;
+    query: infer Query;
+    body: infer Body;
+    answers: infer Answers;
+  } ? {
+    fields: Named<'params', Params> & Named<'query', Query> & (undefined extends Body ? {
+      body?: Body;
+    } : {
+      body: Body;
+    });
+    answer: {
+      [Status in keyof Answers]: OwnAnswer<Status, BodySchemaOf<Answers[Status]>>;
+    }[keyof Answers];
+  } : never;
+  type Named<Name extends string, Fields> = object extends Fields ? Partial<Record<Name, Fields>> : Record<Name, Flat<Fields>>;
+  export interface OwnAnswer<Status = number, Schema = z.ZodUnknown> {
+    status: Status;
+    headers: Headers;
+    body: Schema extends import('tradewind/internal/schema.ts').Schema ? z.output<Schema> : undefined;
+  }
   export type GetOf<Services, Path extends string> = EndpointOf<Services, `GET ${Path}`> extends {
     target: infer Target;
     owner: infer Owner;
@@ -6643,6 +7049,7 @@ declare module 'tradewind/internal/platform/client/typed/target.ts' {
 
 declare module 'tradewind/internal/platform/client/typed/transport.ts' {
   import { RequestFailed } from 'tradewind/internal/chassis/http/request-failed.ts';
+  import type { Method } from 'tradewind/internal/declaration/routes/own-route-types.ts';
   import type { Session, Who } from 'tradewind/internal/platform/client/typed/session.ts';
   import { type Fields } from 'tradewind/internal/platform/client/typed/target.ts';
   export interface ClientOptions {
@@ -6665,7 +7072,7 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
     session: Session;
   }
   export interface ApiRequest {
-    method: 'GET' | 'POST';
+    method: Method;
     path: string;
     /** Returns the query of an attempt, once it is known whose token that has. It may refuse the attempt by throwing. */
     query(who: Who): Fields;
@@ -6685,10 +7092,10 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
     constructor({ options, session }: Connection, request: ApiRequest, silenceMs: number);
     /**
      * Sends the request.
-     * @param type the media type that a successful answer must have.
+     * @param type the media type that a successful answer must have. Without it, the route has a shape of its own.
      * @throws RequestFailed, or the reason of the caller's signal
      */
-    send(type: string): Promise<Response>;
+    send(type?: string): Promise<Response>;
     /** Waits for something from the server. @throws RequestFailed `no-answer`, or the reason of the caller's signal */
     within<Result>(coming: Promise<Result>): Promise<Result>;
     /** Releases the connection, if the answer has not been read to its end. */
@@ -7588,7 +7995,7 @@ declare module 'tradewind/internal/sagas/runtime/committer.ts' {
     respond?(written: {
       stream: string;
       version: number;
-    }): StoredResponse;
+    }): StoredResponse | undefined;
   }
   /** One input for a saga, with what is known of the request, message or timer that brought it. */
   export interface Handling extends InputOptions {
@@ -9371,9 +9778,10 @@ declare module 'tradewind/ledger/sources.ts' {
     type: 'timer';
     id: string;
   }
-  /** A 2xx response that is stored under an idempotency key. */
+  /** A 2xx response that is stored under an idempotency key. `after` is the token of its write, if a header has that. */
    | ({
     type: 'response';
+    after?: string | null | undefined;
   } & Pick<StoredResponse, 'status' | 'body' | 'at'>);
   /** Data outside of the event stores and the log, such as tables of your own, with a way to read it in each topology. */
   export interface OwnSource<Reader> {
@@ -10331,6 +10739,8 @@ declare module 'tradewind/messages/contract.ts' {
     events?: E;
     questions?: Q;
   }): ContractOf<S, C, E, Q>;
+  /** Returns the service whose contract has made a command, since two services may have commands of the same name. */
+  export function serviceOfCommand(command: unknown): string | undefined;
   /** A version of a message that has no upcaster from the version before it. */
   export interface MissingUpcaster {
     service: string;
@@ -13039,6 +13449,7 @@ declare module 'tradewind/simulation/client/gateway-client.ts' {
     key?: string;
     body?: object;
     accept?: string;
+    headers?: Record<string, string>;
     /** A body that is sent as it is, in the place of `body`, and its headers, with lower-case names. */
     raw?: {
       body: Buffer;

@@ -48,7 +48,8 @@ export function problemCodes(route: Route): string[] {
   if (route.path.includes('{')) codes.push('route-unknown');
   if (route.body) codes.push('malformed-json', 'media-type-unsupported', 'body-too-large');
   if (route.method !== 'GET') codes.push('body-too-large');
-  if (route.idempotent) codes.push('idempotency-key-missing', 'idempotency-key-reused', 'request-already-done');
+  if (route.idempotent || route.keyOptional)
+    codes.push('idempotency-key-missing', 'idempotency-key-reused', 'request-already-done');
   return [...new Set(codes)];
 }
 
@@ -57,7 +58,7 @@ export function problemCodes(route: Route): string[] {
  * @throws Error if it names a code that neither its service nor the general problems define
  */
 export function problemResponses(route: Route, own: ProblemKinds): Record<string, ResponseObject> {
-  const kinds = { ...generalProblems, ...own };
+  const kinds = { ...generalProblems, ...own, ...route.ownProblems };
   const codes = problemCodes(route);
   const unknown = codes.find((code) => !kinds[code]);
   if (unknown !== undefined) throw new Error(`${route.operationId} names the unknown problem ${unknown}`);

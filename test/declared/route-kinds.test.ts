@@ -50,6 +50,17 @@ test('a hand-written route without problems and responses stands in the document
   expect(Object.keys(describeApi(note, byHand({ handle: async () => ({ status: 204 }) })).paths)).toContain('/ping');
 });
 
+test('an operation has an identifier as its id, takes an optional token, and keeps its keys where releases have them', async () => {
+  const parts = [note, t.post('/notes/{noteId}/strike', notes.Strike, { roles: [] })];
+  expect(describeApi(...parts).paths['/notes/{noteId}/strike']?.['post']).toMatchObject({
+    operationId: 'postNotesByNoteIdStrike',
+    security: [{}, { bearer: [] }],
+  });
+  const replica = await bed.start(t.service(notes, parts));
+  await bed.request(replica, 'POST /notes/a/strike', { key: 'k', body: { number: 1, isBold: true } });
+  expect(await replica.ports.store!.findResponse('operator:olga post/notesByNoteIdStrike', 'k')).toBeDefined();
+});
+
 test('a query in "uses" is refused by its name', () => {
   const from = t.tables({ migrations: {} });
   const everything = t.query('everything', { from, row: z.object({}), run: (db) => db.query('select') });

@@ -1,0 +1,196 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
+import { z } from 'zod';
+import { engine } from '../engine.ts';
+import type { Part } from '../part.ts';
+import { isAggregate } from '../parts/aggregate.ts';
+import { ownedFieldsOf } from './aggregate-routes.ts';
+import type { OwnOffering } from './endpoint.ts';
+import type {
+  Answers,
+  Method,
+  OwnRequest,
+  OwnRoute,
+  OwnRouteDefinition,
+  OwnRouteOptions,
+  ParamsIn,
+  Reply,
+  Usable,
+  WriteTo,
+} from './own-route-types.ts';
+import { operationIdOf, toRouteSpec, warnOfSharedData } from './route.ts';
+
+type Empty = z.ZodObject<Record<never, never>>;
+type PathParams<Path, Given> = Record<Exclude<ParamsIn<Path>, keyof Given>, string> & Given;
+type OutputOf<Schema extends z.ZodObject> = keyof Schema['shape'] extends never ? unknown : z.output<Schema>;
+type InputOf<Schema extends z.ZodObject> = keyof Schema['shape'] extends never ? unknown : z.input<Schema>;
+type EmitsOf<Used> = Used extends { emits?: infer Emits extends string }
+  ? string extends Emits
+    ? never
+    : Emits
+  : never;
+
+const METHODS: readonly string[] = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] satisfies Method[];
+
+const OPTIONS: KnownOptions<Omit<OwnRoute, 'method' | 'path'>> = {
+  roles: 'guard',
+  owner: 'guard',
+  shared: 'plain',
+  key: 'guard',
+  uses: 'plain',
+  params: 'guard',
+  query: 'guard',
+  body: 'guard',
+  headers: 'plain',
+  answers: 'plain',
+  refusals: 'plain',
+  write: 'plain',
+  answer: 'plain',
+  read: 'plain',
+  summary: 'plain',
+  operationId: 'plain',
+  tag: 'plain',
+  priority: 'plain',
+  bodyLimit: 'plain',
+};
+
+/** The options of `get` and `post` that a route would not keep. */
+const UNKEPT = ['allow', 'takes', 'fixed', 'shows'];
+
+/**
+ * Declares a route of any method and shape, on the parts in `uses`.
+ * @throws CodedError `declaration-invalid`
+ */
+export function route<
+  Verb extends Method,
+  Path extends string,
+  Given extends Answers,
+  const Uses extends readonly Usable[] = [],
+  Params extends z.ZodObject = Empty,
+  Query extends z.ZodObject = Empty,
+  Body extends z.ZodType = z.ZodUndefined,
+  Write extends WriteTo<Uses[number]> | undefined = WriteTo<Uses[number]> | undefined,
+  // As constants, a status and a value of an enumeration keep their literal types.
+  const Answered extends Reply<Given> = Reply<Given>,
+  const Read extends Reply<Given> = Reply<Given>,
+>(
+  method: Verb,
+  path: Path,
+  definition: {
+    /** The aggregates, sagas, views, queries, questions and other parts that the route reads or writes. */
+    uses?: Uses;
+    /** The schemas of those parameters of the path that are not just any text. */
+    params?: Params;
+    query?: Query;
+    body?: Body;
+  } & OwnRouteDefinition<
+    NoInfer<OwnRequest<PathParams<Path, OutputOf<Params>>, OutputOf<Query>, z.output<Body>>>,
+    Uses[number],
+    Given,
+    Write,
+    Answered,
+    Read
+  >,
+): Part<undefined, EmitsOf<Uses[number]>> &
+  OwnOffering<
+    Verb,
+    Path,
+    { params: PathParams<Path, InputOf<Params>>; query: InputOf<Query>; body: z.input<Body>; answers: Given }
+  >;
+export function route(method: Method, path: string, definition: OwnRouteOptions): Part {
+  const subject = `${method} ${path}`;
+  if (!METHODS.includes(method)) refuseDeclaration(`the method of ${subject} must be one of ${METHODS.join(', ')}`);
+  const unkept = UNKEPT.find((option) => option in asRecord(definition));
+  if (unkept) refuseDeclaration(`${subject} can have no ${unkept}: its schemas and its own functions decide that`);
+  const doubts = reviewOptions(subject, definition, OPTIONS);
+  const { shared, ...options } = { ...definition };
+  if (!Array.isArray(options.roles ?? [])) refuseDeclaration(`the option roles of ${subject} must be a list`);
+  const spec = toRouteSpec('get', path, { ...options, shared: shared === true });
+  const operationId = operationIdOf(method, path);
+  const declared = { operationId, uses: [], answers: {}, ...definition, method, path, roles: spec.roles } as OwnRoute;
+  const fault = findFault(declared) ?? findWrongSchema(declared, spec.params) ?? findWrongStatus(declared);
+  if (fault) refuseDeclaration(`${subject} ${fault}`);
+  checkOwners(subject, declared);
+  const { uses } = declared;
+  const queries = uses.filter(({ kind }) => kind === 'query').map(({ name }) => `the query ${name}`);
+  return {
+    kind: 'route',
+    uses: uses.flatMap(partsOf),
+    unplayed: queries.join(', ') || undefined,
+    warnings: () => [
+      ...doubts,
+      ...(uses.some(fieldsOf) ? warnOfSharedData(spec, 'all that its functions look up or write', method) : []),
+    ],
+    create: (context) => engine().createOwnRoute(declared, context),
+  };
+}
+
+function findFault({ method, uses, write, answer, read, key = 'optional' }: OwnRoute): string | undefined {
+  const given = [write, answer, read].filter((each) => each !== undefined);
+  const faults: [isWrong: boolean, says: string][] = [
+    [!Array.isArray(uses) || uses.some((each: Usable) => !each?.kind), 'needs a list of parts and queries in "uses"'],
+    [given.some((each) => typeof each !== 'function'), 'needs functions as its "write", "answer" and "read"'],
+    [Boolean(write) !== Boolean(answer), 'needs "write" and "answer" together'],
+    [given.length === 0, 'needs the function "read", or "write" and "answer"'],
+    [method === 'GET' && Boolean(write), 'must not write, since any client or proxy may repeat a GET'],
+    [!['optional', 'required'].includes(key), 'has a "key" that is neither optional nor required'],
+    [key === 'required' && !write, 'requires a key, but has no "write"'],
+  ];
+  return faults.find(([isWrong]) => isWrong)?.[1];
+}
+
+function findWrongSchema({ method, params, query, body }: OwnRoute, inPath: string[]): string | undefined {
+  const loose = Object.entries({ params, query }).find(([, each]) => each && typeof each.shape !== 'object');
+  if (loose) return `needs a z.object({ … }) as its "${loose[0]}"`;
+  if (body && (method === 'GET' || !(body instanceof z.ZodType)))
+    return 'needs a schema as its "body", and no GET has one';
+  const stray = Object.keys(params?.shape ?? {}).find((name) => !inPath.includes(name));
+  return stray && `has ${stray} in its "params", which its path lacks`;
+}
+
+/** The gateway takes a 401 for distrust, and repeats what has failed with 5xx. Only a refusal may have 401. */
+function findWrongStatus({ answers, refusals = {} }: OwnRoute): string | undefined {
+  const statuses = Object.keys(asRecord(answers));
+  if (statuses.length === 0) return 'needs "answers", such as { 200: schema } or { 204: null }';
+  const odd = statuses.find((status) => !/^[2-4]\d\d$/.test(status) || status === '401');
+  if (odd) return `cannot answer with ${odd}: "answers" takes 200 to 499, and 401 needs a Refusal`;
+  const wrong = Object.entries(refusals).find(([, each]) => !/^4\d\d$/.test(String(asRecord(each)['status'] ?? each)));
+  return wrong && `needs a status from 400 to 499 for its refusal ${wrong[0]}`;
+}
+
+/** With `owner`, each used part that has data either has that field, or is listed in `shared`. */
+function checkOwners(subject: string, { owner, shared, uses }: OwnRoute): void {
+  if (owner === undefined) {
+    if (Array.isArray(shared))
+      refuseDeclaration(`${subject} lists shared parts, so it needs an "owner" for the others`);
+    return;
+  }
+  const owned = uses.filter((each) => fieldsOf(each) && !isSharedIn({ shared }, each));
+  if (owned.length === 0) refuseDeclaration(`${subject} has the owner ${owner}, but uses nothing that has an owner`);
+  const open = owned.find((each) => !fieldsOf(each)?.includes(owner));
+  if (open)
+    refuseDeclaration(
+      `${subject} has the owner ${owner}, which the ${open.kind} ${open.name} lacks: list that in "shared" if every customer may reach it`,
+    );
+}
+
+export function isSharedIn({ shared }: { shared?: OwnRoute['shared'] | undefined }, used: Usable): boolean {
+  return Array.isArray(shared) && shared.includes(used);
+}
+
+/** Lists the fields that can name the owner in an aggregate, a saga, a view or a query; undefined for any other part. */
+function fieldsOf(used: Usable): string[] | undefined {
+  if (isAggregate(used)) return ownedFieldsOf(used.rules)[0];
+  const { row, input, single, definition } = asRecord(used);
+  const keysOf = (schema: unknown) => Object.keys(asRecord(asRecord(schema)['shape']));
+  if (used.kind === 'saga') return keysOf(asRecord(asRecord(asRecord(definition)['input'])['definition'])['schema']);
+  if (used.kind === 'query') return keysOf(row).filter((field) => single || keysOf(input).includes(field));
+  return used.kind === 'view' ? keysOf(row) : undefined;
+}
+
+/** A query is no part of its service, but its tables and projections are. */
+function partsOf(used: Usable): Part[] {
+  const { tables, projections } = asRecord(used);
+  return (used.kind === 'query' ? [tables, projections].flat() : [used]) as Part[];
+}

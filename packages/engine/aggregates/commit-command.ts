@@ -1,0 +1,66 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import type { Caller, RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import type { AggregatePart } from '@tradewind/declaration/routes/aggregate-routes.ts';
+import { isOwnedBy } from '@tradewind/declaration/routes/write-request.ts';
+import { commitStep } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
+import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
+import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
+
+type State = VersionedState<unknown>;
+
+/** The command of a request. Its functions run again after a conflict. */
+interface RequestedCommand {
+  aggregate: AggregatePart;
+  command: Named;
+  lineage: Lineage;
+  /** Throws unless the request may act on this state. It goes before a refusal, which could reveal the state. */
+  check(before: State): void;
+  /** Makes the response, and what is stored of it with the events. */
+  respond(decided: { before: State; after: State; events: Named[] }): {
+    response: RouteResponse;
+    stored: StoredResponse | undefined;
+  };
+}
+
+/** Decides the command of a request on the stored state, and commits its events with the response. */
+export async function commitCommand(
+  context: PartContext,
+  { aggregate, command, lineage, check, respond }: RequestedCommand,
+): Promise<RouteResponse> {
+  const executor = context.use(aggregate);
+  const attempt = async (): Promise<RouteResponse> => {
+    const { before, after, write, levels, events, refusal, committed } = await executor.execute(command, {
+      lineage,
+      fresh: true,
+    });
+    if (before) check(before);
+    if (refusal || !write || !before || !after) throw refusal ?? new Error('a command that is not refused has a write');
+    const { response, stored } = respond({ before, after, events });
+    const effects = { ...(stored && { response: stored }), ...(levels && { levels }) };
+    await commitStep(context, { store: context.store, writes: [write], effects, committed });
+    return response;
+  };
+  const response = await executor.inTurn(command, lineage, () => retryOnConflict(context.runtime, attempt));
+  if (response === 'already-handled') throw new Error('a request has no inbox row');
+  return response;
+}
+
+/** @throws Problem `aggregate-unknown` if the aggregate with this scoped id is another customer's */
+export function checkOwned(
+  { rules }: AggregatePart,
+  { caller, guard, id }: { caller: Caller; guard: { owner?: string }; id: string },
+  { version, state }: State,
+): void {
+  if (version > 0 && !isOwnedBy(caller, guard, { ...asRecord(state), [rules.id]: unscopedId(id) }))
+    throw aggregateUnknown(rules.name);
+}
+
+export function aggregateUnknown(name: string): Problem {
+  return new Problem('aggregate-unknown', `There is no such ${name}.`);
+}

@@ -1,0 +1,73 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import type { Route, RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { CreatedPart, PartContext } from '@tradewind/declaration/part.ts';
+import type { OwnRequest, OwnRoute } from '@tradewind/declaration/routes/own-route-types.ts';
+import { toRuleCaller } from '@tradewind/declaration/routes/write-request.ts';
+import { AFTER_HEADER } from '@tradewind/declaration/routes/write-token.ts';
+import { ValueTaken } from '@tradewind/declaration/unique/rule.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import { describeOwnRoute } from './describe.ts';
+import { createLookups } from './lookups.ts';
+import { toResponse } from './replies.ts';
+import { RouteWrites } from './writes.ts';
+
+/** The read after a write is given up this long before the deadline, so that the write's own answer still arrives. */
+const DEADLINE_MARGIN_MS = 250;
+
+/** Creates the route of `route(…)`. */
+export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart<undefined> {
+  const described = describeOwnRoute(own, context);
+  const writes = own.write && new RouteWrites(own, context);
+  const answer = async (request: RouteRequest): Promise<RouteResponse> => {
+    const asked = toOwnRequest(request);
+    if (!writes) {
+      const { after } = (own.query?.shape['after'] ? {} : request.query) as { after?: string };
+      const lookups = createLookups(own, context, request, { after });
+      return toResponse(own, await own.read?.(asked, { ...lookups, written: undefined }));
+    }
+    const written = await writes.respond(request, asked);
+    return own.read ? readAfter(written, request, asked) : written;
+  };
+
+  /** The write has been committed, so nothing that happens here may look like its failure. */
+  const readAfter = async (first: RouteResponse, request: RouteRequest, asked: OwnRequest): Promise<RouteResponse> => {
+    const { clock, logger } = context.runtime;
+    const { [AFTER_HEADER]: after, 'idempotent-replay': replay } = first.headers ?? {};
+    const deadline = request.deadline - DEADLINE_MARGIN_MS;
+    const read = async () => {
+      const lookups = createLookups(own, context, { ...request, deadline }, { after });
+      const { headers, ...rest } = toResponse(own, await own.read?.(asked, { ...lookups, written: writes?.nameOf(after) }));
+      const kept = { ...(after && { [AFTER_HEADER]: after }), ...(replay && { 'idempotent-replay': replay }) };
+      return { ...rest, headers: { ...headers, ...kept } };
+    };
+    const { promise, resolve } = Promise.withResolvers<RouteResponse>();
+    const cancel = clock.after(Math.max(deadline - clock.now(), 0), () => resolve(first));
+    void read().then(resolve, (err: unknown) => {
+      if (!(err instanceof CodedError && err.canRetry))
+        logger.warn({ err }, `the read of ${own.method} ${own.path} has failed after its write, whose answer is sent`);
+      resolve(first);
+    });
+    return promise.finally(cancel);
+  };
+
+  const handle = (request: RouteRequest) =>
+    answer(request).catch((error: unknown) => {
+      throw toProblem(error, described.ownProblems, request);
+    });
+  return { routes: [{ ...described, handle }] };
+}
+
+function toOwnRequest({ params, query, body, headers, caller, deadline, requestId, traceparent }: RouteRequest): OwnRequest {
+  return { params, query, body, headers, caller: toRuleCaller(caller), deadline, requestId, traceparent };
+}
+
+function toProblem(error: unknown, kinds: Route['ownProblems'], { caller }: RouteRequest): unknown {
+  if (error instanceof ValueTaken)
+    return new Problem(error.code, error.message, { errors: [{ pointer: `/body/${error.field}`, detail: error.message }] });
+  const isRefused = error instanceof Refusal || error instanceof Problem;
+  // The gateway would read 401 for a verified caller as "the service does not trust the gateway".
+  return isRefused && kinds?.[error.code]?.status === 401 && caller.role !== 'anonymous'
+    ? new Problem('forbidden', error.message)
+    : error;
+}

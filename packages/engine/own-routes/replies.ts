@@ -1,0 +1,47 @@
+import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { AnswerSpec, OwnRoute } from '@tradewind/declaration/routes/own-route-types.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { withoutConversions } from '@tradewind/messages/conversions.ts';
+import { z } from 'zod';
+
+const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/;
+const HEADER_VALUE = /^[\t -~]*$/;
+
+export function detailsOf(spec: AnswerSpec): Exclude<AnswerSpec, z.ZodType | null> {
+  return spec instanceof z.ZodType ? { body: spec } : (spec ?? {});
+}
+
+/**
+ * Checks what a route's function has returned against its `answers`, and makes the response.
+ * @throws TypeError, which names no value of the body
+ */
+export function toResponse({ method, path, answers }: OwnRoute, reply: unknown): RouteResponse {
+  const refuse = (what: string): never => {
+    throw new TypeError(`${method} ${path} answers with ${what}`);
+  };
+  const { status, body: given, headers: own, version } = asRecord(reply);
+  if (typeof status !== 'number' || !Object.hasOwn(answers, status))
+    return refuse(`the status ${String(status)}, and its "answers" have ${Object.keys(answers).join(', ')}`);
+  const headers = toHeaders({ ...(typeof version === 'number' && { etag: `"${version}"` }), ...asRecord(own) }, refuse);
+  const { body: schema } = detailsOf(answers[status] ?? null);
+  if (!schema) return { status, headers };
+  // The values come from states and rows, where the conversions of a shared schema have run already.
+  const { data: body, error } = withoutConversions(schema).safeParse(given);
+  if (error)
+    return refuse(`a body that does not fit: ${error.issues.map((each) => `${each.path.join('.')}: ${each.message}`).join('; ')}`);
+  // The handler sends a text as it is, which is right only if the route names its type.
+  if (typeof body !== 'string' || 'content-type' in headers) return { status, headers, body };
+  return { status, headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) };
+}
+
+/** A header that Node.js cannot send is refused here, before the commit. `Location` often has a user's id, and is encoded. */
+function toHeaders(given: Record<string, unknown>, refuse: (what: string) => never): Record<string, string> {
+  const entries = Object.entries(given).map(([spelled, value]) => {
+    const name = spelled.toLowerCase();
+    const text = name === 'location' ? String(value).toWellFormed().replaceAll(/[^!-~]+/g, encodeURIComponent) : String(value);
+    return HEADER_NAME.test(name) && HEADER_VALUE.test(text)
+      ? ([name, text] as const)
+      : refuse(`the header ${JSON.stringify(name)}, which must be printable ASCII`);
+  });
+  return Object.fromEntries(entries);
+}

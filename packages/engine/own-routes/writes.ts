@@ -1,0 +1,189 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import type { RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import { isAggregate, type Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import type { OwnRequest, OwnRoute, Written } from '@tradewind/declaration/routes/own-route-types.ts';
+import { isOwnedBy, toLineage } from '@tradewind/declaration/routes/write-request.ts';
+import { AFTER_HEADER, decodeWrite, encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
+import { foldOf } from '@tradewind/declaration/state/fold.ts';
+import { isolate } from '@tradewind/declaration/state/isolation.ts';
+import { refuseExpired } from '@tradewind/event-store/horizon.ts';
+import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
+import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import { fold } from '@tradewind/messages/decider.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
+import { checkAbsent } from '@tradewind/sagas/routes/accept.ts';
+import { createStartCheck } from '@tradewind/sagas/routes/check-start.ts';
+import { checkCancellable } from '@tradewind/sagas/routes/saga-routes.ts';
+import { isSaga, type Saga } from '@tradewind/sagas/saga.ts';
+import { commitCommand, checkOwned } from '../aggregates/commit-command.ts';
+import { createLookups, ownerOf } from './lookups.ts';
+import { readWrite, type RouteWrite } from './read-write.ts';
+import { detailsOf, toResponse } from './replies.ts';
+
+/** Marks a stored response that only names its write. Its value is the number of that write's events. */
+const REFERS = 'tradewind-events';
+
+/** A write as the store has it. */
+interface Place {
+  stream: string;
+  version: number;
+}
+
+/** One request on its way. `keep` is set if it has a key. */
+interface Call {
+  request: RouteRequest;
+  asked: OwnRequest;
+  keep: ((response: RouteResponse) => StoredResponse) | undefined;
+}
+
+/** Commits the writes of one route, each once for its key, and makes their answers. */
+export class RouteWrites {
+  readonly #own: OwnRoute;
+  readonly #context: PartContext;
+  readonly #targets: (Aggregate | Saga)[];
+  readonly #startChecks: Map<Saga, ReturnType<typeof createStartCheck>>;
+  readonly #responses: IdempotentResponses;
+
+  constructor(own: OwnRoute, context: PartContext) {
+    this.#own = own;
+    this.#context = context;
+    this.#targets = own.uses.filter((each) => isAggregate(each) || isSaga(each));
+    this.#startChecks = new Map(own.uses.filter(isSaga).map((each) => [each, createStartCheck(context, each.definition)]));
+    this.#responses = new IdempotentResponses(context.store);
+  }
+
+  async respond(request: RouteRequest, asked: OwnRequest): Promise<RouteResponse> {
+    const { idempotency: key } = request;
+    if (!key) return this.#write({ request, asked, keep: undefined });
+    let checked: Promise<void> | undefined;
+    // The commit finds a used key too, so a request that looks nothing up saves this read.
+    const before = () => (checked ??= this.#responses.checkUnused(key));
+    const response = await this.#responses.respondOnce(
+      key,
+      this.#context.runtime.clock.now(),
+      (keep) => this.#write({ request, asked, keep }, before),
+      ({ events, ...place }) => this.#answerAgain(place, events.length, asked),
+    );
+    return response.headers?.['idempotent-replay'] ? this.#toReplay(response, asked) : response;
+  }
+
+  /** Names the write of a token. */
+  nameOf(after: string | undefined): Written | undefined {
+    const write = after === undefined ? undefined : decodeWrite(after);
+    return write && this.#toWritten(write);
+  }
+
+  async #write(call: Call, before?: () => Promise<void>): Promise<RouteResponse> {
+    const { request, asked, keep } = call;
+    const lookups = createLookups(this.#own, this.#context, request, { before });
+    const write = readWrite(this.#own, await this.#own.write?.(asked, lookups), request.tenant);
+    if (write) return write.type === 'command' ? this.#send(write, call) : this.#toSaga(write, call);
+    const response = this.#answer(undefined, asked);
+    if (keep) await this.#context.store.append([], { response: keep(response) });
+    return response;
+  }
+
+  #send({ aggregate, id, command, hasOwner }: Extract<RouteWrite, { type: 'command' }>, call: Call): Promise<RouteResponse> {
+    const { request, asked, keep } = call;
+    const { caller, checkVersion, headers } = request;
+    const guard = { owner: ownerOf(this.#own, aggregate) };
+    if (hasOwner && !isOwnedBy(caller, guard, command.data)) throw actsForAnother();
+    return commitCommand(this.#context, {
+      aggregate,
+      command,
+      lineage: toLineage(id, request),
+      check(before) {
+        checkOwned(aggregate, { caller, guard, id }, before);
+        checkVersion?.(before.version);
+      },
+      respond: ({ before, after, events }) => {
+        if (before.version === 0 && headers['if-match'] !== undefined) throw hasNoVersion();
+        const owned = { ...asRecord(after.state), [aggregate.rules.id]: unscopedId(id) };
+        if (before.version === 0 && events.length > 0 && !isOwnedBy(caller, guard, owned)) throw actsForAnother();
+        const written = { ...this.#toWritten(after), version: after.version, state: isolate(after.state), events };
+        const response = this.#answer(written, asked);
+        // Only the people in a commit's own events seal its response, and an older state may show others.
+        const mayLeak = this.#context.personal !== undefined && before.version > 0;
+        const reference = { status: 200, headers: { [REFERS]: String(events.length) }, body: { after: written.after } };
+        return { response, stored: keep?.(mayLeak ? reference : response) };
+      },
+    });
+  }
+
+  async #toSaga(write: Exclude<RouteWrite, { type: 'command' }>, { request, asked, keep }: Call): Promise<RouteResponse> {
+    const { saga, id } = write;
+    const { caller, headers } = request;
+    const [sagas, guard] = [this.#context.use(saga), { owner: ownerOf(this.#own, saga) }];
+    if (headers['if-match'] !== undefined) throw hasNoVersion();
+    let response: RouteResponse = { status: 202 };
+    const options = {
+      cause: toLineage(id, request),
+      respond: (place: Place) => {
+        response = this.#answer(this.#toWritten(place), asked);
+        return keep?.(response);
+      },
+    };
+    if (write.type === 'cancel') {
+      await sagas.cancel(id, 'requested', { ...options, check: (state) => checkCancellable(sagas, state, caller, guard) });
+      return response;
+    }
+    if (!isOwnedBy(caller, guard, write.input)) throw actsForAnother();
+    await sagas.startParsed(write.input, {
+      ...options,
+      check: (state) => (checkAbsent(sagas, state), this.#startChecks.get(saga)?.(caller, id, write.input)),
+    });
+    return response;
+  }
+
+  #answer(written: Written | undefined, asked: OwnRequest): RouteResponse {
+    const response = toResponse(this.#own, this.#own.answer?.(written, asked));
+    return written ? { ...response, headers: { ...response.headers, [AFTER_HEADER]: written.after } } : response;
+  }
+
+  async #toReplay(stored: RouteResponse, asked: OwnRequest): Promise<RouteResponse> {
+    const count = stored.headers?.[REFERS];
+    const place = count === undefined ? undefined : decodeWrite(String(asRecord(stored.body)['after']));
+    if (place) {
+      const response = (await this.#answerAgain(place, Number(count), asked)) ?? refuseExpired();
+      return { ...response, headers: { ...response.headers, 'idempotent-replay': 'true' } };
+    }
+    // The store keeps an absent body as null.
+    const hasBody = stored.body !== null || detailsOf(this.#own.answers[stored.status] ?? null).body;
+    return hasBody ? stored : { ...stored, body: undefined };
+  }
+
+  /** Makes the answer to an earlier write from its stream; undefined if that is gone. */
+  async #answerAgain(place: Place, count: number, asked: OwnRequest): Promise<RouteResponse | undefined> {
+    const { stream, version } = place;
+    const target = this.#targetOf(stream);
+    if (!target) return undefined;
+    if (!isAggregate(target)) return this.#answer(this.#toWritten(place), asked);
+    const [{ events: all = [] } = {}] = await this.#context.store.load([{ stream }]);
+    if (all.length < version) return undefined;
+    const decoder = new Decoder(Object.values(this.#context.contract.events));
+    const past = all.slice(0, version).map((each) => decoder.decode(each));
+    const state = fold(foldOf(target.rules), past);
+    const written = { ...this.#toWritten(place), version, state, events: past.slice(version - count) };
+    return this.#answer(written, asked);
+  }
+
+  #targetOf(stream: string): Aggregate | Saga | undefined {
+    return this.#targets.find(({ storedAs }) => stream.startsWith(`${storedAs}-`));
+  }
+
+  #toWritten({ stream, version }: Place): Written {
+    const id = unscopedId(stream.slice(`${this.#targetOf(stream)?.storedAs}-`.length));
+    return { id, after: encodeWrite({ service: this.#context.contract.service, stream, version }) };
+  }
+}
+
+function actsForAnother(): Problem {
+  return new Problem('forbidden', 'A customer acts for themselves only.');
+}
+
+function hasNoVersion(): Problem {
+  return new Problem('precondition-failed', 'There is no version of this resource that If-Match could name.');
+}
