@@ -42,6 +42,16 @@ describeWith('helm', () => {
     ).toMatchObject([{ retentionPolicy: '14d' }, { retentionPolicy: '5d' }]);
   });
 
+  test.each([
+    ['bucket=s3://b,postgres.backups.secret=', ['169.254.170.23/32', 'fd00:ec2::23/128']],
+    ['bucket=gs://b,postgres.backups.secret=', ['169.254.169.252/32', '169.254.169.254/32']],
+    ['bucket=gs://b,postgres.backups.secret=keys', null],
+  ])("with %s, the instances reach only these agents for the pods' identity: %j", (values, addresses) => {
+    const manifests = renderManifests([], WITH_BACKUPS, `--set=postgres.backups.${values}`);
+    const policy = JSON.stringify(findManifest(manifests, 'NetworkPolicy', 'database-instances').spec);
+    expect(policy.match(/(?<=cidr":")[^"]+/g)).toEqual(addresses);
+  });
+
   test('no cluster and no object store is pruned', () => {
     const kept = renderShop().filter(({ kind }) => /^(Cluster|ObjectStore)$/.test(kind));
     expect(kept.map(({ metadata }) => metadata.annotations?.['helm.sh/resource-policy'])).toEqual(

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (5678236b). Once you edit it, it is left alone.
+# Written by `tradewind generate` (0c5e4cc9). Once you edit it, it is left alone.
 # A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
 # docs/operate/kubernetes.md lists the values that you must set yourself.
 gateway:
@@ -32,7 +32,7 @@ tradewind-operator:
 
 postgres:
   # The tag includes the patch version, so that all nodes run the same version.
-  image: postgres:17.11
+  image: postgres:17.12
   storage: { size: 100Gi }
   sharedBuffers: 1GB
   maxConnections: 500

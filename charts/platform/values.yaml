@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (0f96dedc). Put your changes into a file of values.
+# Written by `tradewind generate` (56c988d4). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -277,7 +277,7 @@ postgres:
   # These values count if `global.postgres.cloudNativePG` is set (docs/operate/postgresql.md).
   cloudNativePG:
     # -- One of CloudNativePG's images, with the locale en_US.utf8.
-    image: ghcr.io/cloudnative-pg/postgresql:17.11-standard-trixie
+    image: ghcr.io/cloudnative-pg/postgresql:17.12-standard-trixie
     # -- Namespace of CloudNativePG's operator, which reaches the instances.
     operatorNamespace: cnpg-system
     # -- Fields that are merged over the `spec` of each Cluster of this release, such as `{ instances: 5 }`.
@@ -310,7 +310,7 @@ postgres:
     configuration: {}
     # -- The `instanceSidecarConfiguration` of each ObjectStore.
     sidecar: { resources: { requests: { cpu: 50m, memory: 128Mi } } }
-    # -- Further rules of the instances' NetworkPolicy, such as one for the server that hands out the pods' identity.
+    # -- Further rules of the instances' NetworkPolicy, such as one for a proxy. Without `secret`, the identity agents of EKS and GKE are open already.
     egress: []
 
 rabbitmq:

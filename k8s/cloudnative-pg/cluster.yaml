@@ -14,7 +14,7 @@ spec:
       localeCType: en_US.utf8
       localeCollate: en_US.utf8
       owner: tradewind_unused
-  imageName: ghcr.io/cloudnative-pg/postgresql:17.11-standard-trixie
+  imageName: ghcr.io/cloudnative-pg/postgresql:17.12-standard-trixie
   imagePullPolicy: IfNotPresent
   instances: 3
   postgresql:

@@ -160,6 +160,11 @@ export const generalProblems: ProblemKinds = {
     title: 'The client left before the answer',
     help: 'No client gets this answer. It appears only in metrics and logs.',
   },
+  'upstream-headers-too-large': {
+    status: 502,
+    title: "The headers of an upstream's answer are too large",
+    help: 'The program has handled the request. It must answer with at most 16 KiB of headers; large cookies are the usual cause.',
+  },
   'deadline-exceeded': {
     status: 504,
     title: 'No answer in time; the outcome is unknown',

@@ -10,12 +10,12 @@ export function explainFailure(error: unknown, name: string, deadlineMs: number)
     case 'timed-out':
       return explain('deadline-exceeded', `did not begin its answer within its deadline of ${deadlineMs} ms`);
     case 'http-interrupted':
-      return explain(
-        'deadline-exceeded',
-        asRecord(cause)['code'] === 'UND_ERR_HEADERS_OVERFLOW'
-          ? 'has answered with more than 16 KiB of headers'
-          : 'has closed the connection before the end of its answer, or has sent no valid HTTP',
-      );
+      return asRecord(cause)['code'] === 'UND_ERR_HEADERS_OVERFLOW'
+        ? explain('upstream-headers-too-large', 'has answered with more than 16 KiB of headers')
+        : explain(
+            'deadline-exceeded',
+            'has closed the connection before the end of its answer, or has sent no valid HTTP',
+          );
     case 'bulkhead-full':
       return explain('overloaded', 'has as many requests in flight as SERVICE_IN_FLIGHT allows');
     default:

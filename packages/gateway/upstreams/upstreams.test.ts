@@ -105,7 +105,7 @@ test('past a limit, the problem names it', async () => {
     ({ url }, response) => url === '/claims/wide' && response.setHeader('a', 'a'.repeat(20_000)).end(),
   ]);
   expect((await send('GET /claims/slow')).text).toContain('within its deadline of 1000 ms');
-  expect((await send('POST /claims/wide')).text).toContain('more than 16 KiB of headers');
+  expect((await send('POST /claims/wide')).text).toMatch(/502,"code":"upstream-headers-too-large".*more than 16 KiB/);
   expect((await send('GET /claims', { a: 'a'.repeat(20_000) })).text).toContain('may have 16384 bytes');
 });
 

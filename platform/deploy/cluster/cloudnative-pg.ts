@@ -26,7 +26,7 @@ const CERT_MANAGER: Operator = {
   title: 'cert-manager',
   namespace: 'cert-manager',
   kind: 'certificates.cert-manager.io',
-  manifest: 'https://github.com/cert-manager/cert-manager/releases/download/v1.19.1/cert-manager.yaml',
+  manifest: 'https://github.com/cert-manager/cert-manager/releases/download/v1.21.4/cert-manager.yaml',
   variable: 'CERT_MANAGER_MANIFEST',
 };
 

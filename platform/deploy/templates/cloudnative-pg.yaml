@@ -1,7 +1,7 @@
   # These values count if `global.postgres.cloudNativePG` is set (docs/operate/postgresql.md).
   cloudNativePG:
     # -- One of CloudNativePG's images, with the locale en_US.utf8.
-    image: ghcr.io/cloudnative-pg/postgresql:17.11-standard-trixie
+    image: ghcr.io/cloudnative-pg/postgresql:17.12-standard-trixie
     # -- Namespace of CloudNativePG's operator, which reaches the instances.
     operatorNamespace: cnpg-system
     # -- Fields that are merged over the `spec` of each Cluster of this release, such as `{ instances: 5 }`.
@@ -34,5 +34,5 @@
     configuration: {}
     # -- The `instanceSidecarConfiguration` of each ObjectStore.
     sidecar: { resources: { requests: { cpu: 50m, memory: 128Mi } } }
-    # -- Further rules of the instances' NetworkPolicy, such as one for the server that hands out the pods' identity.
+    # -- Further rules of the instances' NetworkPolicy, such as one for a proxy. Without `secret`, the identity agents of EKS and GKE are open already.
     egress: []

@@ -17,7 +17,7 @@ tradewind-operator:
 
 postgres:
   # The tag includes the patch version, so that all nodes run the same version.
-  image: postgres:17.11
+  image: postgres:17.12
   storage: { size: 100Gi }
   sharedBuffers: 1GB
   maxConnections: {{maxConnections}}

@@ -38,9 +38,28 @@ spec:
         {{- if $postgres.backups.bucket }}
         - { port: {{ include "service.portOf" (urlParse $postgres.backups.endpoint) }}, protocol: TCP }
         {{- end }}
+    {{- include "platform.toIdentityAgents" $postgres.backups | nindent 4 }}
     {{- with concat $postgres.backups.egress $shared.egress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
+{{- end }}
+
+{{/* Without a Secret, a pod gets the credentials for its bucket from an agent on its node. `backups` */}}
+{{- define "platform.toIdentityAgents" }}
+{{- $schemes := list }}
+{{- if and .bucket (not .secret) }}{{ range list .bucket .keys.bucket }}{{ $schemes = append $schemes (first (splitList ":" .)) }}{{ end }}{{ end }}
+{{- if has "s3" $schemes }}
+# EKS Pod Identity.
+- to: [{ ipBlock: { cidr: 169.254.170.23/32 } }, { ipBlock: { cidr: "fd00:ec2::23/128" } }]
+  ports: [{ port: 80, protocol: TCP }]
+{{- end }}
+{{- if has "gs" $schemes }}
+# GKE's Workload Identity. The second rule is for Dataplane V2.
+- to: [{ ipBlock: { cidr: 169.254.169.252/32 } }]
+  ports: [{ port: 988, protocol: TCP }]
+- to: [{ ipBlock: { cidr: 169.254.169.254/32 } }]
+  ports: [{ port: 80, protocol: TCP }]
+{{- end }}
 {{- end }}
 
 {{/* Admits the workloads of this release that have a database in a cluster. Each release adds such a policy. `(list scope name)` */}}

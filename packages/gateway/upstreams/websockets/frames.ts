@@ -1,6 +1,6 @@
 import { Transform, type TransformCallback } from 'node:stream';
 
-const [FINAL, CLOSE, MASKED] = [0x80, 0x8, 0x80];
+const [FINAL, CLOSE, PING, MASKED] = [0x80, 0x8, 0x9, 0x80];
 /** The bytes of the extended length, by the length in a frame's second byte. */
 const EXTENDED_BYTES: Record<number, number> = { 126: 2, 127: 8 };
 
@@ -11,12 +11,13 @@ export function closeFrame(code: number, reason: string, to: 'client' | 'server'
   return Buffer.from([FINAL | CLOSE, ...length, ...payload]);
 }
 
-/** Passes one direction of a WebSocket on unchanged. It follows only the lengths of the frames, to put a Close between two of them. */
+/** Passes one direction of a WebSocket on unchanged. It follows only the lengths of the frames, to put a Close or a Ping between two of them. */
 export class FrameRelay extends Transform {
   /** The bytes of the current frame's header, while that is incomplete. */
   #header: number[] = [];
   #payloadLeft = 0;
   #hasSeenClose = false;
+  #isQuiet = true;
   #closing: Buffer | 'sent' | undefined;
 
   /** Sends this frame after the current one, unless a Close has passed, and drops all that follows. */
@@ -25,7 +26,15 @@ export class FrameRelay extends Transform {
     if (!this.writableEnded) this.#closeIfBetween();
   }
 
+  /** Sends a client a Ping, if nothing has passed since the last call. */
+  pingIfQuiet(): void {
+    const isOpen = !this.#closing && !this.#hasSeenClose && this.writable;
+    if (this.#isQuiet && this.#isBetween && isOpen) this.push(Buffer.from([FINAL | PING, 0]));
+    this.#isQuiet = true;
+  }
+
   override _transform(chunk: Buffer, _: string, done: TransformCallback): void {
+    this.#isQuiet = false;
     let end = 0;
     while (end < chunk.length && !(this.#closing && this.#isBetween)) end += this.#advance(chunk, end);
     if (end > 0) this.push(chunk.subarray(0, end));

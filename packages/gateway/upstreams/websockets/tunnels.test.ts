@@ -3,9 +3,13 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { PassThrough } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { VirtualClock } from '../../../../test/virtual-clock.ts';
 import { WebSocket, WebSocketServer } from 'ws';
 import { startGateway, tokenWith } from '../../../../test/upstream-gateway.ts';
 import { waitUntil } from '../../../../test/wait-until.ts';
+import { Tunnels } from './tunnels.ts';
 
 const TOKEN = tokenWith({});
 const closing: (() => unknown)[] = [];
@@ -73,3 +77,26 @@ test.each(['client', 'program'])(
     await waitUntil('a place is free', () => connect().then(Boolean, () => false));
   },
 );
+
+test('a quiet socket gets Pings, but none within a frame', async () => {
+  const [clock, program] = [new VirtualClock(), new PassThrough()];
+  const asked = { raw: { headers: {} }, caller: { role: 'anonymous' }, request: {} };
+  const { rest } = await new Tunnels(clock, { inAll: 1, ofCaller: 1 }).open(asked as never, async () => ({
+    status: 101,
+    headers: {},
+    body: Buffer.alloc(0),
+    rest: program,
+  }));
+  const got: Buffer[] = [];
+  rest!.on('data', (bytes: Buffer) => got.push(bytes));
+  const after = async (hex: string, ms: number) => {
+    program.write(Buffer.from(hex, 'hex'));
+    await nextTurn();
+    await clock.sleep(ms);
+    await nextTurn();
+    return Buffer.concat(got.splice(0)).toString('hex');
+  };
+  expect(await after('810261', 61_000)).toBe('810261');
+  expect(await after('62', 60_000)).toMatch(/^62(8900){2,}$/);
+  rest!.destroy();
+});

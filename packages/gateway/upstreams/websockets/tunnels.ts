@@ -14,6 +14,8 @@ const GOING_AWAY = [1001, 'The gateway stops.'] as const;
 const TOKEN_EXPIRED = [1008, 'The token has expired.'] as const;
 /** After a Close, or after a client has ended its half, the connections are cut unless they end within this time. */
 const ENDS_WITHIN_MS = 5_000;
+/** A proxy such as NGINX cuts a socket that is silent for 60 s. With this interval, none is for more than 40 s. */
+const PING_EVERY_MS = 20_000;
 
 /** Counts the WebSockets to upstreams, and closes each when its token expires or the gateway stops. */
 export class Tunnels {
@@ -69,12 +71,19 @@ export class Tunnels {
       cutSoon();
     };
     if (expiresAt < Infinity) timers.push(this.#clock.after(expiresAt - this.#clock.now(), expire));
+    // The client's Pong passes on to the program, which must ignore one that it has not asked for (RFC 6455, 5.5.3).
+    const pingLater = (): (() => void) =>
+      this.#clock.after(PING_EVERY_MS, () => {
+        toClient.pingIfQuiet();
+        cancelPing = pingLater();
+      });
+    let cancelPing = pingLater();
     toProgram.once('finish', cutSoon);
     this.#stops.add(stop);
     if (this.#isStopping) stop();
     return tunnel.once('close', () => {
       this.#stops.delete(stop);
-      timers.forEach((cancel) => cancel());
+      [cancelPing, ...timers].forEach((cancel) => cancel());
       socket.destroy();
     });
   }

@@ -66,6 +66,9 @@ async function logIn(
   if (!isOffered) throw refusal('does not offer the SASL mechanism oauthbearer');
   const body = bytes(Buffer.from(['n,,', `auth=Bearer ${token}`, ...extensions, '', ''].join('\x01')));
   const { reason, sessionMs } = await connection.send({ apiKey: SASL_AUTHENTICATE, apiVersion: 1, body, decode });
+  // Amazon MSK answers a client that exceeds its rate of new connections as if the login had failed.
+  if (reason?.includes('Too many connects'))
+    throw new BrokerConnectionError('disconnected', `${broker} takes no further connection just now: ${reason}`);
   if (reason !== undefined) throw refusal(`refused the token: ${reason.replaceAll(token, '…')}`);
   return sessionMs;
 }
