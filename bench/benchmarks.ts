@@ -20,6 +20,7 @@ import { hotelHistory } from './hotel/history.ts';
 import { hotel } from './hotel/hotel.ts';
 import { hotelPartitions } from './hotel/partitions.ts';
 import { hotelQuiet } from './hotel/quiet.ts';
+import { hotelRoutes } from './hotel/routes.ts';
 import { hotelServices } from './hotel/services.ts';
 import { hotelSlowFlushes } from './hotel/slow-flushes.ts';
 import { importing } from './import/import.ts';
@@ -62,6 +63,7 @@ export const benchmarks: Record<string, Benchmark> = {
   'hotel/history': hotelHistory,
   'hotel/partitions': hotelPartitions,
   'hotel/quiet': hotelQuiet,
+  'hotel/routes': hotelRoutes,
   'hotel/services': hotelServices,
   'hotel/slow-flushes': hotelSlowFlushes,
   import: importing,

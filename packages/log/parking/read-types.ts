@@ -12,11 +12,16 @@ export class ReadTypes {
   /** The types that the process reads, without their versions. */
   readonly own: string[];
   readonly #versions: Map<string, number>;
+  /** The types in the contracts of those events. Any other type comes from a newer release. */
+  readonly #ofContracts: Set<string>;
+  /** When this process has first met each such type. */
+  readonly #firstMet = new Map<string, number>();
   #ofGroup = { types: [] as readonly string[], at: -Infinity };
 
   constructor(events: readonly Pick<KnownMessage, 'definition'>[]) {
     this.#versions = new Map(events.map(({ definition }) => [definition.type, definition.version]));
     this.own = [...this.#versions.keys()];
+    this.#ofContracts = new Set(events.flatMap(({ definition }) => definition.siblings ?? []));
   }
 
   /** @param at when the types were asked for. */
@@ -44,8 +49,15 @@ export class ReadTypes {
     return type !== undefined && this.ofGroup.includes(type);
   }
 
-  /** Whether the group's types must be read again before `isForOthers` can judge a record, as after a rest. */
+  /**
+   * Whether the group's types must be read again before `isForOthers` can judge a record: after a rest, and at the first record of
+   * a new type, since its release may publish that as soon as it has started.
+   */
   isOutdatedFor(record: LogRecord, now: number): boolean {
-    return now - this.#ofGroup.at >= TYPES_FRESH_MS && this.unreadTypeOf(record) !== undefined;
+    const type = this.unreadTypeOf(record);
+    if (type === undefined) return false;
+    if (!this.#ofContracts.has(type) && !this.#firstMet.has(type)) this.#firstMet.set(type, now);
+    const { at } = this.#ofGroup;
+    return now - at >= TYPES_FRESH_MS || at < (this.#firstMet.get(type) ?? -Infinity);
   }
 }
