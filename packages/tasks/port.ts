@@ -135,6 +135,8 @@ export interface Delivery {
   attempt: number;
   /** Whether a consumer that died may have handled the message already. */
   redelivered: boolean;
+  /** Set if the message has had an `uncounted` retry, which `attempt` does not show. */
+  retriedUncounted?: true;
 }
 
 /** A handler's answer to a delivery. */

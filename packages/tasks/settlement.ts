@@ -1,6 +1,6 @@
 import type { Random } from '@tradewind/chassis/random.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
-import type { RetryPolicy, DeliveryOutcome } from './port.ts';
+import type { Delivery, DeliveryOutcome, RetryPolicy } from './port.ts';
 import { retryDelay } from './routing.ts';
 
 /** The decision about a delivered message: done, retry or dead letter. */
@@ -16,6 +16,11 @@ export interface AttemptCounts {
   attempt: number;
   /** The number of retries so far, including those that used up no attempt. Delays grow with this number. */
   retries: number;
+}
+
+/** Returns what a delivery says about the attempts that it has had. */
+export function attemptsOf({ attempt, retries }: AttemptCounts): Pick<Delivery, 'attempt' | 'retriedUncounted'> {
+  return retries < attempt ? { attempt } : { attempt, retriedUncounted: true };
 }
 
 const MAX_REASON_LENGTH = 2_000;

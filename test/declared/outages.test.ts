@@ -32,11 +32,12 @@ async function expectEnd(declared: DeclaredService, outcomes: Record<string, num
   await expectLedgerToHold(bed, ordersService, billingService, declared);
 }
 
-function handWritten(): DeclaredService {
+function handWritten(redeliveries: boolean[] = []): DeclaredService {
   const ship = handler([carrier.Ship], {
     create:
       (context) =>
-      async ({ data }, { lineage, inbox }) => {
+      async ({ data }, { lineage, inbox, redelivered }) => {
+        redeliveries.push(redelivered);
         await bed.callProvider(data);
         const events = new EventWriter(context, data.orderId, lineage).events([carrier.Shipped(data)]);
         await context.store.append([{ stream: `parcel-${data.orderId}`, expected: 'any', events }], { inbox });
@@ -56,6 +57,18 @@ describe('a command that its saga keeps sending', () => {
     expect(gaps().filter((ms, n) => ms < Math.min(100 * 2 ** n, 5_000))).toEqual([]);
     bed.comeBack();
     await expectEnd(declared, { confirmed: 1 }, MINUTE);
+  });
+
+  test('tells a hand-written handler that it has been tried, although its retries use up no attempt', async () => {
+    const redeliveries: boolean[] = [];
+    const declared = handWritten(redeliveries);
+    await bed.startWith(declared);
+    bed.goDown();
+    await bed.place(1);
+    await pass(5_000);
+    bed.comeBack();
+    await expectEnd(declared, { confirmed: 1 });
+    expect(redeliveries.slice(0, 3)).toEqual([false, true, true]);
   });
 
   test('has one call at a time, although its copies reach another process', async () => {

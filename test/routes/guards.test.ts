@@ -5,7 +5,10 @@ import { keyed, RoutesBed } from './bed.ts';
 
 const written = z.object({ noteId: t.id, author: t.id, text: t.personal(z.string(), { subject: 'author' }) });
 const named = z.object({ noteId: t.id });
-const pad = t.contract('pad', { commands: { Write: written, Star: named }, events: { Written: written, Starred: named } });
+const pad = t.contract('pad', {
+  commands: { Write: written, Star: named },
+  events: { Written: written, Starred: named },
+});
 const other = t.contract('other', { commands: { Star: named } });
 const note = t.aggregate(pad, 'note', {
   id: 'noteId',
@@ -58,7 +61,9 @@ const everywhere = (isSeen: boolean) => ({ loaded: isSeen, found: isSeen, row: i
 let bed: RoutesBed;
 afterEach(() => bed?.stop());
 const start = async (more: t.Part[] = [], options: { tenants?: true } = {}) =>
-  (bed = await new RoutesBed().open(t.system('pad', { services: [t.service(pad, [...parts, ...more], options)], ...options })));
+  (bed = await new RoutesBed().open(
+    t.system('pad', { services: [t.service(pad, [...parts, ...more], options)], ...options }),
+  ));
 const write = async (as: string, author = 'ada') => {
   const { status } = await bed.send('PUT /notes/n', { as, body: { author, text: 'hello' } });
   await bed.clock.sleep(1_000);
@@ -68,7 +73,9 @@ const write = async (as: string, author = 'ada') => {
 test('with an owner, a customer reaches only their own data, and that of shared parts', async () => {
   await start();
   expect((await bed.send('POST /notes/n/stars', { as: 'customer:bob' })).status).toBe(403);
-  expect([await write('customer:bob'), await write('customer:ada'), await write('customer:bob', 'bob')]).toEqual([403, 200, 404]);
+  expect([await write('customer:bob'), await write('customer:ada'), await write('customer:bob', 'bob')]).toEqual([
+    403, 200, 404,
+  ]);
   expect((await bed.send('POST /notes/n/stars', { as: 'customer:bob' })).status).toBe(404);
   expect((await bed.send('GET /notes/n', { as: 'customer:bob' })).body).toEqual({ ...everywhere(false), shared: true });
   for (const as of ['customer:ada', 'operator:olga'])
@@ -106,7 +113,10 @@ describe('a mistake in the functions of a route', () => {
     [{ write: () => [star, star] }, 'several commands are a saga'],
     [{ write: () => other.Star({ noteId: 'n' }) }, 'other.Star, which no aggregate in its "uses" decides'],
     [{ write: () => pad.Starred({ noteId: 'n' }) }, 'something that is no command'],
-    [{ write: (_: unknown, { use }: { use(part: unknown): unknown }) => use(notes) }, 'needs the view notes in its "uses"'],
+    [
+      { write: (_: unknown, { use }: { use(part: unknown): unknown }) => use(notes) },
+      'needs the view notes in its "uses"',
+    ],
     [{ answer: () => ({ status: 201 }) }, 'the status 201, and its "answers" have 200'],
     [{ answer: () => ({ status: 200, body: {} }) }, 'a body that does not fit: text'],
     [{ answer: () => ({ status: 200, headers: { 'x-note': 'a\nb' } }) }, 'the header "x-note"'],
@@ -129,6 +139,33 @@ test("a user's text stays text in Location and in a body, and a named header arr
     headers: { location: '/zo%C3%AB%0D%0Ax', 'content-type': 'application/json' },
     body: '<b>',
   });
+});
+
+test('a header may have an underscore, unless that disguises one of the gateway', async () => {
+  const naming = (name: string) =>
+    t.route('GET', '/echo', {
+      headers: [name],
+      answers: { 200: z.string() },
+      read: ({ headers }) => ({ status: 200, body: headers[name] ?? '' }),
+    });
+  await start([naming('api_key')]);
+  expect((await bed.send('GET /echo', { headers: { api_key: 'secret' } })).body).toBe('secret');
+  await bed.stop();
+  await expect(start([naming('x_caller_id')])).rejects.toThrow('which the gateway does not take from a client');
+});
+
+test('a read that returns nothing waits for the view, and leaves the answer as it is', async () => {
+  const seen: unknown[] = [];
+  const put = t.route('PUT', '/waited/{noteId}', {
+    uses: [note, ids],
+    answers: { 204: null },
+    write: ({ params }) => pad.Write({ ...params, author: 'ada', text: 'hello' }),
+    answer: ({ version }) => ({ status: 204, version }),
+    read: async ({ params }, { use }) => void seen.push(await use(ids).get(params.noteId)),
+  });
+  await start([put]);
+  expect(await bed.send('PUT /waited/n')).toMatchObject({ status: 204, headers: { etag: '"1"' } });
+  expect([seen, bed.warnings]).toEqual([[{ noteId: 'n' }], []]);
 });
 
 test("a route's own parameter `after` is told from the tokens that the typed client adds", async () => {

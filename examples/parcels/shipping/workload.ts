@@ -14,8 +14,10 @@ export default workload({
     async courier({ id: parcelId, feed, get, sleep }) {
       for (const place of PLACES)
         await feed('scans', { scanId: `${parcelId}-${place}`, parcelId, place }, { key: parcelId });
-      await sleep('10m');
-      const { places } = (await get(`/parcels/${parcelId}/trail`)).body;
+      const readTrail = async () => (await get(`/parcels/${parcelId}/trail`)).body.places;
+      // An outage can delay the scans by six hours.
+      for (let hours = 0; hours < 8 && (await readTrail())?.length !== PLACES.length; hours++) await sleep('1h');
+      const places = await readTrail();
       if (String(places) !== String(PLACES)) throw new Error(`${parcelId} was seen at: ${places}`);
     },
   },

@@ -2,7 +2,7 @@
 const RESERVED =
   /^(x-(caller|forwarded|console)(-.*)?|x-deadline|x-depends-on|x-read-wait|x-request-id|x-real-ip|authorization|cookie|forwarded|via|trace(parent|state)|host|content-length|expect|connection|keep-alive|proxy-.*|te|trailer|transfer-encoding|upgrade)$/;
 
-/** Whether a route may have the gateway forward the client's header of this lower-case name. */
+/** Whether a route may have the gateway forward the client's header of this lower-case name. Some servers read `_` as `-`. */
 export function mayNameHeader(name: string): boolean {
-  return /^[a-z][a-z0-9-]*$/.test(name) && !RESERVED.test(name);
+  return /^[a-z][a-z0-9_-]*$/.test(name) && !RESERVED.test(name.replaceAll('_', '-'));
 }

@@ -168,7 +168,7 @@ export interface OwnRouteDefinition<
   write?(request: Request, context: Lookups<Used>): Write | Promise<Write>;
   /** Makes the answer to a write. It must be pure: it runs before the commit, and may run again for a repeated request. */
   answer?(written: ResultOf<Used, Write>, request: Request): Answered;
-  /** Answers from what it looks up. After a `write`, views and queries show that write, and `answer` counts if this fails. */
+  /** Answers from what it looks up. After a `write`, views and queries show that write, and `answer` counts if this fails or returns nothing. */
   read?(request: Request, context: Lookups<Used> & { written: WrittenBy<Write> }): Read | Promise<Read>;
 }
 

@@ -73,7 +73,7 @@ export function route<
   Write extends WriteTo<Uses[number]> | undefined = WriteTo<Uses[number]> | undefined,
   // As constants, a status and a value of an enumeration keep their literal types.
   const Answered extends Reply<Given> = Reply<Given>,
-  const Read extends Reply<Given> = Reply<Given>,
+  const Read extends Reply<Given> | (Verb extends 'GET' ? never : void) = Reply<Given>,
 >(
   method: Verb,
   path: Path,

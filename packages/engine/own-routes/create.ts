@@ -37,7 +37,9 @@ export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart
     const deadline = request.deadline - DEADLINE_MARGIN_MS;
     const read = async () => {
       const lookups = createLookups(own, context, { ...request, deadline }, { after });
-      const { headers, ...rest } = toResponse(own, await own.read?.(asked, { ...lookups, written: writes?.nameOf(after) }));
+      const reply = await own.read?.(asked, { ...lookups, written: writes?.nameOf(after) });
+      if (reply === undefined) return first;
+      const { headers, ...rest } = toResponse(own, reply);
       const kept = { ...(after && { [AFTER_HEADER]: after }), ...(replay && { 'idempotent-replay': replay }) };
       return { ...rest, headers: { ...headers, ...kept } };
     };
@@ -58,13 +60,24 @@ export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart
   return { routes: [{ ...described, handle }] };
 }
 
-function toOwnRequest({ params, query, body, headers, caller, deadline, requestId, traceparent }: RouteRequest): OwnRequest {
+function toOwnRequest({
+  params,
+  query,
+  body,
+  headers,
+  caller,
+  deadline,
+  requestId,
+  traceparent,
+}: RouteRequest): OwnRequest {
   return { params, query, body, headers, caller: toRuleCaller(caller), deadline, requestId, traceparent };
 }
 
 function toProblem(error: unknown, kinds: Route['ownProblems'], { caller }: RouteRequest): unknown {
   if (error instanceof ValueTaken)
-    return new Problem(error.code, error.message, { errors: [{ pointer: `/body/${error.field}`, detail: error.message }] });
+    return new Problem(error.code, error.message, {
+      errors: [{ pointer: `/body/${error.field}`, detail: error.message }],
+    });
   const isRefused = error instanceof Refusal || error instanceof Problem;
   // The gateway would read 401 for a verified caller as "the service does not trust the gateway".
   return isRefused && kinds?.[error.code]?.status === 401 && caller.role !== 'anonymous'

@@ -56,6 +56,7 @@ export function retriesConformance(use: () => TasksTestBed, features: TasksFeatu
     await send(1);
     await until('it was done', () => flaky.seen.length === 7);
     expect(flaky.seen.map(({ attempt }) => attempt)).toEqual([1, 1, 1, 1, 1, 2, 2]);
+    expect(flaky.seen.map(({ retriedUncounted }) => retriedUncounted)).toEqual([undefined, ...Array(6).fill(true)]);
     await consumer.stop();
     expect(await tasks.deadLetters(name, 1)).toEqual([]);
   });

@@ -15,7 +15,7 @@ import {
   type Topology,
   type DeliveryOutcome,
 } from '../port.ts';
-import { decideSettlement } from '../settlement.ts';
+import { attemptsOf, decideSettlement } from '../settlement.ts';
 import { assertOwnQueue, queueChannel, requireQueue, routeToQueues, splitTemporaryQueues } from '../topology.ts';
 import { DurableTasks } from './durable.ts';
 import { MemorySession } from './session.ts';
@@ -271,7 +271,7 @@ class MemoryTasksClient {
       id,
       session: this.#session.id,
       retries,
-      delivery: { queue, ...decodeTask(line), attempt, redelivered },
+      delivery: { queue, ...decodeTask(line), ...attemptsOf({ attempt, retries }), redelivered },
     };
   }
 

@@ -1,5 +1,6 @@
 import { decodeTask } from '../message.ts';
 import type { Task } from '../port.ts';
+import { attemptsOf } from '../settlement.ts';
 import type { ClaimedDelivery } from './consumed-queue.ts';
 import type { Queryable } from './database.ts';
 import { publicationParameters, type Publication } from './publication.ts';
@@ -71,7 +72,7 @@ export async function runStep(database: Queryable, step: Step): Promise<ClaimedD
           exchange,
           routingKey,
           envelope,
-          attempt,
+          ...attemptsOf({ attempt, retries }),
           redelivered: redelivered || wasOffered,
         };
         return { id, session: session.id, queue, retries, delivery };

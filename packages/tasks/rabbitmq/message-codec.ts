@@ -2,6 +2,7 @@ import type { Message, Options } from 'amqplib';
 import { CONTENT_TYPE, type Envelope } from '@tradewind/messages/envelope.ts';
 import { encodeTask } from '../message.ts';
 import { MAX_TASK_BYTES, type DeadLetter, type Delivery, type Task } from '../port.ts';
+import { attemptsOf } from '../settlement.ts';
 
 /** The headers of a message that was moved to a retry or dead-letter queue: its original address, and its history. */
 interface Headers {
@@ -65,15 +66,16 @@ export function encodeOutgoing({ exchange, routingKey, envelope }: Task): Outgoi
 
 export function decodeDelivery(queue: string, message: Message): DecodedDelivery {
   const headers = headersOf(message);
+  const { attempt = 1, retries = 0 } = headers;
   return {
     delivery: {
       queue,
       ...originalAddress(message, headers),
       envelope: decodeEnvelope(message),
-      attempt: headers.attempt ?? 1,
+      ...attemptsOf({ attempt, retries }),
       redelivered: message.fields.redelivered || headers.redelivered === true,
     },
-    retries: headers.retries ?? 0,
+    retries,
     deliveryCount: headers['x-acquired-count'] ?? 0,
     ...(headers['first-reason'] !== undefined && { firstReason: headers['first-reason'] }),
   };
