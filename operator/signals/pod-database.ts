@@ -1,3 +1,4 @@
+import { isDatabaseAway } from '@tradewind/chassis/http/failover-grace.ts';
 import { request } from 'undici';
 import type { Pod } from '../kubernetes/objects.ts';
 import { urlHost } from '../kubernetes/pods.ts';
@@ -5,7 +6,6 @@ import { METRICS_PORT } from './pod-metrics.ts';
 
 /** A scale-up waits for this answer, so an overloaded pod gets little time. */
 const ANSWER_WITHIN_MS = 500;
-const AWAY = ['store-unavailable', 'store-unchecked'];
 
 /** A pod that is starting, draining or silent cannot tell whether its database is there. */
 export type DatabaseState = 'there' | 'away' | 'unknown';
@@ -18,7 +18,7 @@ export async function askForDatabase({ status }: Pod, port = METRICS_PORT): Prom
     const { statusCode, body } = await request(`http://${urlHost(status.podIP)}:${port}/health/ready`, { signal });
     const { reasons = [] } = (await body.json()) as { reasons?: string[] };
     if (statusCode === 200) return 'there';
-    return reasons.some((reason) => AWAY.includes(reason)) ? 'away' : 'unknown';
+    return reasons.some(isDatabaseAway) ? 'away' : 'unknown';
   } catch {
     return 'unknown';
   }

@@ -21,7 +21,16 @@ import { createParts, createService } from './create-service.ts';
 /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
 export interface Manifest extends Pick<
   System,
-  'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors'
+  | 'name'
+  | 'title'
+  | 'version'
+  | 'description'
+  | 'counts'
+  | 'roles'
+  | 'platformRole'
+  | 'upstreams'
+  | 'errors'
+  | 'defaults'
 > {
   /** Whether the system has tenants. */
   tenants?: true;
@@ -83,6 +92,7 @@ function buildManifest(system: System): Manifest {
     ...(counts !== undefined && { counts }),
     ...(roles && { roles }),
     ...(system.errors && { errors: system.errors }),
+    ...(system.defaults && { defaults: system.defaults }),
     ...(tenants && tenantFieldsOf(system)),
     services: services.map(toServiceManifest),
     routes: offered,

@@ -1,6 +1,7 @@
 import { count } from '@tradewind/chassis/config.ts';
 import { defaultClaims, LISTENER_ROLE, TENANT_CLAIM } from '@tradewind/chassis/auth/claims.ts';
 import { DEFAULT_UNFINISHED_BYTES } from '@tradewind/chassis/http/node/unfinished-bodies.ts';
+import { defaultsConfig, defaultsIn, isPatient, type Defaults } from '@tradewind/declaration/defaults.ts';
 import {
   addressesOf,
   databaseConfig,
@@ -138,13 +139,22 @@ export const admissionConfig = {
       'Path under which clients reach the gateway, such as `/shop`, whether a proxy removes it or not. `X-Forwarded-Prefix` from `TRUSTED_PROXIES` is used instead of it. See [under a path prefix](/docs/operate/gateway.md#under-a-path-prefix)',
     ),
   DEADLINE_MS: count.default(10_000).describe('Deadline of each request, from its arrival'),
+  DATABASE_WAIT_MS: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .optional()
+    .describe(
+      'How long a read, or a write with an idempotency key, [waits for a database that fails over](/docs/operate/failover.md#requests-wait-for-the-new-primary). Default: 35000 with the defaults 0.8, unless `DEADLINE_MS` is set; otherwise 0',
+    ),
+  ...defaultsConfig,
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),
   RATE_BURST: count.default(4_000).describe('Burst of requests that one caller may send'),
   IN_FLIGHT: count.default(1_000).describe('Concurrent requests of all callers'),
   WAITING: count
     .default(1_000)
     .describe(
-      "Limit of the requests of all callers that wait for a saga's outcome. Reads that wait for `after` have a separate limit of the same size",
+      "Limit of the requests of all callers that wait for a saga's outcome. Reads that wait for `after` have a separate limit of the same size, and so have the requests that wait for the database of one service",
     ),
   UNFINISHED_BODY_BYTES: count
     .default(DEFAULT_UNFINISHED_BYTES)
@@ -195,6 +205,19 @@ export function gatewayConfigOf({ services }: { services: { name: string }[] }) 
 
 export type IdentityConfig = z.infer<z.ZodObject<typeof identityConfig>>;
 export type AdmissionConfig = z.infer<z.ZodObject<typeof admissionConfig>>;
+
+/** A planned switchover of CloudNativePG takes less, and many proxies give up after a minute. */
+const PATIENT_WAIT_MS = 35_000;
+
+/** Returns how long requests wait for a database. Whoever has set a deadline expects an answer within it. */
+export function databaseWaitOf(
+  system: { defaults?: Defaults },
+  config: AdmissionConfig,
+  env: { DEADLINE_MS?: string | undefined },
+): number {
+  const waits = isPatient({ defaults: defaultsIn(system, config) }) && !env.DEADLINE_MS;
+  return config.DATABASE_WAIT_MS ?? (waits ? PATIENT_WAIT_MS : 0);
+}
 
 /** Converts the admission variables into the gateway's settings. */
 export function toGatewaySettings(config: AdmissionConfig): Omit<GatewaySettings, 'bodyLimit'> {

@@ -8,10 +8,10 @@ import { openPeers } from '@tradewind/service-runner/peers.ts';
 import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import { runService, type RunOptions } from '@tradewind/service-runner/run.ts';
 import type { z } from 'zod';
-import { gatewayConfigOf, toGatewaySettings } from './config.ts';
+import { databaseWaitOf, gatewayConfigOf, toGatewaySettings } from './config.ts';
 import { openDirectory } from './directory/system/open.ts';
 import { mountConsoleProxy, mountConsoleRedirect } from './express/console.ts';
-import { frontOf } from './express/front.ts';
+import { frontOf, graceOf } from './express/front.ts';
 import { ReplicaHints } from './http/replica-hints.ts';
 import { gateway, type GatewayManifest } from './service.ts';
 import { acceptsPlatformTokens, createTokenVerifier } from './tokens/system/open.ts';
@@ -30,7 +30,7 @@ export function runGateway(
       name: 'gateway',
       config: gatewayConfigOf(manifest),
       async open(settings, resources) {
-        const limits = toGatewaySettings(settings);
+        const limits = { ...toGatewaySettings(settings), databaseWaitMs: databaseWaitOf(manifest, settings, env) };
         const locate = (service: string) => parseAddresses(settings.ROUTES_SERVICE_URL.replaceAll('{name}', service));
         const http = await openPeers(settings, resources, locate);
         const ports = {
@@ -43,14 +43,16 @@ export function runGateway(
         };
         return gateway(manifest, ports, resources.runtime, limits);
       },
-      front: (settings, door) =>
-        frontOf(door, settings, (app) => {
+      front: (settings, door) => ({
+        ...graceOf(databaseWaitOf(manifest, settings, env), settings),
+        ...frontOf(door, settings, (app) => {
           // The console gives everyone a token with the role `operator`, so it is not served if callers need tokens of
           // an identity provider.
           if (!settings.CONSOLE_URL || acceptsPlatformTokens(settings)) return;
           mountConsoleRedirect(app, door.prefix);
           mountConsoleProxy(app, settings.CONSOLE_URL, settings.CONSOLE_ACCESS);
         }),
+      }),
     },
     env,
     options,

@@ -21,6 +21,7 @@ import { createAdmission } from './http/admission.ts';
 import { warnOfOmission, watchOmissions } from './http/all-tenants.ts';
 import { describeCalls } from './http/calls.ts';
 import { clientNetwork, createClientAddress } from './http/client-address.ts';
+import { DatabaseWaits } from './http/database-waits.ts';
 import { withErrorShape } from './http/error-shape.ts';
 import { toServiceHeaders } from './http/headers.ts';
 import { isLogRoute, LogReaders } from './http/log-readers.ts';
@@ -45,7 +46,7 @@ import { Tunnels } from './upstreams/websockets/tunnels.ts';
 
 /** The parts of a system's manifest that the gateway reads. */
 export type GatewayManifest = PublicApi &
-  Pick<Manifest, 'roles' | 'tenants' | 'platformRole' | 'upstreams'> & {
+  Pick<Manifest, 'roles' | 'tenants' | 'platformRole' | 'upstreams' | 'defaults'> & {
     services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[];
   };
 
@@ -70,6 +71,8 @@ export interface GatewaySettings {
   maxInFlight: number;
   /** The most requests that wait for an outcome, and the most reads that wait for a write. */
   maxWaiting: number;
+  /** How long a request that may be repeated waits for its service's database. Default: 0. */
+  databaseWaitMs?: number;
   /** Paces the starts of sagas. Set it only if the services are in the gateway's process, since it knows no replicas. */
   starts?: StartLimits;
   /** The most bytes of request bodies that have not arrived in full. */
@@ -136,7 +139,7 @@ export function gateway(
   const router = createChangingRouter(routes, bodyLimit, manifest.upstreams);
   const prefix = createPathPrefix({ configured: settings.pathPrefix ?? '', proxies, routes, logger: runtime.logger });
   registerKeyMetrics(tokens, runtime.metrics);
-  const { forward, interruptWaits } = createForwarding(
+  const { forward, interruptWaits, stop } = createForwarding(
     { http, directory, upstreams, wakeup, requests },
     runtime,
     chosen,
@@ -188,7 +191,7 @@ export function gateway(
     },
     prefix,
     start: async () => warnOfOmission(manifest, runtime),
-    stop: () => Promise.resolve(),
+    stop,
     interruptWaits,
     unreadyReasons: untilReached(readiness),
     readinessDetails: async () => ({
@@ -203,7 +206,7 @@ export function gateway(
 function createForwarding(
   { http, directory, upstreams, wakeup, requests }: Omit<GatewayPorts, 'tokens'> & { requests: RequestsInFlight },
   runtime: ServiceRuntime,
-  { timeoutMs, maxWaiting: limit, streams, starts, proxies, clientHeader }: GatewaySettings,
+  { timeoutMs, maxWaiting: limit, databaseWaitMs = 0, streams, starts, proxies, clientHeader }: GatewaySettings,
 ) {
   const { clock } = runtime;
   const sendLogged = createLoggedSend(runtime);
@@ -213,6 +216,7 @@ function createForwarding(
   const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
   const reads = new ReadWaits({ clock, wakeup, limit });
   const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, wakeup, limit });
+  const databases = new DatabaseWaits({ http, clock, withinMs: databaseWaitMs, timeoutMs, limit });
   const live = new LiveStreams({ http, ask, runtime, timeoutMs, reads, wakeup, limits: streams });
   const lineOf = createStartLines(starts, clock);
   /** A listener or an upstream checks no token, so its 401 is no sign of distrust. */
@@ -234,15 +238,16 @@ function createForwarding(
     if (source !== undefined)
       return raw.method === 'GET' && prefersEventStream(raw.headers)
         ? live.open({ ...asked, source })
-        : reads.read(party, request, send);
+        : databases.send(party, request, raw.signal, (sent) => reads.read(party, sent, send));
     const line = lineOf(entry);
-    const answer = await (line
-      ? requests.send(party, request, (each) => line.run(each, raw.signal, () => ask(each, caller)))
-      : send(request));
+    const answer = await databases.send(party, request, raw.signal, (sent) =>
+      line ? requests.send(party, sent, (each) => line.run(each, raw.signal, () => ask(each, caller))) : send(sent),
+    );
     return entry.idempotent && isOutcomePending(answer) ? outcomes.wait({ ...asked, party }, answer) : answer;
   };
   return {
     forward,
+    stop: () => Promise.resolve(databases.stop()),
     interruptWaits: () => [logReaders, outcomes, live, tunnels].forEach((waits) => waits.interruptWaits()),
   };
 }

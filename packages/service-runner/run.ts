@@ -3,6 +3,7 @@ import { readConfig } from '@tradewind/chassis/config.ts';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
 import { bodyRulesOf } from '@tradewind/chassis/http/body-rules.ts';
+import { withFailoverGrace } from '@tradewind/chassis/http/failover-grace.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { withHealth, type Health } from '@tradewind/chassis/http/health.ts';
 import { verifyCallers, type CallerVerification } from '@tradewind/chassis/http/caller-proof.ts';
@@ -17,6 +18,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { runUntilSignal } from '@tradewind/chassis/system/run.ts';
+import { defaultsIn, isPatient } from '@tradewind/declaration/defaults.ts';
 import { openTracer, type TracerOptions } from '@tradewind/tracing/open-tracer.ts';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
@@ -84,6 +86,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
       name: definition.name,
       settings,
       runtime,
+      outlastsFailover: isPatient({ defaults: defaultsIn({}, config) }),
       open: (resources) => definition.open(config, resources),
       front: (service) => ({ bodies: bodyRulesOf(service.routes), ...definition.front?.(config, service) }),
     });
@@ -99,6 +102,8 @@ interface ComponentsOptions<M> {
   name: string;
   settings: ProcessConfig;
   runtime: ServiceRuntime;
+  /** Whether the pod stays ready for a while without its database. */
+  outlastsFailover: boolean;
   open(resources: ServiceResources): Promise<M>;
   /** Returns the limits, rewriting, pages and middleware that come before the service. */
   front(service: M): Partial<ListenOptions>;
@@ -112,6 +117,7 @@ function createComponents<M extends RunnableService>({
   name,
   settings: { PORT: port, PORT_HOLDER_FILE: file, ...settings },
   runtime,
+  outlastsFailover,
   open,
   front,
 }: ComponentsOptions<M>): LifecycleComponent[] {
@@ -172,7 +178,7 @@ function createComponents<M extends RunnableService>({
   );
   return [
     listener('admin', () =>
-      serveAdmin(health, runtime.metrics, {
+      serveAdmin(outlastsFailover ? withFailoverGrace(health, clock) : health, runtime.metrics, {
         host,
         port: settings.ADMIN_PORT,
         clock,

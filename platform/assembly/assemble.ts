@@ -13,7 +13,7 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { describePartners, partnersOf } from '@tradewind/declaration/system/partners.ts';
 import { manifestOf } from '@tradewind/engine/manifest.ts';
-import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
+import { admissionConfig, databaseWaitOf, toGatewaySettings } from '@tradewind/gateway/config.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
 import { openUpstreams } from '@tradewind/gateway/upstreams/system/open.ts';
 import type { Log } from '@tradewind/log/port.ts';
@@ -62,8 +62,10 @@ export type Assembly = Awaited<ReturnType<typeof assemble>>;
 export function assemble(options: AssemblyOptions) {
   return openStoppable(async (closing) => {
     const { system, env, databases, tokens, logger, rest, amongOthers, collect, adapters } = options;
+    const admission = readConfig(z.object(admissionConfig), env);
     const limits = {
-      ...toGatewaySettings(readConfig(z.object(admissionConfig), env)),
+      ...toGatewaySettings(admission),
+      databaseWaitMs: databaseWaitOf(system, admission, env),
       starts: readStartLimits(system, env),
     };
     const clock = rest?.clock ?? systemClock;

@@ -129,6 +129,8 @@ export class RetryingClient {
         authorization: `Bearer ${await this.#options.token()}`,
         // A client that names the type of problems gets them as they are, whatever shape a system gives its errors.
         accept: accept ?? '*/*, application/problem+json',
+        // The retry window bounds a request, so the gateway must not hold it while a database is away.
+        prefer: 'wait=0',
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         ...(key === undefined ? {} : { 'idempotency-key': key }),
       },

@@ -65,7 +65,7 @@ export function parks({ groups }: ServiceNeeds, group: string): boolean {
 async function fetchJson<Body>(path: string, gateway: StatusSources['gateway']): Promise<Body> {
   const { origin, token } = await gateway();
   const answer = await fetch(origin + path, {
-    headers: { authorization: `Bearer ${token}` },
+    headers: { authorization: `Bearer ${token}`, prefer: 'wait=0' },
     signal: AbortSignal.timeout(5_000),
   });
   if (!answer.ok) throw new Error(`${path} answered with the status ${answer.status}`);

@@ -2,16 +2,18 @@ import type { Environment } from '@tradewind/running-system/local-config.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
+import { withFailoverGrace } from '@tradewind/chassis/http/failover-grace.ts';
 import { withHealth, type Health } from '@tradewind/chassis/http/health.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { defaultsIn, isPatient } from '@tradewind/declaration/defaults.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { closeAll, type Closing } from '@tradewind/host/close-all.ts';
-import { identityConfig } from '@tradewind/gateway/config.ts';
-import { frontOf } from '@tradewind/gateway/express/front.ts';
+import { databaseWaitOf, identityConfig } from '@tradewind/gateway/config.ts';
+import { frontOf, graceOf } from '@tradewind/gateway/express/front.ts';
 import { createTokenVerifier } from '@tradewind/gateway/tokens/system/open.ts';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
@@ -58,8 +60,11 @@ export async function serveSystem(system: System, env: Environment, options: Ser
   const closing: Closing = [() => cancelLimit(), logUncaught(logger)];
   const metrics = new Registry();
   const own: Process = { state: 'starting' };
+  const health = isPatient({ defaults: defaultsIn(system, config) })
+    ? withFailoverGrace(healthOf(own), clock)
+    : healthOf(own);
   try {
-    const admin = await openAdminPort(own, config, metrics);
+    const admin = await openAdminPort(own, health, config, metrics);
     closing.push(() => admin?.stop());
     const running = await runSystem({ system, env, tokens, logger, metrics, signal, collect: console?.collect });
     own.running = running;
@@ -70,8 +75,13 @@ export async function serveSystem(system: System, env: Environment, options: Ser
       config,
       console?.mountOn(running, () => server.url),
     );
-    const address = { host: config.HOST, port: config.PORT, clock };
-    const server: ListeningServer = await listen(withHealth(running.handler, healthOf(own)), { ...front, ...address });
+    const options = {
+      host: config.HOST,
+      port: config.PORT,
+      clock,
+      ...graceOf(databaseWaitOf(system, config, env), config),
+    };
+    const server: ListeningServer = await listen(withHealth(running.handler, health), { ...front, ...options });
     closing.push(() => drain(own, server, config));
     own.state = 'up';
     logger.info({ url: server.url, admin: admin?.url }, 'listening');
@@ -102,6 +112,7 @@ function healthOf(own: Process): Health {
 
 async function openAdminPort(
   own: Process,
+  health: Health,
   config: ServeConfig,
   metrics: Registry,
 ): Promise<ListeningServer | undefined> {
@@ -113,7 +124,7 @@ async function openAdminPort(
     const body = await (own.running?.current()?.readMetrics() ?? metrics.metrics());
     return { status: 200, headers: { 'content-type': Registry.PROMETHEUS_CONTENT_TYPE }, body };
   };
-  return listen(withHealth(handler, healthOf(own)), { host: config.HOST, port: config.ADMIN_PORT, clock });
+  return listen(withHealth(handler, health), { host: config.HOST, port: config.ADMIN_PORT, clock });
 }
 
 /** Serves for `DRAIN_MS` more while unready, then finishes the requests in flight. */

@@ -8,6 +8,8 @@ export interface Health extends Pick<Service, 'unreadyReasons' | 'readinessDetai
   stuckReasons?(): string[];
   /** Resolves when the start or an outage is over, or after this time. A readiness probe with `Prefer: wait=SECONDS` waits for that. */
   untilStarted?(withinMs: number): Promise<void>;
+  /** Whether a kubelet is told that the process is ready, whatever others are told. */
+  staysReady?(): Promise<boolean>;
 }
 
 const LIVE = '/health/live';
@@ -20,10 +22,12 @@ const KUBELET = /^kube-probe\//;
 export function withHealth(handler: Handler, service: Health): Handler {
   const describe = async ({ path, headers }: Parameters<Handler>[0]): Promise<RawResponse> => {
     if (path === LIVE) return describeLiveness(service);
+    const isKubelet = KUBELET.test(String(headers['user-agent']));
+    if (isKubelet && (await service.staysReady?.())) return jsonResponse(200, { status: 'ready' });
     const [, seconds] = WAIT.exec(String(headers['prefer'])) ?? [];
     if (seconds) await service.untilStarted?.(1_000 * Number(seconds));
     const reasons = await findUnreadyReasons(() => service.unreadyReasons());
-    const more = KUBELET.test(String(headers['user-agent'])) ? {} : await service.readinessDetails?.();
+    const more = isKubelet ? {} : await service.readinessDetails?.();
     return reasons.length
       ? jsonResponse(503, { status: 'unready', reasons, ...more })
       : jsonResponse(200, { status: 'ready', ...more });

@@ -15,10 +15,19 @@ const QUOTED = /"(?:[^"\\]|\\.)*"/g;
 const WAIT = /(?:^|,)\s*wait\s*=\s*"?(\d+)"?\s*(?:[,;]|$)/i;
 
 /** Returns the seconds for which a request's header `Prefer` asks to wait (RFC 7240), up to the limit; 0 if it does not. */
-export function preferredWait({ prefer }: Record<string, string>): number {
-  if (prefer === undefined) return 0;
-  const plain = prefer.replaceAll(QUOTED, (text) => (/^"\d+"$/.test(text) ? text : '""'));
-  return Math.min(Number(WAIT.exec(plain)?.[1] ?? 0), MAX_WAIT_SECONDS);
+export function preferredWait(headers: Record<string, string>): number {
+  return Math.min(readWait(headers) ?? 0, MAX_WAIT_SECONDS);
+}
+
+/** Whether a request has `Prefer: wait=0`, and so wants a failure at once rather than an answer after an outage. */
+export function declinesToWait(headers: Record<string, string>): boolean {
+  return readWait(headers) === 0;
+}
+
+function readWait({ prefer }: Record<string, string>): number | undefined {
+  const plain = prefer?.replaceAll(QUOTED, (text) => (/^"\d+"$/.test(text) ? text : '""'));
+  const seconds = plain && WAIT.exec(plain)?.[1];
+  return seconds ? Number(seconds) : undefined;
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
+import { timeForCalls } from '@tradewind/chassis/stop-budget.ts';
 import type { AdmissionConfig } from '../config.ts';
 import type { Gateway } from '../service.ts';
 import { createCors } from './cors.ts';
@@ -26,4 +27,12 @@ export function frontOf(
     // A port without pages does not load Express.
     ...((mountPages ?? findSwagger()) && { mounts }),
   };
+}
+
+/** Lets the requests that wait for a database use the time of a stop, since a node's drain may move the primary too. */
+export function graceOf(
+  databaseWaitMs: number,
+  { STOP_WITHIN_MS }: { STOP_WITHIN_MS: number },
+): Partial<ListenOptions> {
+  return databaseWaitMs > 0 ? { graceMs: timeForCalls(STOP_WITHIN_MS) } : {};
 }

@@ -128,6 +128,8 @@ export async function send(method: string, path: string, options: SendOptions): 
   const id = traceId ?? newTraceId();
   const headers = {
     accept: '*/*, application/problem+json',
+    // The console shows an outage of a database, and does not wait for its end.
+    prefer: 'wait=0',
     traceparent: `00-${id}-${id.slice(16)}-${method === 'GET' && !traceId ? '00' : '01'}`,
     ...(method !== 'GET' && { 'idempotency-key': key }),
     ...(body !== undefined && { 'content-type': 'application/json' }),
