@@ -19,7 +19,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-cloudnative-pg e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-cloudnative-pg e2e-nodes e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 COMMON := demo|start|up|down|up-compose|simulate|test|lint|docs|e2e|bench|help-all
 LIST = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -205,8 +205,9 @@ e2e-restore: ## under load, restore each database and then all from backups, los
 e2e-move: ## make 20,000 bookings in the hotel from the tarball under `serve`, and move it to compose under load: docs/operate/move.md (needs Docker; BOOKINGS=n LOAD=n)
 e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed LOAD=n E2E_KEEP=1)
 e2e-cloudnative-pg: ## move the hotel to CloudNativePG on kind, then fail over, drop tables and lose all volumes under load: e2e/kind/cloudnative-pg/README.md (needs an S3 server; ONLY=tables-dropped LOAD=n E2E_KEEP=1)
+e2e-nodes: ## drain and kill each worker of kind under the hotel, with clients that send once: e2e/kind/nodes/README.md (SERVERS=database|brokers ONLY=drained LOAD=n E2E_KEEP=1)
 e2e-failover: ## fail over from PostgreSQL's primary under load, to a synchronous standby in eight ways, and to a lagging one: docs/operate/backups.md (ONLY=list-silent LOAD=n)
-$(addprefix e2e-,serve live shares waits page tickets unique office releases restore move own-system cloudnative-pg failover):
+$(addprefix e2e-,serve live shares waits page tickets unique office releases restore move own-system cloudnative-pg nodes failover):
 	@./scripts/install complete
 	@$(NODE) e2e/experiments/$(subst failover,postgres-failover,$(@:e2e-%=%)).ts
 

@@ -52,17 +52,31 @@ describeWith('helm', () => {
     expect(policy.match(/(?<=cidr":")[^"]+/g)).toEqual(addresses);
   });
 
+  test('standbys give up on a bucket soon, and restores do not', () => {
+    const own = '--set-json=postgres.backups.sidecar.env=[{"name":"AWS_MAX_ATTEMPTS","value":"9"}]';
+    const manifests = renderManifests([], WITH_BACKUPS, own);
+    const [live, restore] = ['database', 'database.restore'].map((name) =>
+      JSON.stringify(findManifest(manifests, 'ObjectStore', name).spec).match(
+        /--read-timeout=\d+|s3:[^"]+|(?<="value":")\d+/g,
+      ),
+    );
+    expect(live).toEqual([restore?.[0], '--read-timeout=2', '9', '2']);
+    expect(restore).toEqual([expect.stringMatching(/^s3:/), '9']);
+  });
+
   test('no cluster and no object store is pruned', () => {
     const kept = renderShop().filter(({ kind }) => /^(Cluster|ObjectStore)$/.test(kind));
     expect(kept.map(({ metadata }) => metadata.annotations?.['helm.sh/resource-policy'])).toEqual(
-      Array(6).fill('keep'),
+      Array(9).fill('keep'),
     );
   });
 
   test('a cluster starts from the generation before the one that it archives to, and from the base backup that is named for it', () => {
     expect(findManifest(renderShop(), 'Cluster', 'database').spec).toMatchObject({
       bootstrap: { recovery: { recoveryTarget: { backupID: '20300131T020000' } } },
-      externalClusters: [{ plugin: { parameters: { serverName: 'database.2' } } }],
+      externalClusters: [
+        { plugin: { parameters: { serverName: 'database.2', barmanObjectName: 'database.restore' } } },
+      ],
       plugins: [{ parameters: { serverName: 'database.3' } }],
     });
   });

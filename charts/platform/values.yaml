@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (56c988d4). Put your changes into a file of values.
+# Written by `tradewind generate` (1631ed76). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -330,6 +330,10 @@ rabbitmq:
   memoryHighWatermark: 384MiB
   # -- Erlang schedulers in each pod; each uses one core at most. 0: one for each core. Fewer cost less at a low load.
   schedulers: 0
+  # -- How long one of three nodes that is told to stop waits until every queue keeps its quorum without it. RabbitMQ's own operator waits a week too.
+  quorumWaitSeconds: 604800
+  # -- If set, a node that answers nothing for this long is restarted. RabbitMQ's makers advise against it, since that also kills a node that is only short of CPU.
+  restartFrozenAfterSeconds: 0
   # -- Labels of the nodes that the pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
   # `global` by default.
   nodeSelector: {}

@@ -24,6 +24,7 @@ export interface Container {
     runAsUser?: number;
     capabilities?: { drop?: string[]; add?: string[] };
   };
+  lifecycle?: { preStop?: Probe };
   startupProbe?: Probe;
   livenessProbe?: Probe;
   readinessProbe?: Probe;

@@ -2,6 +2,7 @@ import { shortenQueueName } from '@tradewind/console/queue-name.ts';
 import { describePartners, type Partners } from '@tradewind/declaration/system/partners.ts';
 import { describePending, type PendingPeriod } from '@tradewind/engine/retention/grace.ts';
 import { describeMissing, findMissing, type ReleasedWorkload } from '@tradewind/kubernetes/releases.ts';
+import { describeSingleNode, type SingleNode } from '@tradewind/kubernetes/single-nodes.ts';
 import type { QueueDepth } from '@tradewind/tasks/port.ts';
 import { isRetiredGroup } from '@tradewind/log/view-groups.ts';
 import { describeGap, type Gap } from '@tradewind/views/rebuild/gap.ts';
@@ -44,6 +45,8 @@ export interface PlatformSummary extends Partners, Delays {
   releases?: ReleasedWorkload[];
   /** In a cluster, the PostgreSQL that CloudNativePG runs, with its backups. */
   postgres?: PostgresSummary[];
+  /** In a cluster, the nodes whose loss would stop writes or sagas. */
+  singleNodes?: SingleNode[];
   sources?: SourceSummary[];
 }
 
@@ -100,7 +103,7 @@ export function findUnready({ services = {} }: PlatformSummary): string[] {
  * @param now epoch milliseconds
  */
 export function formatPlatformSummary(summary: PlatformSummary, now: number): string {
-  const { services, queues, groups, processes, releases, postgres } = summary;
+  const { services, queues, groups, processes, releases, postgres, singleNodes = [] } = summary;
   return [
     formatHead(summary),
     ...(releases ? [formatReleases(releases)] : []),
@@ -111,7 +114,7 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     ...(groups ? [formatGroups(groups)] : []),
     ...(processes ? [formatProcessReports(processes, now)] : []),
     ...describePartners({ stoodInFor: summary.stoodInFor }),
-    describeGaps(summary, false).join('\n'),
+    [...describeGaps(summary, false), ...singleNodes.map(describeSingleNode)].join('\n'),
     // PostgreSQL's troubles are also told while the gateway does not answer, as after the loss of a cluster.
     services
       ? formatVerdict(summary, now)

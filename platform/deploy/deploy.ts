@@ -1,9 +1,12 @@
 import path from 'node:path';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { readPlacement } from '@tradewind/kubernetes/placement.ts';
 import { startFirstBackups } from '@tradewind/kubernetes/postgres/back-up.ts';
 import { checkGeneration } from '@tradewind/kubernetes/postgres/generation.ts';
-import { readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
+import { readClusters, type PostgresCluster } from '@tradewind/kubernetes/postgres/resources.ts';
+import { untilSettled } from '@tradewind/kubernetes/postgres/settle.ts';
 import { describeMissing, findMissing, readReleases } from '@tradewind/kubernetes/releases.ts';
+import { describeSingleNode, findSingleNodes } from '@tradewind/kubernetes/single-nodes.ts';
 import { warnOfNoBackups } from './cluster/cloudnative-pg.ts';
 import { ensureKindCluster } from './cluster/kind.ts';
 import { prepareCluster } from './cluster/prepare.ts';
@@ -95,9 +98,12 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   say(`Deploying the release ${project.release}; new images for: ${plan.rolled.join(', ') || 'nothing'}`);
   // The user's values come last, so that an image tag of theirs wins.
   const upgrade = ['upgrade', '--install', project.release, chart, '--values', '-', ...values];
+  const before = await readClusters(cluster).catch(() => []);
   await rollOut(cluster, upgrade, { ...settings, signal, input: JSON.stringify({ ...defaults, ...plan.pins }) });
   await sayWhoIsMissing(cluster, say);
+  await awaitSwitchover(before, { ...settings, cluster });
   await checkBackups(project, valueAt, { ...settings, cluster });
+  await warnOfSingleNodes({ ...settings, cluster });
   return {
     context: cluster.context,
     namespace: cluster.namespace,
@@ -108,9 +114,33 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   };
 }
 
+async function awaitSwitchover(before: PostgresCluster[], settings: DeploySettings): Promise<void> {
+  const { cluster, waits, say } = settings;
+  if (!waits) return;
+  const signal = limitOf(settings);
+  let last = '';
+  const show = (line: string) => {
+    const state = line.replace(/, \d+ s$/, '');
+    if (state !== last) say(`  ${(last = state)}`);
+  };
+  await untilSettled(cluster, before, { signal, say, show }).catch((error: Error) => {
+    const cause = signal.aborted ? last : error.message;
+    say(`Warning: PostgreSQL has not finished its change, so writes may still pause: ${cause}.`);
+  });
+}
+
+async function warnOfSingleNodes({ cluster, waits, say }: DeploySettings): Promise<void> {
+  const found = waits ? await readPlacement(cluster).then(findSingleNodes, () => []) : [];
+  for (const each of found) say(`Warning: ${describeSingleNode(each)}`);
+}
+
+function limitOf({ timeoutMs, interrupted }: DeploySettings): AbortSignal {
+  return AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(interrupted ? [interrupted()] : [])]);
+}
+
 /** Warns of a PostgreSQL without backups or that was not restored whole, and sees to the first backup after a bucket was named. */
 async function checkBackups({ system }: Project, valueAt: ValueReader, settings: DeploySettings): Promise<void> {
-  const { cluster, waits, timeoutMs, say, interrupted } = settings;
+  const { cluster, waits, say } = settings;
   const warning = warnOfNoBackups(valueAt, { isPart: system.partOf !== undefined });
   if (warning) say(warning);
   if (!waits || !valueAt('postgres', 'backups', 'bucket')) return;
@@ -118,7 +148,7 @@ async function checkBackups({ system }: Project, valueAt: ValueReader, settings:
     const fault = await checkGeneration(cluster, each);
     if (fault) say(`Warning: the PostgreSQL cluster ${each.name} ${fault}`);
   }
-  const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(interrupted ? [interrupted()] : [])]);
+  const signal = limitOf(settings);
   await startFirstBackups(cluster, { signal, say, show: () => undefined }).catch((error: Error) => {
     const cause = signal.aborted ? 'its cluster is not ready' : error.message;
     say(`Warning: PostgreSQL has no backup yet: ${cause}. Run \`tradewind backup\` later.`);

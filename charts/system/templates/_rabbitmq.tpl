@@ -126,3 +126,17 @@ start.sh: |
   ) &
   exec docker-entrypoint.sh rabbitmq-server
 {{- end }}
+
+{{/* Waits until every queue keeps its quorum without this node, and then moves the clients to other nodes. */}}
+{{- define "platform.rabbitmqPreStop" -}}
+resolves() { getent ahosts "$1.svc.{{ .Values.global.clusterDomain }}." > /dev/null; }
+# An uninstallation deletes the Service of the nodes. The other nodes do not come back then.
+is_uninstalled() { resolves kubernetes.default && ! resolves rabbitmq-nodes.{{ .Release.Namespace }}; }
+until rabbitmq-upgrade await_online_quorum_plus_one -t 10; do
+  # A node that has paused, or has not started, serves no queue.
+  if [ $SECONDS -ge {{ int .Values.rabbitmq.quorumWaitSeconds }} ] || is_uninstalled || ! rabbitmq-diagnostics --quiet check_running; then break; fi
+  sleep 2
+done
+rabbitmq-upgrade drain -t 20
+true
+{{- end }}

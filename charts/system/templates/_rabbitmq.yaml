@@ -139,7 +139,7 @@ spec:
       serviceAccountName: rabbitmq
       {{- include "platform.podSecurity" . | nindent 6 }}
       {{- include "service.scheduling" (list .Values.rabbitmq .Values.global list) | nindent 6 }}
-      terminationGracePeriodSeconds: 120
+      terminationGracePeriodSeconds: {{ gt $wanted 1 | ternary (add .Values.rabbitmq.quorumWaitSeconds 120) 120 }}
       topologySpreadConstraints: {{- include "platform.spread" (include "platform.selector" (list . "rabbitmq")) | nindent 8 }}
         {{- $own := dict "labelSelector" (dict "matchLabels" (include "platform.selector" (list . "rabbitmq") | fromYaml)) }}
         {{- include "service.spread" (list .Values.rabbitmq .Values.global $own) | nindent 8 }}
@@ -165,8 +165,7 @@ spec:
           {{- if gt (int .Values.rabbitmq.replicas) 1 }}
           lifecycle:
             preStop:
-              # The hook waits until every queue keeps its quorum without this node, and then moves the clients to other nodes.
-              exec: { command: [bash, -c, "rabbitmq-upgrade await_online_quorum_plus_one -t 60; rabbitmq-upgrade drain -t 20; true"] }
+              exec: { command: [bash, -c, {{ include "platform.rabbitmqPreStop" . | quote }}] }
           # A new node has started only when it has joined the first node's cluster, which start.sh tells by removing a file.
           startupProbe:
             exec: { command: [bash, -c, "exec 3<>/dev/tcp/127.0.0.1/5671 && [ ! -e /var/lib/rabbitmq/joining ]"] }
@@ -177,8 +176,10 @@ spec:
           startupProbe: { tcpSocket: { port: amqps }, periodSeconds: 1, failureThreshold: 300 }
           {{- end }}
           readinessProbe: { tcpSocket: { port: amqps }, periodSeconds: 3, timeoutSeconds: 2 }
+          {{- with .Values.rabbitmq.restartFrozenAfterSeconds }}
           # The probe requests a page that needs no login. A TCP probe would miss a frozen process, which still accepts connections.
-          livenessProbe: { httpGet: { path: /, port: management, scheme: HTTPS }, periodSeconds: 15, timeoutSeconds: 10, failureThreshold: 4 }
+          livenessProbe: { httpGet: { path: /, port: management, scheme: HTTPS }, periodSeconds: 15, timeoutSeconds: 10, failureThreshold: {{ div (add . 14) 15 }} }
+          {{- end }}
           resources: {{- toYaml .Values.rabbitmq.resources | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false

@@ -54,14 +54,14 @@ async function failOver({ cluster, client, hotel }: Stage, fail: (primary: Pod) 
   return `no booking for ${seconds(until - from)}; ${parts}; ${describeLoad(load)}; ${await checkLedger(hotel, load)}`;
 }
 
-async function readPrimary(cluster: Cluster): Promise<string> {
+export async function readPrimary(cluster: Cluster): Promise<string> {
   return (await readClusters(cluster)).find(({ name }) => name === 'database')?.primary ?? '';
 }
 
 /** Reads from the logs when the primary was promoted, and when a standby began to stream its timeline. */
-async function readPromotion(cluster: Cluster) {
+export async function readPromotion(cluster: Cluster) {
   const lastTimeOf = async (pod: string, message: RegExp) => {
-    const lines = (await kubectl(cluster, ['logs', pod, '--container=postgres'])).split('\n');
+    const lines = (await kubectl(cluster, ['logs', pod, '--container=postgres']).catch(() => '')).split('\n');
     return Date.parse(/"log_time":"([^"]+)"/.exec(lines.findLast((line) => message.test(line)) ?? '')?.[1] ?? '');
   };
   const promoted = await lastTimeOf(await readPrimary(cluster), /is ready to accept connections/);

@@ -26,8 +26,10 @@ export async function patchSecret(cluster: Cluster, name: string, stringData: Re
 }
 
 /** Returns the origin of the gateway's NodePort. Unlike a port-forward, it outlasts the gateway's pods. */
-export async function nodePortOrigin(cluster: Cluster): Promise<string> {
+export async function nodePortOrigin(cluster: Cluster, node?: string): Promise<string> {
   const read = (resource: string, field: string) => kubectl(cluster, ['get', resource, `--output=jsonpath={${field}}`]);
-  const host = await read('pod/rabbitmq-0', '.status.hostIP');
+  const host = await (node
+    ? read(`node/${node}`, '.status.addresses[0].address')
+    : read('pod/rabbitmq-0', '.status.hostIP'));
   return `http://${host}:${await read('service/gateway-external', '.spec.ports[0].nodePort')}`;
 }

@@ -2,9 +2,11 @@ import { partnersOf, type Partners } from '@tradewind/declaration/system/partner
 import type { Grace } from '@tradewind/engine/retention/grace.ts';
 import type { WorkerReport } from '@tradewind/engine/workers/schemas.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { readPlacement } from '@tradewind/kubernetes/placement.ts';
 import { readHealth } from '@tradewind/kubernetes/postgres/health.ts';
 import { readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
 import { readReleases } from '@tradewind/kubernetes/releases.ts';
+import { findSingleNodes } from '@tradewind/kubernetes/single-nodes.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
@@ -43,7 +45,7 @@ export function status(program: Command, context: CommandContext): void {
   addCommand(program, 'status', {
     summary: 'show whether the services are ready, with queue depths and consumer lag',
     description:
-      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), what sagas wait for and how many have timed out, queue depths, consumer lag, and the state of each process. In a cluster it shows all releases of the namespace, and the age of the last backup. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
+      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), what sagas wait for and how many have timed out, queue depths, consumer lag, and the state of each process. In a cluster it shows all releases of the namespace, the age of the last backup, and each node whose loss would stop work. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
     examples: ['status', 'status --json | jq .services', 'status && echo all ready'],
     exits: { 0: 'every service is ready', 1: 'a service is not ready' },
   }).action((_: object, command: Command) => {
@@ -59,7 +61,7 @@ async function showStatus(place: PlatformTarget, command: Command, context: Comm
   const [processes, ...parts] = await Promise.allSettled([
     readProcessReports(place, context),
     ...(place.type === 'kubernetes'
-      ? [readSummaryInCluster(place.cluster, context), readPostgres(place.cluster)]
+      ? [readSummaryInCluster(place.cluster, context), readPostgres(place.cluster), readSingleNodes(place.cluster)]
       : [askGateway(command, context, place), askBrokers(command, context)]),
   ]);
   if (place.type === 'kubernetes' && context.interrupted().aborted) return;
@@ -155,6 +157,12 @@ async function readPostgres(cluster: Cluster): Promise<PlatformSummary> {
     clusters.map(async (each) => summarizePostgres(each, await readHealth(cluster, each))),
   );
   return postgres.length > 0 ? { postgres } : {};
+}
+
+/** This part is optional too, since not every user may list pods. */
+async function readSingleNodes(cluster: Cluster): Promise<PlatformSummary> {
+  const singleNodes = await readPlacement(cluster).then(findSingleNodes, () => []);
+  return singleNodes.length > 0 ? { singleNodes } : {};
 }
 
 /** Fetches each service's readiness from the gateway. A gateway that is starting or on standby reports no services. */

@@ -1,7 +1,9 @@
+import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { Say, TargetCluster } from '../rollout/cluster.ts';
 import { usesCloudNativePG, type ValueReader } from '../rollout/own-values.ts';
+import { TOOLKIT } from '../toolkit.ts';
 
 /** An operator that its makers publish as one file of manifests. */
 interface Operator {
@@ -12,6 +14,8 @@ interface Operator {
   manifest: string;
   /** The variable that names another file or URL. */
   variable: string;
+  /** A patch of its Deployment, so that a failover outlasts the loss of a node. */
+  patch?: { deployment: string; file: string };
 }
 
 const CLOUDNATIVE_PG: Operator = {
@@ -20,6 +24,7 @@ const CLOUDNATIVE_PG: Operator = {
   kind: 'clusters.postgresql.cnpg.io',
   manifest: 'https://raw.githubusercontent.com/cloudnative-pg/cloudnative-pg/release-1.30/releases/cnpg-1.30.2.yaml',
   variable: 'CLOUDNATIVE_PG_MANIFEST',
+  patch: { deployment: 'cnpg-controller-manager', file: 'cloudnative-pg-operator.yaml' },
 };
 
 const CERT_MANAGER: Operator = {
@@ -36,6 +41,7 @@ const BARMAN_CLOUD: Operator = {
   kind: 'objectstores.barmancloud.cnpg.io',
   manifest: 'https://github.com/cloudnative-pg/plugin-barman-cloud/releases/download/v0.15.0/manifest.yaml',
   variable: 'BARMAN_CLOUD_MANIFEST',
+  patch: { deployment: 'barman-cloud', file: 'barman-cloud.yaml' },
 };
 
 /** CloudNativePG has this kind from version 1.30 on. */
@@ -45,7 +51,7 @@ const WEBHOOK_WITHIN_MS = 120_000;
 
 /** Installs or upgrades CloudNativePG and what its backups need, except what was installed in another way. */
 export async function installCloudNativePG(cluster: Cluster, env: NodeJS.ProcessEnv, say: Say): Promise<void> {
-  for (const { title, namespace, kind, manifest, variable } of [CLOUDNATIVE_PG, CERT_MANAGER, BARMAN_CLOUD]) {
+  for (const { title, namespace, kind, manifest, variable, patch } of [CLOUDNATIVE_PG, CERT_MANAGER, BARMAN_CLOUD]) {
     const query = ['get', 'crd', kind, '--ignore-not-found', '--output=jsonpath={.metadata.managedFields[*].manager}'];
     const managers = await kubectl(cluster, query);
     if (managers && !managers.split(' ').includes(FIELD_MANAGER)) {
@@ -54,6 +60,10 @@ export async function installCloudNativePG(cluster: Cluster, env: NodeJS.Process
     }
     say(`Installing ${title}`);
     await apply(cluster, env[variable] || manifest);
+    if (patch) {
+      const file = path.join(TOOLKIT, 'k8s/addons', patch.file);
+      await kubectl({ ...cluster, namespace }, ['patch', 'deployment', patch.deployment, '--patch-file', file]);
+    }
     await kubectl({ ...cluster, namespace }, ['rollout', 'status', 'deployment', '--timeout=10m']);
   }
 }

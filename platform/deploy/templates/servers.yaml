@@ -46,6 +46,10 @@ rabbitmq:
   memoryHighWatermark: 384MiB
   # -- Erlang schedulers in each pod; each uses one core at most. 0: one for each core. Fewer cost less at a low load.
   schedulers: 0
+  # -- How long one of three nodes that is told to stop waits until every queue keeps its quorum without it. RabbitMQ's own operator waits a week too.
+  quorumWaitSeconds: 604800
+  # -- If set, a node that answers nothing for this long is restarted. RabbitMQ's makers advise against it, since that also kills a node that is only short of CPU.
+  restartFrozenAfterSeconds: 0
   # -- Labels of the nodes that the pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
   # `global` by default.
   nodeSelector: {}

@@ -8,9 +8,12 @@ export const OBJECT_STORES = 'objectstores.barmancloud.cnpg.io';
 /** The plugin's container in each pod. */
 export const SIDECAR = 'plugin-barman-cloud';
 
+/** The phase of a cluster in which the operator has nothing left to do. */
+export const HEALTHY = 'Cluster in healthy state';
+
 /** The fields of CloudNativePG's kinds that this folder reads. */
 export interface ClusterResource {
-  metadata: { name: string };
+  metadata: { name: string; generation?: number };
   spec: {
     instances: number;
     postgresql?: { parameters?: Record<string, string>; [field: string]: unknown };
@@ -33,7 +36,7 @@ interface DatabaseResource {
 }
 
 interface ObjectStoreResource {
-  metadata: { name: string };
+  metadata: { name: string; generation?: number };
   status?: {
     serverRecoveryWindow?: Record<
       string,
@@ -49,6 +52,9 @@ export interface PostgresCluster {
   /** The name of the primary's pod. */
   primary: string | undefined;
   ready: number;
+  phase?: string | undefined;
+  /** Changes with the spec of the cluster or of its object store. */
+  revision?: string;
   /** Undefined if the cluster has no bucket. */
   archive: Archive | undefined;
 }
@@ -61,6 +67,8 @@ export interface Folder {
 
 export interface Archive {
   parameters: Folder;
+  /** The object store for restores, which waits longer for the same bucket. A chart before 0.8.0 makes none. */
+  restoreStore?: string | undefined;
   /** The end of the oldest base backup, rounded down to a second. The plugin also counts those that failed in their last upload. */
   firstBackup?: string | undefined;
   lastBackup?: string | undefined;
@@ -96,6 +104,11 @@ export async function readClusters(cluster: Cluster): Promise<PostgresCluster[]>
     spec: each.spec,
     primary: each.status?.currentPrimary,
     ready: each.status?.readyInstances ?? 0,
+    phase: each.status?.phase,
+    revision: [each, ...stores]
+      .filter(({ metadata }) => metadata.name === each.metadata.name)
+      .map(({ metadata }) => metadata.generation)
+      .join(),
     archive: archiveOf(each, stores),
   }));
 }
@@ -109,6 +122,7 @@ function archiveOf({ metadata, spec, status }: ClusterResource, stores: ObjectSt
   const conditions = status?.conditions ?? [];
   return {
     parameters,
+    restoreStore: stores.map((each) => each.metadata.name).find((name) => name === `${metadata.name}.restore`),
     firstBackup: window.firstRecoverabilityPoint,
     lastBackup: window.lastSuccessfulBackupTime,
     failedAt: window.lastFailedBackupTime,

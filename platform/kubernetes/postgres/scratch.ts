@@ -3,7 +3,7 @@ import { kubectl, kubectlJson, type Cluster } from '../kubectl.ts';
 import { findLastWal, findOrigin, Unrestorable } from './origin.ts';
 import { scratchNameOf, scratchOf, type Origin } from './plan.ts';
 import { containersOf, hasFailed, readLog, readPods, type Pod } from './pods.ts';
-import { CLUSTERS, type ClusterResource, type PostgresCluster } from './resources.ts';
+import { CLUSTERS, HEALTHY, type ClusterResource, type PostgresCluster } from './resources.ts';
 import { findCause, findFailedBase, findLimit, type Limit } from './restore-log.ts';
 import { serverInPod, type Server } from './server.ts';
 import { showUntilDone, type Work } from './work.ts';
@@ -27,18 +27,23 @@ export async function withScratch<Result>(
 ): Promise<Result> {
   const name = scratchNameOf(source.name);
   const origin = await findOrigin(cluster, { source, to }, work);
+  const barmanObjectName = source.archive?.restoreStore ?? origin.folder.barmanObjectName;
+  const folder = { ...origin.folder, barmanObjectName };
   const remove = () =>
     kubectl(cluster, ['delete', CLUSTERS, name, '--ignore-not-found', '--cascade=foreground', '--timeout=5m']);
   const lookUp = async () => {
     // A source without pods cannot list its bucket. It archives nothing either, so the scratch's pod finds the same end later.
-    if (!to && source.ready === 0)
-      origin.lastWal ??= await findLastWal(cluster, { name, folder: origin.folder }, work.signal);
+    if (!to && source.ready === 0) origin.lastWal ??= await findLastWal(cluster, { name, folder }, work.signal);
     return readState(cluster, name);
   };
   const start = async (limits: Record<string, string>): Promise<void> => {
     // A command that was killed has left its scratch cluster behind, and so has an attempt with lower limits.
     await remove();
-    await kubectl(cluster, ['create', '--filename', '-'], JSON.stringify(scratchOf(source, { ...origin, to }, limits)));
+    await kubectl(
+      cluster,
+      ['create', '--filename', '-'],
+      JSON.stringify(scratchOf(source, { ...origin, folder, to }, limits)),
+    );
     await showUntilDone(work, lookUp).catch((error: unknown) => {
       if (!(error instanceof LimitTooLow) || limits[error.limit.name] === error.limit.value) throw error;
       work.say(`Starting again, since ${error.message}.`);
@@ -59,7 +64,7 @@ export async function withScratch<Result>(
 async function readState(cluster: Cluster, name: string): Promise<string | undefined> {
   const { status = {} } = await kubectlJson<ClusterResource>(cluster, ['get', CLUSTERS, name]);
   // The operator replaces the first pod once it is ready, to take the plugin out of it.
-  if (status.readyInstances && status.phase === 'Cluster in healthy state') return undefined;
+  if (status.readyInstances && status.phase === HEALTHY) return undefined;
   const items = await readPods(cluster, name);
   for (const pod of items) await checkPod(cluster, name, pod);
   return `${name}: ${items.flatMap(obstaclesOf)[0] ?? status.phase ?? "waiting for CloudNativePG's operator"}`;

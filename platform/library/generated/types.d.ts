@@ -4351,7 +4351,7 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     write?(request: Request, context: Lookups<Used>): Write | Promise<Write>;
     /** Makes the answer to a write. It must be pure: it runs before the commit, and may run again for a repeated request. */
     answer?(written: ResultOf<Used, Write>, request: Request): Answered;
-    /** Answers from what it looks up. After a `write`, views and queries show that write, and `answer` counts if this fails. */
+    /** Answers from what it looks up. After a `write`, views and queries show that write, and `answer` counts if this fails or returns nothing. */
     read?(request: Request, context: Lookups<Used> & {
       written: WrittenBy<Write>;
     }): Read | Promise<Read>;
@@ -4387,7 +4387,7 @@ declare module 'tradewind/internal/declaration/routes/own-route.ts' {
    * Declares a route of any method and shape, on the parts in `uses`.
    * @throws CodedError `declaration-invalid`
    */
-  export function route<Verb extends Method, Path extends string, Given extends Answers, const Uses extends readonly Usable[] = [], Params extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Query extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Body extends import('tradewind/internal/schema.ts').Schema = z.ZodUndefined, Write extends WriteTo<Uses[number]> | undefined = WriteTo<Uses[number]> | undefined, const Answered extends Reply<Given> = Reply<Given>, const Read extends Reply<Given> = Reply<Given>>(method: Verb, path: Path, definition: {
+  export function route<Verb extends Method, Path extends string, Given extends Answers, const Uses extends readonly Usable[] = [], Params extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Query extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Body extends import('tradewind/internal/schema.ts').Schema = z.ZodUndefined, Write extends WriteTo<Uses[number]> | undefined = WriteTo<Uses[number]> | undefined, const Answered extends Reply<Given> = Reply<Given>, const Read extends Reply<Given> | (Verb extends 'GET' ? never : void) = Reply<Given>>(method: Verb, path: Path, definition: {
     /** The aggregates, sagas, views, queries, questions and other parts that the route reads or writes. */
     uses?: Uses;
     /** The schemas of those parameters of the path that are not just any text. */
@@ -5724,7 +5724,7 @@ declare module 'tradewind/internal/engine/manifest.ts' {
   import { type Source } from 'tradewind/internal/declaration/sources/source.ts';
   import type { System } from 'tradewind/declaration/system.ts';
   /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
-  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors'> {
+  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors' | 'defaults'> {
     /** Whether the system has tenants. */
     tenants?: true;
     services: ServiceManifest[];
@@ -6719,7 +6719,10 @@ declare module 'tradewind/internal/log/parking/read-types.ts' {
     /** Returns an event's type if this process has no use for it. Another release may read it. */
     unreadTypeOf(record: Pick<LogRecord, 'envelope'>): string | undefined;
     isForOthers(record: LogRecord): boolean;
-    /** Whether the group's types must be read again before `isForOthers` can judge a record, as after a rest. */
+    /**
+     * Whether the group's types must be read again before `isForOthers` can judge a record: after a rest, and at the first record of
+     * a new type, since its release may publish that as soon as it has started.
+     */
     isOutdatedFor(record: LogRecord, now: number): boolean;
   }
 }
@@ -14712,6 +14715,8 @@ declare module 'tradewind/tasks/port.ts' {
     attempt: number;
     /** Whether a consumer that died may have handled the message already. */
     redelivered: boolean;
+    /** Set if the message has had an `uncounted` retry, which `attempt` does not show. */
+    retriedUncounted?: true;
   }
   /** A handler's answer to a delivery. */
   export type DeliveryOutcome = {
@@ -14778,7 +14783,7 @@ declare module 'tradewind/tasks/routing.ts' {
 
 declare module 'tradewind/tasks/settlement.ts' {
   import type { Random } from 'tradewind/chassis/random.ts';
-  import type { RetryPolicy, DeliveryOutcome } from 'tradewind/tasks/port.ts';
+  import type { Delivery, DeliveryOutcome, RetryPolicy } from 'tradewind/tasks/port.ts';
   /** The decision about a delivered message: done, retry or dead letter. */
   export type Settlement = {
     type: 'done';
@@ -14802,6 +14807,8 @@ declare module 'tradewind/tasks/settlement.ts' {
     /** The number of retries so far, including those that used up no attempt. Delays grow with this number. */
     retries: number;
   }
+  /** Returns what a delivery says about the attempts that it has had. */
+  export function attemptsOf({ attempt, retries }: AttemptCounts): Pick<Delivery, 'attempt' | 'retriedUncounted'>;
   /**
    * Applies the queue's policy to a handler's outcome: after the last attempt, a retry means that the message is dead.
    */

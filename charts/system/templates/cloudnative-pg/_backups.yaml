@@ -3,9 +3,9 @@
 {{ get (first .).Values.postgres.backups.generations (last .) | default 1 | int }}
 {{- end }}
 
-{{/* The plugin's configuration for one generation, as JSON. `(list name generation)` */}}
+{{/* The plugin's configuration for one generation, as JSON. `(list name generation store)` */}}
 {{- define "platform.archive" -}}
-{{ dict "name" "barman-cloud.cloudnative-pg.io" "parameters" (dict "barmanObjectName" (first .) "serverName" (printf "%s.%d" (first .) (last .))) | toJson }}
+{{ dict "name" "barman-cloud.cloudnative-pg.io" "parameters" (dict "barmanObjectName" (last .) "serverName" (printf "%s.%d" (first .) (index . 1))) | toJson }}
 {{- end }}
 
 {{/* The object store of a cluster, and its daily base backup. `(list scope name)` */}}
@@ -20,6 +20,14 @@
 {{- with $backups.endpoint }}{{ $_ := set $configuration "endpointURL" . }}{{ end }}
 {{- $_ = set $configuration "wal" (dict "compression" "zstd" "maxParallel" 2) }}
 {{- $_ = set $configuration "data" (dict "compression" "snappy" "immediateCheckpoint" true) }}
+{{- $patient := mergeOverwrite (deepCopy $configuration) (deepCopy $backups.configuration) }}
+{{- $sidecar := deepCopy $backups.sidecar }}
+{{- if hasPrefix "s3:" $bucket }}
+{{- /* A standby asks the bucket for WAL before it is promoted or follows a new primary, so a bucket that hangs must fail soon. */}}
+{{- $_ = set $configuration.wal "restoreAdditionalCommandArgs" (list "--read-timeout=2") }}
+{{- /* Of two variables of one name, the plugin takes the first. */}}
+{{- $_ = set $sidecar "env" (append ($sidecar.env | default list) (dict "name" "AWS_MAX_ATTEMPTS" "value" "2")) }}
+{{- end }}
 ---
 apiVersion: barmancloud.cnpg.io/v1
 kind: ObjectStore
@@ -32,6 +40,17 @@ spec:
   {{- /* Barman also keeps the last daily backup before its window, and deletes it some time after the next one. */}}
   retentionPolicy: {{ $hasKeys | ternary (sub $backups.keys.erasedWithinDays 2) $backups.keepDays | int }}d
   configuration: {{- mergeOverwrite $configuration (deepCopy $backups.configuration) | toYaml | nindent 4 }}
+  instanceSidecarConfiguration: {{- toYaml $sidecar | nindent 4 }}
+---
+# Restores read the same bucket through this store, with Barman's own timeouts, since a WAL file that fails to arrive ends a replay.
+apiVersion: barmancloud.cnpg.io/v1
+kind: ObjectStore
+metadata:
+  name: {{ $name }}.restore
+  labels: {{- include "platform.labels" . | nindent 4 }}
+  annotations: {{- include "service.keep" . | nindent 4 }}
+spec:
+  configuration: {{- toYaml $patient | nindent 4 }}
   instanceSidecarConfiguration: {{- toYaml $backups.sidecar | nindent 4 }}
 ---
 apiVersion: postgresql.cnpg.io/v1

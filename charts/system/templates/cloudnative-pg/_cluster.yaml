@@ -75,10 +75,10 @@ bootstrap:
     {{- end }}
 externalClusters:
   - name: former
-    plugin: {{ include "platform.archive" (list $name (sub $generation 1)) }}
+    plugin: {{ include "platform.archive" (list $name (sub $generation 1) (printf "%s.restore" $name)) }}
 {{- end }}
 {{- if $postgres.backups.bucket }}
-plugins: [{{ set (include "platform.archive" (list $name $generation) | fromJson) "isWALArchiver" true | toJson }}]
+plugins: [{{ set (include "platform.archive" (list $name $generation $name) | fromJson) "isWALArchiver" true | toJson }}]
 {{- end }}
 {{- end }}
 
