@@ -86,7 +86,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
       name: definition.name,
       settings,
       runtime,
-      outlastsFailover: isPatient({ defaults: defaultsIn({}, config) }),
+      outlastsFailover: isPatient({ defaults: defaultsIn({}, env) }),
       open: (resources) => definition.open(config, resources),
       front: (service) => ({ bodies: bodyRulesOf(service.routes), ...definition.front?.(config, service) }),
     });

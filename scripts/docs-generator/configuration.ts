@@ -1,22 +1,42 @@
-import { oneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
+import { receiptSettings } from '@tradewind/declaration/commands/dispatcher.ts';
+import { defaultsConfig } from '@tradewind/declaration/defaults.ts';
+import { commandSettings } from '@tradewind/declaration/parts/handler.ts';
+import { orphansConfig } from '@tradewind/declaration/stored-names.ts';
+import { continuityConfig } from '@tradewind/event-store/continuity/finding.ts';
 import { pruningConfig } from '@tradewind/event-store/pruning.ts';
+import { gatewayConfigOf } from '@tradewind/gateway/config.ts';
+import { keyStoreSetting } from '@tradewind/privacy/settings.ts';
+import { oneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
+import { sagaSettings } from '@tradewind/sagas/runtime/settings.ts';
 import { serveConfig } from '@tradewind/serve/config.ts';
 import {
   logLayoutConfig,
   databaseConfig,
   logConfig,
+  peersConfig,
   processConfig,
+  sharingConfig,
   tasksConfig,
   topicsConfig,
 } from '@tradewind/service-runner/config.ts';
+import { viewSettings } from '@tradewind/views/shared-parts.ts';
 import { z } from 'zod';
 
-const SHARED = {
+/** The toolkit's variables, by what a process has. A variable is shown in the first section that has it. */
+const SECTIONS: Record<string, z.ZodRawShape> = {
   'Every service': processConfig,
+  Defaults: defaultsConfig,
   'A database': databaseConfig,
-  'An event store': pruningConfig,
+  'An event store': { ...pruningConfig, ...continuityConfig, ...orphansConfig },
   'The log': { ...logConfig, ...topicsConfig },
   'The work queue': tasksConfig,
+  Commands: commandSettings.shape,
+  'Aggregates and workers': receiptSettings.shape,
+  Sagas: { ...sagaSettings.shape, ...sharingConfig },
+  Views: viewSettings.shape,
+  'Personal data and tenants': keyStoreSetting,
+  'Calls to other services': peersConfig,
+  Gateway: gatewayConfigOf({ services: [] }).shape,
 };
 
 /** The text that applies to every `…DATABASE_URL`. */
@@ -33,6 +53,10 @@ const TRACES =
 const NOTES: Record<string, string[]> = {
   'Every service': TRACES.split('\n'),
   'A database': CONNECTIONS.split('\n'),
+  'Calls to other services': [
+    '',
+    'Each service that is called has a variable `NAME_URL`, such as `ROOMS_URL`. The gateway calls all.',
+  ],
 };
 
 interface Property {
@@ -41,23 +65,26 @@ interface Property {
   enum?: unknown[];
 }
 
-/** Renders docs/reference/configuration.md: every environment variable of every service's process. */
+/** Renders docs/reference/configuration.md: the toolkit's variables, and then those that the shop's processes add. */
 export function configurationPage(configurations: Record<string, z.ZodObject>): string {
-  const common = new Set(Object.values(SHARED).flatMap((shape) => Object.keys(shape)));
+  const sections = listSections(configurations);
   return [
     '# Configuration',
     '',
     'Generated from the schemas by `make docs`.',
     '',
-    'Each service is a process, `node services/NAME/main.ts` (Node 24, as in `node_modules/.bin`), that is configured only by environment variables. An empty',
+    'A process is configured only by environment variables, and reads those of the parts that its services have. Your own [settings](/docs/build/workers.md#settings) come on top. An empty',
     'variable counts as absent. If a variable is invalid, the process prints one line, without the value, and ends with code 2. A',
     'server that refuses the credentials ends it in the same way (see `ON_START_REFUSED`). If a server does not answer within `START_WITHIN_MS`, the process ends with code 1.',
-    ...Object.entries(SHARED).flatMap(([title, shape]) => [
+    '[The command line](/platform/cli/README.md) and [the operator](/docs/reference/operator.md) have variables of their own.',
+    ...sections.flatMap(({ title, variables, users }) => [
       '',
       `## ${title}`,
       '',
-      ...usedBy(configurations, Object.keys(shape)),
-      ...rows(z.object(shape)),
+      ...(users.length < Object.keys(configurations).length
+        ? [`In the example shop: ${users.join(', ') || 'none'}.`, '']
+        : []),
+      ...rows(z.object(SECTIONS[title]), (variable) => variables.includes(variable)),
       ...(NOTES[title] ?? []),
     ]),
     '',
@@ -67,24 +94,30 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     '',
     ...rows(z.object({ ...oneDatabaseConfig, ...logLayoutConfig, ...serveConfig })),
     '',
-    "[`tradewind serve`](/docs/operate/serve.md) also reads each service's own settings, `KAFKA_PARTITIONS`, and [the gateway's](#gateway) for tokens and admission.",
+    "[`tradewind serve`](/docs/operate/serve.md) also reads the variables of its services' parts, `KAFKA_PARTITIONS`, and [the gateway's](#gateway) for tokens and admission.",
     '',
-    '## Of one service',
-    ...Object.entries(configurations).flatMap(([name, config]) => [
-      '',
-      `### ${name}`,
-      '',
-      ...rows(config, (variable) => !common.has(variable)),
-    ]),
+    '## The example shop',
+    '',
+    'Each of its services is a process, `node services/NAME/main.ts` (Node 24, as in `node_modules/.bin`), with these further variables.',
+    ...Object.entries(configurations).flatMap(([name, config]) => {
+      const shown = sections.flatMap(({ variables, users }) => (users.includes(name) ? variables : []));
+      const own = rows(config, (variable) => !shown.includes(variable));
+      return ['', `### ${name}`, '', ...(own.length > 2 ? own : ['None.'])];
+    }),
     '',
   ].join('\n');
 }
 
-function usedBy(configurations: Record<string, z.ZodObject>, variables: string[]): string[] {
-  const users = Object.entries(configurations)
-    .filter(([, { shape }]) => variables.every((variable) => variable in shape))
-    .map(([name]) => name);
-  return users.length === Object.keys(configurations).length ? [] : [`Of ${users.join(', ')}.`, ''];
+/** Lists each section with its variables, and with the processes that read all of them. */
+function listSections(configurations: Record<string, z.ZodObject>) {
+  const seen = new Set<string>();
+  return Object.entries(SECTIONS).map(([title, shape]) => {
+    const variables = Object.keys(shape).filter((variable) => !seen.has(variable) && seen.add(variable));
+    const users = Object.keys(configurations).filter((name) =>
+      variables.every((each) => each in configurations[name]!.shape),
+    );
+    return { title, variables, users };
+  });
 }
 
 function rows(config: z.ZodObject, wanted: (variable: string) => boolean = () => true): string[] {

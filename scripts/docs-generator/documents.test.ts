@@ -91,3 +91,28 @@ test('every service that is a process is configured, and each of its variables i
     for (const variable of Object.keys(shape))
       expect(page).toMatch(new RegExp(`^\\| \`${variable}\` \\| \\S.* \\| .* \\|$`, 'm'));
 });
+
+test("each variable that a package describes is among the toolkit's, and not only among the shop's", () => {
+  const [ofToolkit = ''] = configurationPage(configurations).split('## The example shop');
+  const described = sources
+    .filter((name) => name.startsWith('packages/'))
+    .map((name) => readFileSync(path.join(root, name), 'utf8'))
+    .flatMap((text) =>
+      text.includes('.describe(') ? (text.match(/(?<=^ {2,4})[A-Z][A-Z_]+(?=: [a-z])/gm) ?? []) : [],
+    );
+  expect(described).toContain('VIEW_PATIENCE_MS');
+  expect(described.filter((variable) => !ofToolkit.includes(`| \`${variable}\` |`))).toEqual([]);
+});
+
+test('the reference has each option of a system', () => {
+  const source = readFileSync(path.join(root, 'packages/declaration/system.ts'), 'utf8');
+  const options = /^const OPTIONS.*?^};/ms.exec(source)?.[0].match(/\w+(?=: ')/g) ?? [];
+  const page = readFileSync(path.join(root, 'docs/reference/declaration.md'), 'utf8');
+  const named = page
+    .split('## Options of a system')[1]
+    ?.split('\n## ')[0]
+    ?.match(/^\|[^|]+/gm)
+    ?.join();
+  expect(options).toContain('platformRole');
+  expect(options.filter((option) => !named?.includes(`\`${option}\``))).toEqual([]);
+});

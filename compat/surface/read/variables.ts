@@ -27,7 +27,9 @@ function describeServiceVariables(page: string): Facts {
   const facts: Facts = Object.fromEntries(services.map((service) => [service, {}]));
   for (const { heading, introduction, cells } of readTableRows(page)) {
     const [variable] = codeSpans(cells.Variable);
-    const named = services.includes(heading) ? [heading] : /^Of (.+)\.$/m.exec(introduction)?.[1]?.split(', ');
+    const named = services.includes(heading)
+      ? [heading]
+      : /^(?:Of|In the example shop:) (.+)\.$/m.exec(introduction)?.[1]?.split(', ');
     if (variable === undefined) continue;
     for (const service of named ?? services) facts[`${service} ${variable}`] = describeValue(service, cells.Default);
   }
