@@ -29,6 +29,11 @@ export class OneDatabaseBed {
     return new OneDatabaseBed(await testDatabase());
   }
 
+  /** Uses a database on a server that the test runs itself. */
+  static at(url: string): OneDatabaseBed {
+    return new OneDatabaseBed({ url, drop: async () => undefined });
+  }
+
   async serve(system: System, env: Env = {}): Promise<RunningSystem> {
     const logger = systemLogger({
       level: 'warn',

@@ -41,3 +41,10 @@ test('the parts of an inner list all begin, even if the first does not start, an
   await expect(startAll([all.slice(0, 2), ...all.slice(2)], logger)).rejects.toThrow('a is broken');
   expect(story).toEqual(['start a', 'start b', 'stop b', 'stop a']);
 });
+
+test('a part of an inner list that is slow to stop does not hold up the others', async () => {
+  const { story, parts: all } = parts();
+  const slow = { name: 'slow', start: async () => undefined, stop: () => new Promise<void>(() => undefined) };
+  void (await startAll([[...all, slow]], logger)).stop();
+  expect(story.slice(3)).toEqual(['stop c', 'stop b', 'stop a']);
+});

@@ -11,16 +11,15 @@ export interface LifecycleComponent {
 /**
  * Starts the parts in order, and those of an inner list at once. If one fails, all that have begun are stopped, and its
  * error is thrown.
- * @returns `stop`, which stops all parts in reverse order, even if one fails. It then throws the first error.
+ * @returns `stop`, which stops all parts in reverse order, those of an inner list at once, even if one fails. It then throws the first error.
  */
 export async function startAll(
   parts: (LifecycleComponent | LifecycleComponent[])[],
   logger: Logger,
 ): Promise<Stoppable> {
   // A failed component is stopped too, since it may have started partly.
-  const started: LifecycleComponent[] = [];
+  const started: LifecycleComponent[][] = [];
   const start = async (part: LifecycleComponent) => {
-    started.push(part);
     try {
       await part.start();
     } catch (error) {
@@ -29,8 +28,9 @@ export async function startAll(
     }
     logger.info({ part: part.name }, 'started');
   };
-  for (const together of parts) {
-    const outcomes = await Promise.allSettled([together].flat().map(start));
+  for (const together of parts.map((each) => [each].flat())) {
+    started.push(together);
+    const outcomes = await Promise.allSettled(together.map(start));
     const failure = outcomes.find((each) => each.status === 'rejected');
     if (!failure) continue;
     await stopAll(started, logger).catch(() => undefined);
@@ -40,9 +40,9 @@ export async function startAll(
   return { stop: () => (stopped ??= stopAll(started, logger)) };
 }
 
-async function stopAll(parts: LifecycleComponent[], logger: Logger): Promise<void> {
+async function stopAll(parts: LifecycleComponent[][], logger: Logger): Promise<void> {
   let failure: { error: unknown } | undefined;
-  for (const part of parts.toReversed()) {
+  const stop = async (part: LifecycleComponent) => {
     try {
       await part.stop();
       logger.info({ part: part.name }, 'stopped');
@@ -50,6 +50,7 @@ async function stopAll(parts: LifecycleComponent[], logger: Logger): Promise<voi
       logger.error({ err: error, part: part.name }, 'did not stop cleanly');
       failure ??= { error };
     }
-  }
+  };
+  for (const together of parts.toReversed()) await Promise.all(together.toReversed().map(stop));
   if (failure) throw failure.error;
 }

@@ -32,7 +32,7 @@ import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-pref
 import { ReadWaits } from './http/read-waits.ts';
 import { createReadinessCheck } from './http/readiness.ts';
 import { RequestsInFlight } from './http/requests-in-flight.ts';
-import { createChangingRouter, hasOwnShape, isServiceRoute } from './http/routing.ts';
+import { createChangingRouter, hasOwnShape, isServiceRoute, mayWaitAt } from './http/routing.ts';
 import { partyOf, type Party } from './http/shares.ts';
 import { createStartLines, type StartLimits } from './http/starts.ts';
 import { WebhookRefusals } from './http/webhook-refusals.ts';
@@ -89,7 +89,13 @@ export interface GatewaySettings {
   pathPrefix?: string;
 }
 
-export type Gateway = Service & { handler: Handler; bodies: BodyRules; prefix: PathPrefix };
+export type Gateway = Service & {
+  handler: Handler;
+  bodies: BodyRules;
+  prefix: PathPrefix;
+  /** Whether a request may be held while a database is away, and sent again. */
+  mayWait(raw: RawRequest): boolean;
+};
 
 const DEFAULTS: GatewaySettings = {
   timeoutMs: 10_000,
@@ -144,6 +150,7 @@ export function gateway(
     runtime,
     chosen,
   );
+  const find = ({ method, path }: RawRequest) => router().find(method, splitTarget(path).path);
   let id: string | undefined;
 
   const serve = async (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
@@ -152,7 +159,7 @@ export function gateway(
   };
 
   const route = (raw: RawRequest): RoutedRequest => {
-    const match = router().find(raw.method, splitTarget(raw.path).path);
+    const match = find(raw);
     if (match.type !== 'found') return { respond: () => answerUnrouted(match, raw.method) };
     const { entry: operation, params } = match;
     const limits = {};
@@ -180,9 +187,7 @@ export function gateway(
     name: 'gateway',
     routes: [],
     problems: {},
-    handler: withErrorShape(handler, manifest.errors, (raw) =>
-      hasOwnShape(router().find(raw.method, splitTarget(raw.path).path)),
-    ),
+    handler: withErrorShape(handler, manifest.errors, (raw) => hasOwnShape(find(raw))),
     bodies: {
       limitOf: (request) => router().limitOf(request),
       unfinishedBytes,
@@ -190,6 +195,7 @@ export function gateway(
       onRefused: refusals.noteProblem,
     },
     prefix,
+    mayWait: (raw) => mayWaitAt(find(raw), raw),
     start: async () => warnOfOmission(manifest, runtime),
     stop,
     interruptWaits,

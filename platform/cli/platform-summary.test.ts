@@ -141,3 +141,17 @@ desk7          12
 29 of 30 consumers are up to date; --json lists all.`,
   );
 });
+
+test('of twenty services, only those with a trouble or an open saga are listed', () => {
+  const names = Array.from({ length: 20 }, (_, at) => `desk${at}`);
+  const services = Object.fromEntries(names.map((name) => [name, name === 'desk7' ? 'unready' : 'ready']));
+  const openSagas = Object.fromEntries(names.map((name) => [name, { running: name === 'desk3' ? 2 : 0 }]));
+  expect(formatPlatformSummary({ services, counts: {}, openSagas }, NOW).split(/\n+/)).toEqual([
+    'saga desk3  2 running',
+    'sagas       19 of 20 kinds have none open',
+    'SERVICE  STATE',
+    'desk7    unready',
+    '19 of 20 services are ready; --json lists all.',
+    'Not ready: desk7.',
+  ]);
+});

@@ -17,6 +17,9 @@ import { formatFields, formatTable } from './table.ts';
 const OUTBOX_LATE_SECONDS = 60;
 /** A table of queues or consumers with more rows than this leaves out those that have only zeros. */
 const MOST_ROWS = 24;
+/** The same for the services that are ready, and the kinds of sagas of which none is open. */
+const MOST_PARTS = 12;
+const NONE_OPEN = 'none open';
 
 /** The data that `tradewind status` prints. The fields of a component that does not answer are missing. */
 export interface PlatformSummary extends Partners, Delays {
@@ -108,7 +111,7 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     formatHead(summary),
     ...(releases ? [formatReleases(releases)] : []),
     ...(postgres ? [formatPostgres(postgres, now)] : []),
-    ...(services ? [formatTable(['SERVICE', 'STATE'], Object.entries(services))] : []),
+    ...(services ? [formatServices(services)] : []),
     ...formatDelays(summary, now),
     ...(queues ? [formatQueues(queues)] : []),
     ...(groups ? [formatGroups(groups)] : []),
@@ -127,13 +130,27 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
 function formatHead({ gateway, pid, brokers, services, system, counts, openSagas = {} }: PlatformSummary): string {
   const counted = [
     ...Object.entries(counts ?? { counts }).map(([name, each]) => [name, formatCounts(each, 'none')] as const),
-    ...Object.entries(openSagas).map(([name, each]) => [`saga ${name}`, formatCounts(each, 'none open')] as const),
+    ...shortenSagas(Object.entries(openSagas).map(([name, each]) => [`saga ${name}`, formatCounts(each, NONE_OPEN)])),
   ];
   return formatFields({
     system,
     gateway: gateway && (pid === undefined ? gateway : `${gateway} (pid ${pid})`),
     brokers: brokers && `log on ${brokers.log}, tasks on ${brokers.tasks}`,
     ...(services && Object.fromEntries(counted)),
+  });
+}
+
+function shortenSagas(rows: [string, string][]): [string, string][] {
+  const busy = rows.filter(([, counts]) => counts !== NONE_OPEN);
+  if (rows.length <= MOST_PARTS || busy.length === rows.length) return rows;
+  return [...busy, ['sagas', `${rows.length - busy.length} of ${rows.length} kinds have ${NONE_OPEN}`]];
+}
+
+function formatServices(services: Record<string, string>): string {
+  return formatBusyRows(['SERVICE', 'STATE'], Object.entries(services), {
+    most: MOST_PARTS,
+    usual: 'ready',
+    rest: 'services are ready',
   });
 }
 
@@ -150,7 +167,10 @@ function formatQueues(queues: QueueDepth[]): string {
     shortenQueueName(queue),
     ...[ready, unsettled, retrying, dead].map((count) => (count === null ? 'unknown' : formatNumber(count))),
   ]);
-  return formatCountTable(['QUEUE', 'READY', 'UNSETTLED', 'RETRYING', 'DEAD'], rows, 'queues are empty');
+  return formatBusyRows(['QUEUE', 'READY', 'UNSETTLED', 'RETRYING', 'DEAD'], rows, {
+    usual: '0',
+    rest: 'queues are empty',
+  });
 }
 
 function formatGroups(groups: NonNullable<PlatformSummary['groups']>): string {
@@ -160,14 +180,22 @@ function formatGroups(groups: NonNullable<PlatformSummary['groups']>): string {
     formatNumber(lag),
     ...(parked === undefined ? [] : [formatNumber(parked)]),
   ]);
-  return formatCountTable(['CONSUMERS', 'BEHIND', ...(told ? ['PARKED'] : [])], rows, 'consumers are up to date');
+  return formatBusyRows(['CONSUMERS', 'BEHIND', ...(told ? ['PARKED'] : [])], rows, {
+    usual: '0',
+    rest: 'consumers are up to date',
+  });
 }
 
-function formatCountTable(heads: string[], rows: string[][], whenZero: string): string {
-  const busy = rows.filter(([, ...counts]) => counts.some((count) => count !== '0'));
-  if (rows.length <= MOST_ROWS || busy.length === rows.length) return formatTable(heads, rows);
-  const rest = `${rows.length - busy.length} of ${rows.length} ${whenZero}; --json lists all.`;
-  return busy.length === 0 ? rest : `${formatTable(heads, busy)}\n${rest}`;
+/** A long table leaves out the rows whose cells are all `usual`, and counts them in a sentence that ends with `rest`. */
+function formatBusyRows(
+  heads: string[],
+  rows: string[][],
+  { most = MOST_ROWS, usual, rest }: { most?: number; usual: string; rest: string },
+): string {
+  const busy = rows.filter(([, ...cells]) => cells.some((cell) => cell !== usual));
+  if (rows.length <= most || busy.length === rows.length) return formatTable(heads, rows);
+  const others = `${rows.length - busy.length} of ${rows.length} ${rest}; --json lists all.`;
+  return busy.length === 0 ? others : `${formatTable(heads, busy)}\n${others}`;
 }
 
 function formatCounts(counts: Record<string, number> | null | undefined, none: string): string {

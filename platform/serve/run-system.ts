@@ -14,7 +14,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { readSettings } from '@tradewind/engine/create-service.ts';
-import { admissionConfig } from '@tradewind/gateway/config.ts';
+import { admissionConfig, databaseWaitOf } from '@tradewind/gateway/config.ts';
 import type { PathPrefix } from '@tradewind/gateway/http/path-prefix.ts';
 import type { Environment } from '@tradewind/running-system/local-config.ts';
 import { answerAdminCalls } from '@tradewind/running-system/one-database/admin-calls.ts';
@@ -26,6 +26,7 @@ import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { placeKeys } from './keys.ts';
 import { openForServing } from './open-database.ts';
+import { withRestartWaits } from './restart-waits.ts';
 import { startServices, type Services, type ServicesOptions } from './start-services.ts';
 import { Supervisor } from './supervisor.ts';
 import { Watch } from './watch.ts';
@@ -77,16 +78,15 @@ const DETAILS = {
 export function readSystemConfig(system: System, env: Environment) {
   const config = readOneDatabaseConfig(system, env);
   const { START_WITHIN_MS, STOP_WITHIN_MS } = processConfig;
-  const { START_WITHIN_MS: startWithinMs, STOP_WITHIN_MS: stopWithinMs } = readConfig(
-    z.object({ ...admissionConfig, START_WITHIN_MS, STOP_WITHIN_MS }),
-    env,
-  );
+  const own = readConfig(z.object({ ...admissionConfig, START_WITHIN_MS, STOP_WITHIN_MS }), env);
+  const { START_WITHIN_MS: startWithinMs, STOP_WITHIN_MS: stopWithinMs } = own;
+  const waits = { withinMs: databaseWaitOf(system, own, env), limit: own.WAITING };
   readConfig(z.object(upstreamSettings(system)), env);
   readPartitions(env);
   readLogLayout(env);
   readStartLimits(system, env);
   for (const each of system.services) readSettings(each, env);
-  return { config, keys: placeKeys(system, config, env), startWithinMs, stopWithinMs };
+  return { config, keys: placeKeys(system, config, env), startWithinMs, stopWithinMs, waits };
 }
 
 /**
@@ -96,7 +96,7 @@ export function readSystemConfig(system: System, env: Environment) {
  */
 export async function runSystem(options: RunSystemOptions): Promise<RunningSystem> {
   const { system, env, logger, metrics = new Registry(), signal = new AbortController().signal } = options;
-  const { startWithinMs, stopWithinMs, ...settings } = readSystemConfig(system, env);
+  const { startWithinMs, stopWithinMs, waits, ...settings } = readSystemConfig(system, env);
   const openWindow = () => ({ clock, logger, signal, until: clock.elapsed() + startWithinMs });
   const opening = { ...settings, retryWindow: openWindow(), watch: watchConnections(metrics) };
   const database = await openForServing(system, opening);
@@ -118,7 +118,12 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
     // The limits and the prefix depend on settings and routes alone, so those of the first start hold during a pause and after it.
     bodies: { ...first.bodies, onRefused: (...refused) => supervisor.services?.gateway.bodies.onRefused?.(...refused) },
     prefix: first.prefix,
-    handler: (request) => supervisor.services?.gateway.handler(request) ?? refuse(),
+    handler: withRestartWaits((request) => supervisor.services?.gateway.handler(request) ?? refuse(), {
+      supervisor,
+      watch,
+      mayWait: first.mayWait,
+      ...waits,
+    }),
     admin,
     health: {
       unreadyReasons: async () => (supervisor.services ? findUnready(supervisor.services) : [supervisor.hold]),

@@ -51,6 +51,7 @@ export class Watch {
   #mentionedAt = -Infinity;
   #probedAt = systemClock.elapsed();
   #isFailing = false;
+  #isAnswered = false;
   #loop: Promise<void> | undefined;
 
   constructor(database: OneDatabase, logger: Logger) {
@@ -63,7 +64,10 @@ export class Watch {
       this.#mentionedAt = systemClock.elapsed();
       this.rest.stir();
     });
-    database.session.on('lost', () => this.rest.stir());
+    database.session.on('lost', () => {
+      this.#isAnswered = false;
+      this.rest.stir();
+    });
     database.session.on('pause', () => this.#due.raise());
   }
 
@@ -75,6 +79,11 @@ export class Watch {
   /** The other processes that the last look has found. */
   get peers(): string[] {
     return this.#peers;
+  }
+
+  /** Whether the last look was answered, and its session still lasts. */
+  get isAnswered(): boolean {
+    return this.#isAnswered && !this.#isFailing;
   }
 
   /** A text that changes whenever the database may have gone back: with a restart, a failover or a restore. */
@@ -146,7 +155,7 @@ export class Watch {
     const text = toLook(schema, this.#presence.lock, `$${values.length}`, question?.found ?? `'[]'::json`);
     const [row] = await session.query<Look>(text, values, question ? 'look-for-work' : 'look');
     if (this.#isFailing) this.#logger.info('the database answers again');
-    this.#isFailing = false;
+    [this.#isFailing, this.#isAnswered] = [false, true];
     if (!row) throw new Error('a look has found no row');
     this.#notePresent(row);
     this.#parts.review(this.#peers, this.takeOver !== undefined);

@@ -164,7 +164,10 @@ test('a read that returns nothing waits for the view, and leaves the answer as i
     read: async ({ params }, { use }) => void seen.push(await use(ids).get(params.noteId)),
   });
   await start([put]);
-  expect(await bed.send('PUT /waited/n')).toMatchObject({ status: 204, headers: { etag: '"1"' } });
+  expect(await bed.send('PUT /waited/n')).toMatchObject({
+    status: 204,
+    headers: { etag: expect.stringMatching(/^"1\./) },
+  });
   expect([seen, bed.warnings]).toEqual([[{ noteId: 'n' }], []]);
 });
 

@@ -18,7 +18,7 @@ function open() {
 test('a pod stays ready for a minute without its database, and only the kubelet is told so', async () => {
   const { clock, state, ask } = open();
   await ask();
-  state.reasons = ['rooms: store-unavailable', 'store-unchecked'];
+  state.reasons = ['rooms: store-unavailable', 'store-unchecked', 'starting'];
   await clock.sleep(59_000);
   expect([await ask(), await ask('undici')]).toEqual([200, 503]);
   await clock.sleep(1_000);

@@ -13,7 +13,7 @@ export function isDatabaseAway(reason: string): boolean {
 
 /**
  * Keeps a pod that was ready among its Service's endpoints while its database fails over. All pods lack the database
- * then, and requests that wait for it need them as soon as it is back.
+ * then, and requests that wait for it need them as soon as it is back. Under `serve`, the services start anew after it.
  */
 export function withFailoverGrace(health: Health, clock: Clock): Health {
   let readyAt = -Infinity;
@@ -28,7 +28,7 @@ export function withFailoverGrace(health: Health, clock: Clock): Health {
       const cancel = clock.after(ANSWER_WITHIN_MS, () => resolve(true));
       unreadyReasons()
         .then(
-          (reasons) => resolve(reasons.every(isDatabaseAway)),
+          (reasons) => resolve(reasons.every((reason) => reason === 'starting' || isDatabaseAway(reason))),
           () => resolve(false),
         )
         .finally(cancel);

@@ -62,9 +62,9 @@ export class DatabaseWaits {
    * @throws Problem `store-unavailable`, or as `send`
    */
   send(party: Party, request: HttpRequest, signal: AbortSignal | undefined, send: Send): Promise<HttpResponse> {
-    const isRepeatable = request.repeatable || request.method === 'GET' || request.method === 'HEAD';
-    const mayWait = this.#options.withinMs > 0 && isRepeatable && !declinesToWait(request.headers);
-    return mayWait ? this.#sendOrWait(party, request, signal, send) : send(request);
+    return this.#options.withinMs > 0 && mayWait(request)
+      ? this.#sendOrWait(party, request, signal, send)
+      : send(request);
   }
 
   /** Ends every wait at its next look. */
@@ -118,6 +118,15 @@ export class DatabaseWaits {
     }
     return known;
   }
+}
+
+/** Whether a request to a service may be held during an outage, and sent again. */
+export function mayWait({
+  method,
+  headers,
+  repeatable,
+}: Pick<HttpRequest, 'method' | 'headers' | 'repeatable'>): boolean {
+  return (repeatable === true || method === 'GET' || method === 'HEAD') && !declinesToWait(headers);
 }
 
 function settle(sent: Promise<HttpResponse>): Promise<Result> {

@@ -1,8 +1,11 @@
 import { bodyRulesOf, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
+import { hasKey } from '@tradewind/chassis/http/idempotency.ts';
+import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import { createRouter, splitTarget, type RouteMatch } from '@tradewind/chassis/http/router.ts';
 import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
 import type { FoundRoute } from '../directory/route-directory.ts';
 import { createUpstreamRouter } from '../upstreams/routes.ts';
+import { mayWait } from './database-waits.ts';
 
 /** Creates a router that is rebuilt whenever `current` returns a different array. Upstreams get what no route takes. */
 export function createChangingRouter(
@@ -44,4 +47,10 @@ export function isServiceRoute(entry: RoutedOperation): entry is FoundRoute {
 /** Whether the errors of a request get the system's shape: it has no route, or one of `route(…)`. */
 export function hasOwnShape(match: RouteMatch<RoutedOperation>): boolean {
   return match.type !== 'found' || (isServiceRoute(match.entry) && match.entry.ownShape === true);
+}
+
+/** Whether a request is for a service of ours, and may be held while a database is away. */
+export function mayWaitAt(match: RouteMatch<RoutedOperation>, raw: RawRequest): boolean {
+  if (match.type !== 'found' || !isServiceRoute(match.entry) || match.entry.upstream) return false;
+  return mayWait({ ...raw, repeatable: hasKey(match.entry, raw.headers) });
 }
