@@ -12,7 +12,7 @@ const inFile =
 
 const inReceipt = inFile('engine/commands/receipt.ts');
 const inExecutor = inFile('engine/aggregates/executor.ts');
-const inRoutes = inFile('engine/aggregates/routes.ts');
+const inRoutes = inFile('engine/aggregates/commit-command.ts');
 
 /** Planted bugs in the engine: receipts, states, routes and views. */
 export const declaredBugs: Mutant[] = [
@@ -91,13 +91,13 @@ export const declaredBugs: Mutant[] = [
   inRoutes(
     'route-keeps-no-answer',
     "a declared route does not store a command's response under its key",
-    '{ response: keep(response), ...(levels && { levels }) }',
+    '{ ...(stored && { response: stored }), ...(levels && { levels }) }',
     '{}',
   ),
   inRoutes(
     'route-changes-any-owner',
     "a customer's command reaches the aggregate of another",
-    'version > 0 && !isOwnedBy(request.caller, route, owned)',
+    'version > 0 && !isOwnedBy(caller, guard, { ...asRecord(state), [rules.id]: unscopedId(id) })',
     'false',
   ),
   inExecutor(

@@ -57,7 +57,7 @@ export const requestBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/chassis/http/idempotency.ts',
-        find: "scope: `${identityOf(caller) ?? 'anonymous'} ${route.operationId}`",
+        find: "scope: `${identityOf(caller) ?? 'anonymous'} ${route.keyScope ?? route.operationId}`",
         replace: 'scope: `${identityOf(caller) ? route.operationId : route.operationId}`',
       },
     ],
