@@ -213,7 +213,7 @@ const PATIENT_WAIT_MS = 35_000;
 export function databaseWaitOf(
   system: { defaults?: Defaults },
   config: AdmissionConfig,
-  env: { DEADLINE_MS?: string | undefined },
+  env: Record<string, string | undefined>,
 ): number {
   const waits = isPatient({ defaults: defaultsIn(system, config) }) && !env.DEADLINE_MS;
   return config.DATABASE_WAIT_MS ?? (waits ? PATIENT_WAIT_MS : 0);

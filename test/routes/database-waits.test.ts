@@ -24,7 +24,7 @@ async function open(kind: Outage, seconds: number, settings: Partial<GatewaySett
   outage.until = bed.clock.now() + 1_000 * seconds;
 }
 
-function faulty(store: EventStore): EventStore {
+function faulty<Store extends EventStore>(store: Store): Store {
   const wrap =
     (name: 'append' | 'load' | 'ping') =>
     async (...all: unknown[]) => {

@@ -99,14 +99,11 @@ function hasStore({ contract, parts }: PartContext): boolean {
   return Object.keys(contract.events).length > 0 || parts.some((each) => each.needs?.(contract).store);
 }
 
-function contextOf(
-  { queue, attempt, redelivered, retriedUncounted = false }: Delivery,
-  envelope: Envelope,
-): CommandContext {
+function contextOf({ queue, attempt, redelivered, retriedUncounted }: Delivery, envelope: Envelope): CommandContext {
   return {
     lineage: lineageOf(envelope),
     inbox: { consumer: queue, messageId: envelope.id },
-    redelivered: redelivered || attempt > 1 || retriedUncounted,
+    redelivered: redelivered || attempt > 1 || retriedUncounted === true,
     wasUnsettled: redelivered,
   };
 }
