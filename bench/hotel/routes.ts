@@ -35,12 +35,8 @@ export const hotelRoutes: Benchmark = ({ short }) =>
       await Promise.all(Array.from({ length: IN_FLIGHT }, write));
       return (1_000 * (sent - before)) / (performance.now() - began);
     };
-    const rates = new Map(PATHS.map((path) => [path, [] as number[]]));
-    for (const path of [...PATHS, ...PATHS]) await measure(path);
-    for (let run = 0; run < runs; run += 1)
-      for (const path of run % 2 ? PATHS.toReversed() : PATHS) rates.get(path)?.push(await measure(path));
+    const [values = [], plain = [], checked = []] = await takeTurns(runs, measure);
     if (!(await project.checkLedger()).holds) throw new Error('the ledger does not hold');
-    const [values = [], plain = [], checked = []] = rates.values();
     const compared = { unit: '1/s', better: 'higher', peer: { name: '`post`', values } } as const;
     const rows = [
       row({ ...compared, what: 'writes by `route`', ours: plain, goal: { ratio: 0.9 } }),
@@ -48,6 +44,15 @@ export const hotelRoutes: Benchmark = ({ short }) =>
     ];
     return { title: 'Routes of your own shape', method, runs, limits, rows };
   });
+
+/** Warms each path up, and then measures them in changing order. @returns the rates of each path */
+async function takeTurns(runs: number, measure: (path: string) => Promise<number>): Promise<number[][]> {
+  const rates = new Map(PATHS.map((path) => [path, [] as number[]]));
+  for (const path of [...PATHS, ...PATHS]) await measure(path);
+  for (let run = 0; run < runs; run += 1)
+    for (const path of run % 2 ? PATHS.toReversed() : PATHS) rates.get(path)?.push(await measure(path));
+  return [...rates.values()];
+}
 
 const method =
   `The hotel from the package runs as two processes of \`tradewind serve\`. ${IN_FLIGHT} clients add rooms, each request with an idempotency key. ` +

@@ -91,13 +91,16 @@ function buildManifest(system: System): Manifest {
     ...(description !== undefined && { description }),
     ...(counts !== undefined && { counts }),
     ...(roles && { roles }),
-    ...(system.errors && { errors: system.errors }),
-    ...(system.defaults && { defaults: system.defaults }),
+    ...behaviourOf(system),
     ...(tenants && tenantFieldsOf(system)),
     services: services.map(toServiceManifest),
     routes: offered,
     ...programFieldsOf(system),
   };
+}
+
+function behaviourOf({ errors, defaults }: System): Pick<Manifest, 'errors' | 'defaults'> {
+  return { ...(errors && { errors }), ...(defaults && { defaults }) };
 }
 
 function programFieldsOf(system: System): Pick<Manifest, 'programs' | 'upstreams'> {

@@ -113,14 +113,9 @@ interface ComponentsOptions<M> {
  * Creates the process's lifecycle components. The admin port answers from start to end. The HTTP port opens once the
  * service has started, and serves while it drains.
  */
-function createComponents<M extends RunnableService>({
-  name,
-  settings: { PORT: port, PORT_HOLDER_FILE: file, ...settings },
-  runtime,
-  outlastsFailover,
-  open,
-  front,
-}: ComponentsOptions<M>): LifecycleComponent[] {
+function createComponents<M extends RunnableService>(options: ComponentsOptions<M>): LifecycleComponent[] {
+  const { name, runtime, outlastsFailover, open, front } = options;
+  const { PORT: port, PORT_HOLDER_FILE: file, ...settings } = options.settings;
   const host = listenHost(settings);
   const levels = new LogLevels(clock);
   levels.add(name, runtime.logger);

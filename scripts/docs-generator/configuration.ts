@@ -113,8 +113,8 @@ function listSections(configurations: Record<string, z.ZodObject>) {
   const seen = new Set<string>();
   return Object.entries(SECTIONS).map(([title, shape]) => {
     const variables = Object.keys(shape).filter((variable) => !seen.has(variable) && seen.add(variable));
-    const users = Object.keys(configurations).filter((name) =>
-      variables.every((each) => each in configurations[name]!.shape),
+    const users = Object.entries(configurations).flatMap(([name, config]) =>
+      variables.every((each) => each in config.shape) ? [name] : [],
     );
     return { title, variables, users };
   });

@@ -69,7 +69,10 @@ describe('a route of its own shape', () => {
     const body = { guest: 'ada', nights: 9 };
     expect((await bed.send('POST /stays', { ...bob, body })).status).toBe(403);
     const { location } = (await bed.send('POST /stays', { ...ada, body })).headers;
-    expect([(await bed.send(`GET ${location}`, bob)).status, (await bed.send(`DELETE ${location}`, bob)).status]).toEqual([404, 404]);
+    expect([
+      (await bed.send(`GET ${location}`, bob)).status,
+      (await bed.send(`DELETE ${location}`, bob)).status,
+    ]).toEqual([404, 404]);
     expect((await bed.send(`DELETE ${location}`, ada)).status).toBe(204);
     expect((await bed.send(`GET ${location}`, ada)).body).toEqual({ id: expect.any(String), outcome: 'cancelled' });
   });
@@ -81,7 +84,11 @@ describe('an idempotency key', () => {
     expect((await bed.send('DELETE /rooms/101', { headers: keyed('b') })).status).toBe(204);
     expect(await bed.send('DELETE /rooms/101', { headers: keyed('b') })).toMatchObject({ status: 204, body: '' });
     expect((await bed.send('DELETE /rooms/101')).status).toBe(404);
-    expect(await open(101, keyed('a'))).toMatchObject({ status: 201, body: first.body, headers: { etag: first.headers['etag'], 'idempotent-replay': 'true' } });
+    expect(await open(101, keyed('a'))).toMatchObject({
+      status: 201,
+      body: first.body,
+      headers: { etag: first.headers['etag'], 'idempotent-replay': 'true' },
+    });
     expect([questions(), bed.happened('inn')]).toEqual([1, ['opened', 'closed']]);
     expect((await open(102, keyed('a'))).status).toBe(422);
   });
@@ -105,7 +112,9 @@ describe('an idempotency key', () => {
     const first = [await open(101, keyed('k')), await stay()];
     await bed.send('PATCH /rooms/101', { body: { room: { beds: 3 } } });
     bed.loseResponses('inn');
-    expect([await open(101, keyed('k')), await stay()]).toMatchObject(first.map(({ status, body }) => ({ status, body })));
+    expect([await open(101, keyed('k')), await stay()]).toMatchObject(
+      first.map(({ status, body }) => ({ status, body })),
+    );
   });
 
   test('alone lets the gateway repeat a write', async () => {
@@ -143,7 +152,11 @@ describe('a read after a write', () => {
 
   test('shows that write, also to a repeat', async () => {
     expect((await put(1, keyed('k'))).body).toEqual([1]);
-    expect(await put(1, keyed('k'))).toMatchObject({ status: 200, body: [1], headers: { 'idempotent-replay': 'true' } });
+    expect(await put(1, keyed('k'))).toMatchObject({
+      status: 200,
+      body: [1],
+      headers: { 'idempotent-replay': 'true' },
+    });
   });
 
   test('gives way to the answer of the write if its view lags', async () => {
@@ -158,7 +171,13 @@ describe('a read after a write', () => {
 describe("the system's shape of errors", () => {
   test('is that of refusals, of invalid requests, and of what the gateway refuses', async () => {
     await open(101);
-    const bodies = [await open(101), await open(0), await bed.send('GET /rooms/7'), await bed.send('DELETE /rooms/7', { as: '' }), await bed.send('GET /cellar')];
+    const bodies = [
+      await open(101),
+      await open(0),
+      await bed.send('GET /rooms/7'),
+      await bed.send('DELETE /rooms/7', { as: '' }),
+      await bed.send('GET /cellar'),
+    ];
     expect(bodies.map(({ body }) => body.error)).toEqual([
       { status: 422, message: 'Another room has this number.', fields: { number: ['Another room has this number.'] } },
       { status: 400, message: expect.any(String), fields: { 'room.number': [expect.stringContaining('>=1')] } },
@@ -170,7 +189,10 @@ describe("the system's shape of errors", () => {
 
   test("is not that of the runtime's routes, nor of a client that asks for problems", async () => {
     const asked = await bed.send('GET /rooms/7', { headers: { accept: 'application/problem+json' } });
-    expect([asked.body.code, (await bed.send('GET /aggregates/inn.room/x')).body.code]).toEqual(['room-unknown', 'aggregate-unknown']);
+    expect([asked.body.code, (await bed.send('GET /aggregates/inn.room/x')).body.code]).toEqual([
+      'room-unknown',
+      'aggregate-unknown',
+    ]);
   });
 });
 
@@ -193,7 +215,12 @@ test('the typed client sends any method, reads its own writes, and throws proble
     url: '/',
     token: 'operator:olga',
     async fetch(path, { method = 'GET', headers, body }) {
-      const sent = { method, path, headers: Object.fromEntries(new Headers(headers)), body: Buffer.from(String(body ?? '')) };
+      const sent = {
+        method,
+        path,
+        headers: Object.fromEntries(new Headers(headers)),
+        body: Buffer.from(String(body ?? '')),
+      };
       const answer = await bed.door(sent);
       return new Response(answer.body.toString() || null, answer);
     },
@@ -205,5 +232,8 @@ test('the typed client sends any method, reads its own writes, and throws proble
   const headers = { 'if-match': created.headers.get('etag')! };
   const params = { number: 101 };
   expect((await api.request('DELETE', '/rooms/{number}', { params, headers })).status).toBe(204);
-  await expect(api.request('GET', '/rooms/{number}', { params })).rejects.toMatchObject({ code: 'room-unknown', status: 404 });
+  await expect(api.request('GET', '/rooms/{number}', { params })).rejects.toMatchObject({
+    code: 'room-unknown',
+    status: 404,
+  });
 });

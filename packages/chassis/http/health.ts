@@ -24,8 +24,7 @@ export function withHealth(handler: Handler, service: Health): Handler {
     if (path === LIVE) return describeLiveness(service);
     const isKubelet = KUBELET.test(String(headers['user-agent']));
     if (isKubelet && (await service.staysReady?.())) return jsonResponse(200, { status: 'ready' });
-    const [, seconds] = WAIT.exec(String(headers['prefer'])) ?? [];
-    if (seconds) await service.untilStarted?.(1_000 * Number(seconds));
+    await waitIfAsked(service, headers);
     const reasons = await findUnreadyReasons(() => service.unreadyReasons());
     const more = isKubelet ? {} : await service.readinessDetails?.();
     return reasons.length
@@ -37,6 +36,11 @@ export function withHealth(handler: Handler, service: Health): Handler {
     const isProbe = (path === LIVE || path === READY) && (method === 'GET' || method === 'HEAD');
     return isProbe ? describe(request) : handler(request);
   };
+}
+
+async function waitIfAsked(service: Health, headers: Record<string, string>): Promise<void> {
+  const [, seconds] = WAIT.exec(String(headers['prefer'])) ?? [];
+  if (seconds) await service.untilStarted?.(1_000 * Number(seconds));
 }
 
 function describeLiveness(service: Health): RawResponse {

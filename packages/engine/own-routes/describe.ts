@@ -31,7 +31,14 @@ export function describeOwnRoute(own: OwnRoute, context: PartContext): Omit<Rout
   const ownProblems = problemsOf(own);
   return {
     ...describeRoute(context, spec, `${method} ${path}`),
-    ...withoutAbsent({ tag, priority, body, optionalHeaders: headers, params: paramsOf(own, names), query: queryOf(own) }),
+    ...withoutAbsent({
+      tag,
+      priority,
+      body,
+      optionalHeaders: headers,
+      params: paramsOf(own, names),
+      query: queryOf(own),
+    }),
     ...writeFieldsOf(own),
     method,
     takesToken: true,
@@ -48,7 +55,10 @@ function withoutAbsent<Fields extends object>(fields: Fields): Partial<Fields> {
 
 function writeFieldsOf({ write, key, uses }: OwnRoute): Pick<Route, 'idempotent' | 'keyOptional' | 'conditional'> {
   if (!write) return {};
-  return { ...(key === 'required' ? { idempotent: true } : { keyOptional: true }), conditional: uses.some(isAggregate) };
+  return {
+    ...(key === 'required' ? { idempotent: true } : { keyOptional: true }),
+    conditional: uses.some(isAggregate),
+  };
 }
 
 function paramsOf({ params = z.object({}) }: OwnRoute, names: string[]): z.ZodObject | undefined {
@@ -60,7 +70,8 @@ function paramsOf({ params = z.object({}) }: OwnRoute, names: string[]): z.ZodOb
 function queryOf({ method, query, uses }: OwnRoute): z.ZodObject | undefined {
   const waits = method === 'GET' && uses.some(({ kind }) => kind === 'view' || kind === 'query');
   const fields = Object.entries((query?.shape ?? {}) as Record<string, z.ZodType>).map(
-    ([name, schema]) => [name, name === 'after' ? z.preprocess(withoutTokens, fromText(schema)) : fromText(schema)] as const,
+    ([name, schema]) =>
+      [name, name === 'after' ? z.preprocess(withoutTokens, fromText(schema)) : fromText(schema)] as const,
   );
   const shape = { ...(waits && { after }), ...Object.fromEntries(fields) };
   return query || waits ? (query ?? z.object({})).safeExtend(shape as never) : undefined;

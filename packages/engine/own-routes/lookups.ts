@@ -4,7 +4,13 @@ import { isStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { isAggregate, type Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { isSharedIn } from '@tradewind/declaration/routes/own-route.ts';
-import type { AggregateReader, Lookups, OwnRoute, QueryReader, Usable } from '@tradewind/declaration/routes/own-route-types.ts';
+import type {
+  AggregateReader,
+  Lookups,
+  OwnRoute,
+  QueryReader,
+  Usable,
+} from '@tradewind/declaration/routes/own-route-types.ts';
 import { isOwnedBy, toRuleCaller } from '@tradewind/declaration/routes/write-request.ts';
 import { isolate } from '@tradewind/declaration/state/isolation.ts';
 import { refuseExpired } from '@tradewind/event-store/horizon.ts';
@@ -39,7 +45,12 @@ export function ownerOf(own: OwnRoute, used: Usable): string | undefined {
 }
 
 /** Creates what the functions of a route get for one request. */
-export function createLookups(own: OwnRoute, context: PartContext, request: RouteRequest, { after, before }: Timing): Lookups {
+export function createLookups(
+  own: OwnRoute,
+  context: PartContext,
+  request: RouteRequest,
+  { after, before }: Timing,
+): Lookups {
   const { clock, random } = context.runtime;
   const { caller, tenant, deadline } = request;
   const inOrder = (lookup: Lookup): Lookup => (before ? (...given) => before().then(() => lookup(...given)) : lookup);
@@ -124,6 +135,11 @@ function readQuery(query: Query, { context, caller, owner, after, deadline }: Sc
 }
 
 /** Fills the owner into a query's input. @returns undefined if a customer asks for the rows of someone else */
-function ownInput({ input }: Query, fields: Readonly<Record<string, unknown>>, owner: string | undefined, caller: Caller) {
+function ownInput(
+  { input }: Query,
+  fields: Readonly<Record<string, unknown>>,
+  owner: string | undefined,
+  caller: Caller,
+) {
   return owner !== undefined && owner in input.shape ? restrict(fields, { owner }, caller) : fields;
 }

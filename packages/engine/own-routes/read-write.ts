@@ -10,7 +10,12 @@ import type { z } from 'zod';
 
 /** The write of a request. Its `id` is scoped by the tenant. */
 export type RouteWrite = { id: string } & (
-  | { type: 'command'; aggregate: Aggregate; command: Named; /** Whether the command has the route's `owner` field. */ hasOwner: boolean }
+  | {
+      type: 'command';
+      aggregate: Aggregate;
+      command: Named;
+      /** Whether the command has the route's `owner` field. */ hasOwner: boolean;
+    }
   | { type: 'start'; saga: Saga; input: unknown }
   | { type: 'cancel'; saga: Saga }
 );
@@ -22,7 +27,10 @@ export type RouteWrite = { id: string } & (
 export function readWrite(own: OwnRoute, returned: unknown, tenant: string | undefined): RouteWrite | undefined {
   if (returned === undefined) return undefined;
   if (Array.isArray(returned))
-    refuse(own, 'a list, but a request has one write: several commands are a saga, so start one with { start: saga, input }');
+    refuse(
+      own,
+      'a list, but a request has one write: several commands are a saga, so start one with { start: saga, input }',
+    );
   const { start, cancel, input, id, type, data } = asRecord(returned);
   if (cancel) return { type: 'cancel', saga: sagaOf(own, cancel), id: readId({ id }, 'id', tenant) };
   if (start) {
@@ -41,7 +49,8 @@ function findDecider(own: OwnRoute, type: string, service: string | undefined) {
     const command = aggregate.commands.find((each) => each.type === type && each.service === (service ?? each.service));
     if (command) return { aggregate, schema: command.definition.schema };
   }
-  if (service === undefined) return refuse(own, 'something that is no command, no { start, input } and no { cancel, id }');
+  if (service === undefined)
+    return refuse(own, 'something that is no command, no { start, input } and no { cancel, id }');
   return refuse(
     own,
     `${service}.${type}, which no aggregate in its "uses" decides: a command for a worker or for another service needs a saga`,
@@ -54,9 +63,13 @@ function sagaOf(own: OwnRoute, named: unknown): Saga {
 
 /** The data comes from the request, so it is the caller who gets to know what does not fit. */
 function parse({ params, query, body }: OwnRoute, schema: z.ZodType, data: unknown): unknown {
-  const { data: parsed, error } = safeParseOnce(schema, data, () => [params, query, body].filter((each) => each !== undefined));
+  const { data: parsed, error } = safeParseOnce(schema, data, () =>
+    [params, query, body].filter((each) => each !== undefined),
+  );
   if (!error) return parsed;
-  throw requestInvalid(error.issues.map(({ path, message }) => ({ pointer: jsonPointer(['body', ...path]), detail: message })));
+  throw requestInvalid(
+    error.issues.map(({ path, message }) => ({ pointer: jsonPointer(['body', ...path]), detail: message })),
+  );
 }
 
 function readId(data: unknown, field: string, tenant: string | undefined): string {

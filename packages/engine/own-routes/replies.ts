@@ -28,7 +28,9 @@ export function toResponse({ method, path, answers }: OwnRoute, reply: unknown):
   // The values come from states and rows, where the conversions of a shared schema have run already.
   const { data: body, error } = withoutConversions(schema).safeParse(given);
   if (error)
-    return refuse(`a body that does not fit: ${error.issues.map((each) => `${each.path.join('.')}: ${each.message}`).join('; ')}`);
+    return refuse(
+      `a body that does not fit: ${error.issues.map((each) => `${each.path.join('.')}: ${each.message}`).join('; ')}`,
+    );
   // The handler sends a text as it is, which is right only if the route names its type.
   if (typeof body !== 'string' || 'content-type' in headers) return { status, headers, body };
   return { status, headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) };
@@ -38,7 +40,12 @@ export function toResponse({ method, path, answers }: OwnRoute, reply: unknown):
 function toHeaders(given: Record<string, unknown>, refuse: (what: string) => never): Record<string, string> {
   const entries = Object.entries(given).map(([spelled, value]) => {
     const name = spelled.toLowerCase();
-    const text = name === 'location' ? String(value).toWellFormed().replaceAll(/[^!-~]+/g, encodeURIComponent) : String(value);
+    const text =
+      name === 'location'
+        ? String(value)
+            .toWellFormed()
+            .replaceAll(/[^!-~]+/g, encodeURIComponent)
+        : String(value);
     return HEADER_NAME.test(name) && HEADER_VALUE.test(text)
       ? ([name, text] as const)
       : refuse(`the header ${JSON.stringify(name)}, which must be printable ASCII`);

@@ -51,7 +51,9 @@ export class RouteWrites {
     this.#own = own;
     this.#context = context;
     this.#targets = own.uses.filter((each) => isAggregate(each) || isSaga(each));
-    this.#startChecks = new Map(own.uses.filter(isSaga).map((each) => [each, createStartCheck(context, each.definition)]));
+    this.#startChecks = new Map(
+      own.uses.filter(isSaga).map((each) => [each, createStartCheck(context, each.definition)]),
+    );
     this.#responses = new IdempotentResponses(context.store);
   }
 
@@ -86,7 +88,10 @@ export class RouteWrites {
     return response;
   }
 
-  #send({ aggregate, id, command, hasOwner }: Extract<RouteWrite, { type: 'command' }>, call: Call): Promise<RouteResponse> {
+  #send(
+    { aggregate, id, command, hasOwner }: Extract<RouteWrite, { type: 'command' }>,
+    call: Call,
+  ): Promise<RouteResponse> {
     const { request, asked, keep } = call;
     const { caller, checkVersion, headers } = request;
     const guard = { owner: ownerOf(this.#own, aggregate) };
@@ -113,7 +118,10 @@ export class RouteWrites {
     });
   }
 
-  async #toSaga(write: Exclude<RouteWrite, { type: 'command' }>, { request, asked, keep }: Call): Promise<RouteResponse> {
+  async #toSaga(
+    write: Exclude<RouteWrite, { type: 'command' }>,
+    { request, asked, keep }: Call,
+  ): Promise<RouteResponse> {
     const { saga, id } = write;
     const { caller, headers } = request;
     const [sagas, guard] = [this.#context.use(saga), { owner: ownerOf(this.#own, saga) }];
@@ -127,7 +135,10 @@ export class RouteWrites {
       },
     };
     if (write.type === 'cancel') {
-      await sagas.cancel(id, 'requested', { ...options, check: (state) => checkCancellable(sagas, state, caller, guard) });
+      await sagas.cancel(id, 'requested', {
+        ...options,
+        check: (state) => checkCancellable(sagas, state, caller, guard),
+      });
       return response;
     }
     if (!isOwnedBy(caller, guard, write.input)) throw actsForAnother();

@@ -89,10 +89,7 @@ export class DatabaseWaits {
     } finally {
       leave();
     }
-    if (result) return unwrap(result);
-    throw signal?.aborted
-      ? httpErrors.error('http-aborted')
-      : new Problem('store-unavailable', 'The database did not come back in time.');
+    return unwrap(result ?? neverSent(signal));
   }
 
   #isWorthWaiting(result: Result, watch: DatabaseWatch): boolean {
@@ -134,6 +131,11 @@ function settle(sent: Promise<HttpResponse>): Promise<Result> {
     (answer) => ({ answer }),
     (error: unknown) => ({ error }),
   );
+}
+
+function neverSent(signal: AbortSignal | undefined): Result {
+  const late = new Problem('store-unavailable', 'The database did not come back in time.');
+  return { error: signal?.aborted ? httpErrors.error('http-aborted') : late };
 }
 
 function unwrap(result: Result): HttpResponse {

@@ -94,17 +94,11 @@ async function fetchDocument(
 }
 
 /** Merges the operations that are public and have a route in the gateway. */
-export function mergeDocuments(
-  sources: ServiceDocument[],
-  { name, title = name, version = 'unversioned', description = '', routes, errors }: PublicApi,
-): OpenApiDocument {
+export function mergeDocuments(sources: ServiceDocument[], api: PublicApi): OpenApiDocument {
+  const { routes, errors } = api;
   const merged: OpenApiDocument = {
     openapi: '3.1.0',
-    info: {
-      title,
-      version,
-      description: errors ? description : `${description} ${ABOUT_ERRORS}`.trimStart(),
-    },
+    info: infoOf(api),
     paths: {},
     components: { schemas: {}, securitySchemes: {} },
   };
@@ -184,4 +178,8 @@ function findReferencedSchemas({ paths, components }: OpenApiDocument): Record<s
   };
   visit(paths);
   return Object.fromEntries(Object.entries(kept).sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+function infoOf({ name, title = name, version = 'unversioned', description = '', errors }: PublicApi) {
+  return { title, version, description: errors ? description : `${description} ${ABOUT_ERRORS}`.trimStart() };
 }

@@ -30,6 +30,8 @@ const REBUILD_ACTIONS: Record<RebuildAction, string> = {
   'drop-old': 'drops the previous generation of %',
 };
 
+const LANE_CONTENTS = { log: 'events', tasks: 'commands' };
+
 const PUBLISH_FAULTS = {
   duplicates: 'arrive twice',
   reordering: 'arrive in another order, across keys',
@@ -110,7 +112,7 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
     case 'leases-lost':
       return `the consumers of ${fault.group} lose their partitions`;
     case 'rebuild':
-      return `an operator ${(fault.how ? REBUILD_ACTIONS[fault.how] : 'rebuilds %').replace('%', fault.path)}`;
+      return ofRebuild(fault);
     case 'log-lost':
       return 'the log loses all its records and positions';
     case 'partitions-raised':
@@ -123,8 +125,12 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
     case 'poison':
       return `a message of an unknown type is in the queue ${fault.queue}`;
     default:
-      return `the next ${fault.times} batches of ${fault.lane === 'log' ? 'events' : 'commands'} ${PUBLISH_FAULTS[fault.kind]}`;
+      return `the next ${fault.times} batches of ${LANE_CONTENTS[fault.lane]} ${PUBLISH_FAULTS[fault.kind]}`;
   }
+}
+
+function ofRebuild({ how, path }: Extract<Fault, { kind: 'rebuild' }>): string {
+  return `an operator ${(how ? REBUILD_ACTIONS[how] : 'rebuilds %').replace('%', path)}`;
 }
 
 function ofLongFault(fault: Extract<Fault, { kind: 'away' | 'slow-server' }>): string {

@@ -105,14 +105,15 @@ class GuessedRequest {
     );
     const path = filled + toQueryString(this.#query?.(options));
     const body = this.#body?.(options) as object | undefined;
-    const own = roles.includes('customer') ? {} : { roles };
-    const caller =
-      roles.length === 0 || roles.includes('operator')
-        ? {}
-        : { customer: `customer-${numberOf('customerId')}`, ...own };
+    const caller = callerWith(roles, numberOf);
     if (method === 'GET') return visitor.get(path, caller);
     return method === 'POST' ? visitor.post(path, body, caller) : visitor.send(method, path, body, caller);
   }
+}
+
+function callerWith<Roles extends readonly string[]>(roles: Roles, numberOf: (field: string) => number) {
+  if (roles.length === 0 || roles.includes('operator')) return {};
+  return { customer: `customer-${numberOf('customerId')}`, ...(!roles.includes('customer') && { roles }) };
 }
 
 function toQueryString(fields: unknown): string {

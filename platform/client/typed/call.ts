@@ -28,7 +28,7 @@ export async function call(
   waitSeconds = 0,
   read = readJson,
 ): Promise<unknown> {
-  const { retryForMs = RETRY_FOR_MS, onRetry } = connection.options;
+  const { onRetry } = connection.options;
   const headers = withWait(request.headers, waitSeconds);
   let until: number | undefined;
   let wasSent = false;
@@ -38,7 +38,7 @@ export async function call(
       return await read(attempt);
     } catch (error) {
       const pauseMs = pauseAfter(failures, attempt.retryAfterMs);
-      until ??= Date.now() + retryForMs;
+      until ??= endOfRetries(connection);
       wasSent ||= attempt.sentAs !== undefined;
       if (!mayRetry(error, connection)) throw error;
       if (Date.now() + pauseMs > until) throw toLastError(error, wasSent);
@@ -48,6 +48,10 @@ export async function call(
       attempt.end();
     }
   }
+}
+
+function endOfRetries({ options: { retryForMs = RETRY_FOR_MS } }: Connection): number {
+  return Date.now() + retryForMs;
 }
 
 async function readJson(attempt: Attempt): Promise<unknown> {

@@ -191,7 +191,7 @@ function mayBeRenewed(error, session) {
 var ANSWER_WITHIN_MS = 15e3;
 var MIN_WAIT_PAUSE_MS = 500;
 async function call(connection, request, waitSeconds = 0, read = readJson) {
-  const { retryForMs = RETRY_FOR_MS, onRetry } = connection.options;
+  const { onRetry } = connection.options;
   const headers = withWait(request.headers, waitSeconds);
   let until;
   let wasSent = false;
@@ -201,7 +201,7 @@ async function call(connection, request, waitSeconds = 0, read = readJson) {
       return await read(attempt);
     } catch (error) {
       const pauseMs = pauseAfter(failures, attempt.retryAfterMs);
-      until ??= Date.now() + retryForMs;
+      until ??= endOfRetries(connection);
       wasSent ||= attempt.sentAs !== void 0;
       if (!mayRetry(error, connection)) throw error;
       if (Date.now() + pauseMs > until) throw toLastError(error, wasSent);
@@ -211,6 +211,9 @@ async function call(connection, request, waitSeconds = 0, read = readJson) {
       attempt.end();
     }
   }
+}
+function endOfRetries({ options: { retryForMs = RETRY_FOR_MS } }) {
+  return Date.now() + retryForMs;
 }
 async function readJson(attempt) {
   return attempt.within((await attempt.send("application/json")).json());
