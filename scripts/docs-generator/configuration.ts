@@ -77,14 +77,14 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     'variable counts as absent. If a variable is invalid, the process prints one line, without the value, and ends with code 2. A',
     'server that refuses the credentials ends it in the same way (see `ON_START_REFUSED`). If a server does not answer within `START_WITHIN_MS`, the process ends with code 1.',
     '[The command line](/platform/cli/README.md) and [the operator](/docs/reference/operator.md) have variables of their own.',
-    ...sections.flatMap(({ title, variables, users }) => [
+    ...sections.flatMap(({ title, table, users }) => [
       '',
       `## ${title}`,
       '',
       ...(users.length < Object.keys(configurations).length
         ? [`In the example shop: ${users.join(', ') || 'none'}.`, '']
         : []),
-      ...rows(z.object(SECTIONS[title]), (variable) => variables.includes(variable)),
+      ...table,
       ...(NOTES[title] ?? []),
     ]),
     '',
@@ -98,17 +98,16 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     '',
     '## The example shop',
     '',
-    'Each of its services is a process, `node services/NAME/main.ts` (Node 24, as in `node_modules/.bin`), with these further variables.',
+    'Each of its services is a process, `node services/NAME/main.ts` (Node 24, as in `node_modules/.bin`), with these further variables or other defaults.',
     ...Object.entries(configurations).flatMap(([name, config]) => {
-      const shown = sections.flatMap(({ variables, users }) => (users.includes(name) ? variables : []));
-      const own = rows(config, (variable) => !shown.includes(variable));
-      return ['', `### ${name}`, '', ...(own.length > 2 ? own : ['None.'])];
+      const shown = sections.flatMap(({ table, users }) => (users.includes(name) ? table.slice(2) : []));
+      return ['', `### ${name}`, '', ...rows(config).filter((row) => !shown.includes(row))];
     }),
     '',
   ].join('\n');
 }
 
-/** Lists each section with its variables, and with the processes that read all of them. */
+/** Lists each section with its table, and with the processes that read all of them. */
 function listSections(configurations: Record<string, z.ZodObject>) {
   const seen = new Set<string>();
   return Object.entries(SECTIONS).map(([title, shape]) => {
@@ -116,7 +115,7 @@ function listSections(configurations: Record<string, z.ZodObject>) {
     const users = Object.entries(configurations).flatMap(([name, config]) =>
       variables.every((each) => each in config.shape) ? [name] : [],
     );
-    return { title, variables, users };
+    return { title, table: rows(z.object(shape), (variable) => variables.includes(variable)), users };
   });
 }
 
