@@ -115,3 +115,7 @@ test('a charge that stays pending keeps its order waiting, and is voided when th
   expect(await shop.settle()).toEqual({});
   expect([await statusOf('o1'), charges.get('payment-o1')?.state]).toEqual(['cancelled', 'voided']);
 });
+
+test('the system starts without a warning', () => {
+  expect(system.warnings ?? []).toEqual([]);
+});

@@ -15,8 +15,10 @@ export { paymentsThrough } from '@tradewind/payments/service.ts';
 export function shopWith(own: { payments?: string; notifications?: string }): SystemDefinition {
   const locate = (file: unknown) => fileURLToPath(new URL(String(file), import.meta.url));
   const replacing = new Map(Object.entries(own).map(([name, file]) => [`../${name}/service.ts`, file]));
+  // A declaration has further fields, of which `system` would warn.
+  const options = Object.entries(shop).filter(([field]) => !['kind', 'name', 'warnings'].includes(field));
   return {
-    ...shop,
+    ...Object.fromEntries(options),
     services: shop.services.map((file) => replacing.get(String(file)) ?? locate(file)),
     console: locate(shop.console),
     workload: locate(shop.workload),
