@@ -206,7 +206,7 @@ export function gatewayConfigOf({ services }: { services: { name: string }[] }) 
 export type IdentityConfig = z.infer<z.ZodObject<typeof identityConfig>>;
 export type AdmissionConfig = z.infer<z.ZodObject<typeof admissionConfig>>;
 
-/** A planned switchover of CloudNativePG takes less, and many proxies give up after a minute. */
+/** With a last repetition, this stays below the minute after which many proxies give up. */
 const PATIENT_WAIT_MS = 35_000;
 
 /** Returns how long requests wait for a database. Whoever has set a deadline expects an answer within it. */

@@ -73,8 +73,8 @@ export const scenes: Record<string, (stage: Stage) => Promise<unknown>> = {
       await play(stage, `${node} is killed${await describeRoles(cluster, node)}`, DEATH, async (untilServed) => {
         await nodes.kill(node);
         await Promise.all([sleep(DOWN_MS), untilServed()]).finally(() => nodes.start(node));
+        await untilNodeReady(cluster, node, PATIENTLY.withinMs);
       });
-      await untilNodeReady(cluster, node, PATIENTLY.withinMs);
     }
   },
 };

@@ -22,6 +22,8 @@
 {{- $_ = set $configuration "data" (dict "compression" "snappy" "immediateCheckpoint" true) }}
 {{- $patient := mergeOverwrite (deepCopy $configuration) (deepCopy $backups.configuration) }}
 {{- $sidecar := deepCopy $backups.sidecar }}
+{{- /* Each file that a standby asks for in advance is one more start of Barman, in the middle of a failover. */}}
+{{- $_ = set $configuration.wal "maxParallel" 1 }}
 {{- if hasPrefix "s3:" $bucket }}
 {{- /* A standby asks the bucket for WAL before it is promoted or follows a new primary, so a bucket that hangs must fail soon. */}}
 {{- $_ = set $configuration.wal "restoreAdditionalCommandArgs" (list "--read-timeout=2") }}
