@@ -99,7 +99,10 @@ function findMajority(pods: PlacedPod[], server: string): SingleNode[] {
     .filter(([, here]) => 2 * here.length >= pods.length)
     .map(([node, here]) => ({
       node,
-      has: `${here.length} of the ${pods.length} ready pods of ${server}`,
+      has:
+        pods.length === 1
+          ? `the only ready pod of ${server}`
+          : `${here.length} of the ${pods.length} ready pods of ${server}`,
       cure: 'run three, each on a node of its own',
     }));
 }
