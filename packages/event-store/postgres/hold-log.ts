@@ -2,10 +2,12 @@ import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Database } from './database.ts';
-import { toStoreError } from './errors.ts';
+import { isTransientConflict, toStoreError } from './errors.ts';
 
 /** Building the index reads every event once. */
 const QUERY_TIMEOUT_MS = 3_600_000;
+/** The switch locks the tables in another order than an append or a relay may, so PostgreSQL can abort it for a deadlock. */
+const ATTEMPTS = 10;
 const HOLDS_LOG = { name: 'holds-log', text: 'select holds_log() as holds' };
 
 /** What the log needs of a store that can hold its own topic. */
@@ -35,7 +37,13 @@ async function holdLog(url: string, spread: number, firsts: number[]): Promise<v
   const client = new StandardClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
   try {
     await client.openSession({ synchronous_commit: 'on' });
-    await client.query('select hold_log($1, $2)', [spread, firsts]);
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return void (await client.query('select hold_log($1, $2)', [spread, firsts]));
+      } catch (error) {
+        if (!isTransientConflict(error) || attempt === ATTEMPTS) throw error;
+      }
+    }
   } catch (error) {
     throw toStoreError(error);
   } finally {

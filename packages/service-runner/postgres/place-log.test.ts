@@ -131,6 +131,27 @@ test('a switch while two processes write loses nothing, and keeps offsets and th
   expect((await one.store.backlog('log')).rows).toBe(0);
 });
 
+test('a switch that PostgreSQL aborts for a deadlock is made again', async () => {
+  const { place, store } = await openProcess();
+  const [gate, rival] = [new pg.Client(ofStore), new pg.Client(ofStore)];
+  closing.push(
+    () => gate.end(),
+    () => rival.end(),
+  );
+  await Promise.all([gate.connect(), rival.connect()]);
+  const waitsFor = (table: string) => async () =>
+    (await sql(ofStore, 'select from pg_locks where relation = $1::regclass and not granted', table)).length > 0;
+  await gate.query('begin; lock table outbox_log in row exclusive mode');
+  await rival.query(`begin; set local deadlock_timeout = '10min'; lock table published_ahead in share mode`);
+  const placing = place('stores');
+  await waitUntil('the switch has locked the events', waitsFor('outbox_log'));
+  const ending = rival.query('lock table events in row exclusive mode; commit');
+  await waitUntil('the rival waits for the switch', waitsFor('events'));
+  await gate.query('commit');
+  await ending;
+  expect([await placing, await store.holder.holdsLog()]).toEqual([true, true]);
+});
+
 test('groups begin at the end, lag, and seek on both sides of the switch', async () => {
   const { place, append, subscribe, relay, readAll, log } = await openProcess();
   const relaying = relay();
