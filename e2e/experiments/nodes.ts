@@ -18,8 +18,10 @@ const spared = (server: string) => ({
 });
 
 const hasDatabases = readChoice('SERVERS', 'database', 'brokers') === 'database';
-const chosen = readParts(hasDatabases ? Object.keys(scenes) : ['drained', 'killed']);
-for (const name of hasDatabases ? ['S3_ENDPOINT', 'S3_ACCESS_KEY', 'S3_SECRET_KEY'] : [])
+const hasBucket = hasDatabases && readChoice('BACKUPS', 'bucket', 'none') === 'bucket';
+const playable = Object.keys(scenes).filter((name) => hasBucket || name !== 'bucket-hangs');
+const chosen = readParts(hasDatabases ? playable : ['drained', 'killed']);
+for (const name of hasBucket ? ['S3_ENDPOINT', 'S3_ACCESS_KEY', 'S3_SECRET_KEY'] : [])
   if (!process.env[name]) refuse(`Set ${name}: e2e/kind/cloudnative-pg/README.md says how to start an S3 server.`);
 
 await experiment(async (bed) => {
@@ -29,8 +31,9 @@ await experiment(async (bed) => {
     'gateway.service': { type: 'NodePort', nodePort: 30_088 },
     'global.monitoring.enabled': false,
     'rabbitmq.schedulers': 1,
+    ...(hasBucket && backupValues()),
     ...(hasDatabases
-      ? { 'global.postgres.cloudNativePG': true, ...backupValues(), ...spared('kafka'), ...spared('rabbitmq') }
+      ? { 'global.postgres.cloudNativePG': true, ...spared('kafka'), ...spared('rabbitmq') }
       : {
           'rabbitmq.replicas': 3,
           'kafka.brokers': 3,
@@ -43,9 +46,9 @@ await experiment(async (bed) => {
   const system = new KindSystem(hotel, {});
   const { cluster } = system;
   await ensureNamespace(cluster);
-  if (hasDatabases) await createBucketSecret(cluster);
+  if (hasBucket) await createBucketSecret(cluster);
   await system.start();
-  if (hasDatabases) await untilHealthy(cluster);
+  if (hasBucket) await untilHealthy(cluster);
   const origin = await nodePortOrigin(cluster, await controlPlaneOf(cluster));
   const client = await system.connect({ retryForMs: 0, origin: () => origin, timeoutMs: 90_000, connections: null });
   for (const name of chosen) await scenes[name]!({ system, cluster, hotel, client });

@@ -81,4 +81,7 @@ export const nodes = {
   start: (name: string) => docker('start', name),
   pause: (name: string) => docker('pause', name),
   unpause: (name: string) => docker('unpause', name),
+  /** Limits each node to a share of one core. Without a share, it lifts the limit. */
+  limitCpu: (names: string[], share?: number) =>
+    docker('update', `--cpu-quota=${share === undefined ? -1 : share * 100_000}`, ...names),
 };

@@ -17,9 +17,12 @@ const PLANNED = { isPlanned: true, pauseMs: 35_000 };
 const SWITCHOVER = { isPlanned: true, pauseMs: 15_000 };
 const WITHOUT_BUCKET = { isPlanned: false, pauseMs: 60_000 };
 const DEATH = { isPlanned: false, pauseMs: 120_000 };
+const STARVED = { isPlanned: false, pauseMs: Infinity };
 const RESUMES_WITHIN_MS = 5_000;
 /** A node that is killed stays away at least this long, so that Kubernetes takes it for lost. */
 const DOWN_MS = 60_000;
+const STARVING = { share: 0.1, forMs: 120_000 };
+const SERVICES = ['gateway', 'rooms', 'bookings'].map((name) => `deployment/${name}`);
 
 export const scenes: Record<string, (stage: Stage) => Promise<unknown>> = {
   switchover: (stage) => play(stage, 'a switchover', SWITCHOVER, () => switchOver(stage.cluster)),
@@ -40,6 +43,24 @@ export const scenes: Record<string, (stage: Stage) => Promise<unknown>> = {
         await kubectl(stage.cluster, drain).finally(() => kubectl(stage.cluster, ['uncordon', node]));
       });
   },
+
+  rolled: (stage) =>
+    play(stage, 'all services are rolled at once', PLANNED, async () => {
+      await kubectl(stage.cluster, ['rollout', 'restart', ...SERVICES]);
+      for (const each of SERVICES) await kubectl(stage.cluster, ['rollout', 'status', each, '--timeout=10m']);
+    }),
+
+  /** The system may be slow here, but must cancel nothing, and recover by itself. */
+  starved: (stage) =>
+    play(stage, 'the workers starve while all services are rolled', STARVED, async (untilServed) => {
+      const workers = await workersOf(stage.cluster);
+      await nodes.limitCpu(workers, STARVING.share);
+      await kubectl(stage.cluster, ['rollout', 'restart', ...SERVICES])
+        .then(() => sleep(STARVING.forMs))
+        .finally(() => nodes.limitCpu(workers));
+      await untilServed();
+      await untilWhole(stage.cluster);
+    }),
 
   async upgraded(stage) {
     const { system, cluster, hotel } = stage;
