@@ -51,7 +51,7 @@ function listBorrowedByPackages() {
 }
 
 /**
- * The allowed directions of imports: services and examples → platform → packages. test/arrows.test.ts shows that each
+ * The allowed directions of imports: services and examples → platform → packages. test/repository/arrows.test.ts shows that each
  * rule fires.
  */
 module.exports = {

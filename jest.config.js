@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 /** The tests of `make test` and `make test-slow`. A test file lies beside the code that it tests. test/jest has each target's run. */
 export default {
   rootDir: import.meta.dirname,
-  testEnvironment: '<rootDir>/test/environment.js',
+  testEnvironment: '<rootDir>/test/jest/environment.js',
   extensionsToTreatAsEsm: ['.ts'],
   transform: {
     '^.+\\.ts$': [
@@ -31,9 +31,9 @@ export default {
     '<rootDir>/test/packages/',
     '<rootDir>/platform/new-project/template/',
   ],
-  globalSetup: '<rootDir>/test/global-setup.js',
-  globalTeardown: '<rootDir>/test/global-teardown.js',
-  reporters: ['default', '<rootDir>/test/not-tested-reporter.js'],
+  globalSetup: '<rootDir>/test/jest/global-setup.js',
+  globalTeardown: '<rootDir>/test/jest/global-teardown.js',
+  reporters: ['default', '<rootDir>/test/jest/not-tested-reporter.js'],
   testTimeout: 120_000,
   // A worker's heap grows to a gigabyte with the modules of its files, and its end takes longer than Jest's half second.
   workerGracefulExitTimeout: 10_000,

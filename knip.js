@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** The dependencies of the installed package. Only the workspaces import them (test/package.test.ts). */
+/** The dependencies of the installed package. Only the workspaces import them (test/repository/package.test.ts). */
 const { dependencies } = JSON.parse(readFileSync(new URL('package.json', import.meta.url), 'utf8'));
 
 export default {

@@ -5,7 +5,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { startKafka, startRabbit } from '../test/brokers/containers.ts';
-import { waitUntil } from '../test/wait-until.ts';
+import { waitUntil } from '../test/harness/wait-until.ts';
 
 const closing: (() => Promise<void>)[] = [];
 afterAll(async () => {

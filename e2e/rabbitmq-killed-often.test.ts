@@ -6,7 +6,7 @@ import type { Delivery, Tasks, DeliveryOutcome } from '@tradewind/tasks/port.ts'
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { task } from '@tradewind/tasks/conformance/harness.ts';
 import { startRabbit, type RabbitServer } from '../test/brokers/containers.ts';
-import { waitUntil } from '../test/wait-until.ts';
+import { waitUntil } from '../test/harness/wait-until.ts';
 import { e2eConfig } from './harness/config.ts';
 
 /** `FAULTS=n` sets the number of kills. */

@@ -9,7 +9,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { exchanges, commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import type { Task } from '@tradewind/tasks/port.ts';
-import { waitUntil } from '../test/wait-until.ts';
+import { waitUntil } from '../test/harness/wait-until.ts';
 import { openComposeTestBed, type ComposeTestBed } from './harness/compose-test-bed.ts';
 import { ServerUsers } from './harness/users.ts';
 

@@ -6,10 +6,10 @@ import { hostname, tmpdir } from 'node:os';
 import path from 'node:path';
 import { json } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { compileCache } from '../test/compile-cache.ts';
-import { SmallApiServer } from '../test/small-api-server.js';
-import { startPod, stopPods } from '../test/small-pod.ts';
-import { waitUntil } from '../test/wait-until.ts';
+import { compileCache } from '../test/harness/compile-cache.ts';
+import { SmallApiServer } from '../test/fixtures/small-api-server.js';
+import { startPod, stopPods } from '../test/fixtures/small-pod.ts';
+import { waitUntil } from '../test/harness/wait-until.ts';
 import type { ResilientService } from './resource/resilient-service.ts';
 
 jest.setTimeout(90_000);

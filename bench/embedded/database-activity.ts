@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { sql } from '../../test/database.ts';
+import { sql } from '../../test/harness/database.ts';
 
 /** A PostgreSQL server's cumulative activity. Counts of rows are up to a second old; the others are exact. */
 export interface DatabaseActivity {

@@ -6,7 +6,7 @@ import { startRelay } from '@tradewind/event-store/relay/relay.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { connectTo } from '../../test/database.ts';
+import { connectTo } from '../../test/harness/database.ts';
 import type { BenchmarkOptions } from '../benchmark.ts';
 import { row, type BenchmarkRow } from '../result.ts';
 import type { Databases } from './appends.ts';

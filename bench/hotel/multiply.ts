@@ -1,5 +1,5 @@
 import { schemaNamed, schemaOf } from '@tradewind/chassis/postgres/schema.ts';
-import { withClient } from '../../test/database.ts';
+import { withClient } from '../../test/harness/database.ts';
 
 const EVENTS_A_STATEMENT = 100_000;
 /** Matches a UUID. A copy keeps the first group, and ends in its own number. */

@@ -1,6 +1,6 @@
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import type { ServedSystem } from '../../test/bed/topologies/serve.ts';
-import { sql } from '../../test/database.ts';
+import { sql } from '../../test/harness/database.ts';
 import { multiply } from './multiply.ts';
 
 /** So many bookings of each kind are really made. */

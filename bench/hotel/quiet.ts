@@ -3,7 +3,7 @@ import { withBed, type Bed } from '../../test/bed/bed.ts';
 import { installProject } from '../../test/bed/install.ts';
 import type { Project } from '../../test/bed/project.ts';
 import { openQuietHotel } from '../../test/bed/quiet-hotel.ts';
-import { poll } from '../../test/wait-until.ts';
+import { poll } from '../../test/harness/wait-until.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 import { row, type Measured } from '../result.ts';

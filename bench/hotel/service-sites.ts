@@ -5,7 +5,7 @@ import { launch } from '../../test/bed/launch.ts';
 import { startDatabaseServer } from '../../test/bed/postgres.ts';
 import type { Project } from '../../test/bed/project.ts';
 import { ServingProcess } from '../../test/bed/serving-process.ts';
-import { poll } from '../../test/wait-until.ts';
+import { poll } from '../../test/harness/wait-until.ts';
 import { listBreaches } from '../embedded/measured-program.ts';
 import { startRestate } from '../restate/server.ts';
 import { buildPeer } from './peers/build.ts';

@@ -1,5 +1,5 @@
 import type pg from 'pg';
-import { withClient } from '../../test/database.ts';
+import { withClient } from '../../test/harness/database.ts';
 import { COPY_MARK, ORDER_ID } from './place-orders.ts';
 
 /**

@@ -6,7 +6,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { fold } from '@tradewind/order-history/domain/fold.ts';
 import { decodeOrderEvents } from '@tradewind/order-history/domain/recorded-event.ts';
 import type { Client } from 'pg';
-import { withClient } from '../../test/database.ts';
+import { withClient } from '../../test/harness/database.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { row } from '../result.ts';
 import { summarize } from '../statistics.ts';

@@ -5,7 +5,7 @@ import { topics } from '@tradewind/contracts/topology.ts';
 import { databaseName } from '@tradewind/declaration/access.ts';
 import { message } from '@tradewind/log/conformance/harness.ts';
 import { ServerUsers } from '../../e2e/harness/users.ts';
-import { withClient } from '../../test/database.ts';
+import { withClient } from '../../test/harness/database.ts';
 import { loadShop } from './shop/loaded.ts';
 
 const READER = 'order-history';

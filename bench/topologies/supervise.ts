@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 export const LIVENESS_MS = 3_000;
 export const HEADROOM_MB = 256;

@@ -1,6 +1,6 @@
 import { openBrokers } from '@tradewind/running-system/brokers.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
-import { sql } from '../../test/database.ts';
+import { sql } from '../../test/harness/database.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 import type { Topology } from './topology.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { ofPod, overdue, readRules, services, up } from '../test/alert-rules.ts';
 import { runPromtool } from '../test/promtool.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { objectivesOf, serviceLevelRules } from '@tradewind/running-system/service-levels.ts';
 import { shopObjectives } from '@tradewind/shop/objectives.ts';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { alertsOf, ofPod, overdue, readRules, services, up } from '../test/alert-rules.ts';
 import { runPromtool, testAlerts, type GivenSeries } from '../test/promtool.ts';
 

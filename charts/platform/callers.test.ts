@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { serviceNames } from '../../test/shop-processes.ts';
-import { describeWith } from '../../test/describe-with.ts';
+import { serviceNames } from '../../test/harness/shop-processes.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { renderManifests } from '../test/helm.ts';
 import { podOf, findManifest } from '../test/manifest.ts';
 

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { alertsOf, readRules, WITH_BACKUPS } from '../test/alert-rules.ts';
 import { findBlocked } from '../test/find-blocked.ts';
 import { findRefusedLogins } from '../test/find-refused-logins.ts';

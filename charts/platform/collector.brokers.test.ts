@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { docker } from '@tradewind/compose/servers/docker.ts';
-import { waitUntil } from '../../test/wait-until.ts';
-import { describeWith, describeWithImage } from '../../test/describe-with.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
+import { describeWith, describeWithImage } from '../../test/harness/describe-with.ts';
 import { renderManifests, valueArguments } from '../test/helm.ts';
 import { findManifest } from '../test/manifest.ts';
 

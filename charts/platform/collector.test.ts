@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { serviceNames } from '../../test/shop-processes.ts';
-import { describeWith } from '../../test/describe-with.ts';
+import { serviceNames } from '../../test/harness/shop-processes.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { renderManifests, runHelm, valueArguments } from '../test/helm.ts';
 import { findManifest, podOf, type Manifest, type NetworkRule } from '../test/manifest.ts';
 

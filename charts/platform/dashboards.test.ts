@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { dashboards } from '../../scripts/docs-generator/dashboards.ts';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import type { DashboardModel } from '../test/grafana.ts';
 import { renderManifests } from '../test/helm.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { renderManifests, valuesFiles } from '../test/helm.ts';
 import { findManifest, type Container, type Manifest, type NetworkRule } from '../test/manifest.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { ONE_DATABASE, renderManifests } from '../test/helm.ts';
 import { findManifest } from '../test/manifest.ts';
 

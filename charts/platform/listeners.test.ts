@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { parseListenerRoutes } from '@tradewind/gateway/directory/listener-routes.ts';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { renderManifests, runHelm, valueArguments } from '../test/helm.ts';
 import { findManifest, podOf, type Manifest } from '../test/manifest.ts';
 

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { describeWith, describeWithImage } from '../../test/describe-with.ts';
-import { NODE_IMAGE, runNodeInContainer } from '../../test/node-container.ts';
+import { describeWith, describeWithImage } from '../../test/harness/describe-with.ts';
+import { NODE_IMAGE, runNodeInContainer } from '../../test/harness/node-container.ts';
 import { renderManifests } from '../test/helm.ts';
 import { findManifest, podOf } from '../test/manifest.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { runHelm, renderManifests, valueArguments } from '../test/helm.ts';
 import { podOf, findManifest, type Manifest } from '../test/manifest.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { findRefusedLogins } from '../test/find-refused-logins.ts';
 import { parseManifests, renderManifests } from '../test/helm.ts';
 import { findManifest, podOf, type Manifest, type NetworkRule } from '../test/manifest.ts';

@@ -3,8 +3,8 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import path from 'node:path';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { docker } from '@tradewind/compose/servers/docker.ts';
-import { waitUntil } from '../../test/wait-until.ts';
-import { describeWith } from '../../test/describe-with.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { renderManifests } from '../test/helm.ts';
 import { podOf, findManifest, type Manifest } from '../test/manifest.ts';
 import { mountedFiles } from '../test/mounted.ts';

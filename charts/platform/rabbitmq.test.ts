@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { renderManifests, valueArguments } from '../test/helm.ts';
 import { findManifest, podOf } from '../test/manifest.ts';
 

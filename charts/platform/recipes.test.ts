@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { services } from '../test/alert-rules.ts';
 import { findBlocked } from '../test/find-blocked.ts';
 import { findUnmadeSecrets } from '../test/find-unmade-secrets.ts';

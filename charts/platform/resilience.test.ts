@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { renderManifests, runHelm, valueArguments } from '../test/helm.ts';
 import { findManifest, podOf, type NetworkRule } from '../test/manifest.ts';
 

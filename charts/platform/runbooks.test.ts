@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
-import { runTradewind } from '../../test/run-tradewind.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
+import { runTradewind } from '../../test/harness/run-tradewind.ts';
 import { alertsOf, readRules, WITH_BACKUPS } from '../test/alert-rules.ts';
 
 const runbooks = readFileSync(path.join(import.meta.dirname, '../../docs/reference/alerts.md'), 'utf8');

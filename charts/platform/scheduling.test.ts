@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { renderManifests, valueArguments } from '../test/helm.ts';
 import { podOf, findManifest, type Manifest, type PodSpec } from '../test/manifest.ts';
 

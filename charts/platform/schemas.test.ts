@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { valuesFiles, renderText, valueArguments } from '../test/helm.ts';
 
 const SCHEMAS = path.resolve(import.meta.dirname, '../test/schemas/{{.ResourceKind}}{{.KindSuffix}}.json');

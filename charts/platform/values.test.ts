@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { serviceNames } from '../../test/shop-processes.ts';
-import { describeWith } from '../../test/describe-with.ts';
+import { serviceNames } from '../../test/harness/shop-processes.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import {
   chartFolder,
   ONE_DATABASE,

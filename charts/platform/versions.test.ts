@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { describeWith } from '../../test/describe-with.ts';
+import { describeWith } from '../../test/harness/describe-with.ts';
 import { chartFolder, KUBERNETES, parseManifests } from '../test/helm.ts';
 import { podOf, type Manifest } from '../test/manifest.ts';
 

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { oncePerRun } from '../../test/once-per-run.ts';
+import { oncePerRun } from '../../test/harness/once-per-run.ts';
 import type { Manifest } from './manifest.ts';
 
 const CHARTS = path.resolve(import.meta.dirname, '..');

@@ -4,7 +4,7 @@ import type { ReplicaAction } from '@tradewind/console/status.ts';
 import { registerWorkload } from '@tradewind/shop/demo/register.ts';
 import { createWorkload } from '@tradewind/shop/demo/workload.ts';
 import { createLocalLoad, type LoadRun } from '@tradewind/shop/load/load-run.ts';
-import { RunningPlatform } from '../../test/running-platform.ts';
+import { RunningPlatform } from '../../test/harness/running-platform.ts';
 import { startPrometheus, type Prometheus } from './prometheus.ts';
 
 const RUN = 'observed';

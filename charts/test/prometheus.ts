@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findFreePorts } from '@tradewind/host/ports.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 /** The window of a rate in seconds, where a dashboard leaves that to Grafana. It spans several scrapes. */
 const RATE_S = 5;

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { verifyLedger } from '@tradewind/shop/demo/crash/verify-ledger.ts';
 import { today, versionOf, type Version } from '../../test/bed/versions.ts';
-import { sql } from '../../test/database.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { sql } from '../../test/harness/database.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import type { Release } from '../releases.ts';
 import { header, Shop, type Order } from './clients/shop.ts';
 import { holdAppends } from './harness/hold-appends.ts';

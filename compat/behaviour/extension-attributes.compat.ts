@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { today, versionOf } from '../../test/bed/versions.ts';
-import { sql } from '../../test/database.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { sql } from '../../test/harness/database.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { Shop } from './clients/shop.ts';
 import { GROUPS, listDeadLetters, publishPoison, waitForParked, type DeadLetter } from './harness/poison.ts';
 import { say } from './harness/progress.ts';

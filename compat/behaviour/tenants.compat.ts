@@ -2,7 +2,7 @@ import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { createFolder } from '../../test/bed/bed.ts';
 import { today, versionOf, type Version } from '../../test/bed/versions.ts';
-import { sql } from '../../test/database.ts';
+import { sql } from '../../test/harness/database.ts';
 import { findRelease, releases } from '../releases.ts';
 import { findFileOf } from './clients/find-client.ts';
 import { enterMarina, type Marina, type MarinaClient } from './clients/marina/marina.ts';

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { experiment, judgeLedger, report } from '../../test/bed/experiment.ts';
 import { installProject } from '../../test/bed/install.ts';
 import { launch } from '../../test/bed/launch.ts';
-import { sql } from '../../test/database.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { sql } from '../../test/harness/database.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 // Runs the data of examples/tickets without its keys, and applies the cures of docs/operate/backups.md: e2e/README.md.
 

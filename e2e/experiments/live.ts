@@ -5,7 +5,7 @@ import { launchHosted, type Hosted } from '../../test/bed/hosted.ts';
 import { installProject } from '../../test/bed/install.ts';
 import type { ServingProcess } from '../../test/bed/serving-process.ts';
 import { readNumber } from '../../test/bed/settings.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { openReaders, type Reader } from '../notes/readers.ts';
 
 // Measures event streams through NGINX, on two processes of `tradewind serve` behind PgBouncer: docs/evidence/event-streams.md.

@@ -13,7 +13,7 @@ import { startLoad } from '../../test/bed/load.ts';
 import type { Project } from '../../test/bed/project.ts';
 import { readNumber } from '../../test/bed/settings.ts';
 import { reserveCompose } from '../../test/bed/topologies/compose.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { readLog } from '../harness/read-log.ts';
 import { findPause, judgeCursor, judgePause, judgeRetries, judgeTimers, REMINDER_MS } from '../hotel/move-verdicts.ts';
 import { judgeBookings } from '../hotel/stored-bookings.ts';

@@ -8,7 +8,7 @@ import { launch } from '../../test/bed/launch.ts';
 import type { Project } from '../../test/bed/project.ts';
 import type { RunningSystem } from '../../test/bed/running-system.ts';
 import { readNumber, readChoice } from '../../test/bed/settings.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { Buyers } from '../tickets/buyers.ts';
 import { foldOfficeRows } from '../tickets/office-rows.ts';
 

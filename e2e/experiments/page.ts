@@ -10,8 +10,8 @@ import type shows from '../../examples/tickets/shows.ts';
 import { experiment, judgeLedger, report } from '../../test/bed/experiment.ts';
 import { launchHosted, type Hosted } from '../../test/bed/hosted.ts';
 import { installProject } from '../../test/bed/install.ts';
-import { launchBrowser } from '../../test/browser.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { launchBrowser } from '../../test/harness/browser.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 // Opens the page of examples/tickets in Chromium, and kills the process that carries its stream while seats are bought.
 

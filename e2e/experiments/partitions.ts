@@ -11,7 +11,7 @@ import { launch } from '../../test/bed/launch.ts';
 import { startLoad } from '../../test/bed/load.ts';
 import { endOf } from '../../test/bed/project.ts';
 import { readNumber } from '../../test/bed/settings.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { readLog } from '../harness/read-log.ts';
 import { judgeBookings, readBookings } from '../hotel/stored-bookings.ts';
 

@@ -11,7 +11,7 @@ import { withBed, type Bed } from '../../test/bed/bed.ts';
 import { report, toVerdict, type Verdict } from '../../test/bed/experiment.ts';
 import { readNumber, refuse } from '../../test/bed/settings.ts';
 import { startTcpProxy } from '../../test/brokers/tcp-proxy.ts';
-import { configure } from '../../test/database.ts';
+import { configure } from '../../test/harness/database.ts';
 import { Orders } from '../harness/orders.ts';
 import { failOverToLaggingStandby } from '../postgres-failover/lagging.ts';
 import {

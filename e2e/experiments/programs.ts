@@ -17,7 +17,7 @@ import { installPython } from '../../test/bed/python.ts';
 import { readNumber, readParts } from '../../test/bed/settings.ts';
 import { ROOT } from '../../test/bed/versions.ts';
 import { saslSettings, startKafka } from '../../test/brokers/containers.ts';
-import { poll } from '../../test/wait-until.ts';
+import { poll } from '../../test/harness/wait-until.ts';
 
 const PLACES = ['depot', 'van', 'door'];
 /** Each planted bug, by the rule that it breaks. */

@@ -1,7 +1,7 @@
 import type { Bed } from '../../test/bed/bed.ts';
 import { experiment } from '../../test/bed/experiment.ts';
 import { readNumber, readParts, readChoice, refuse } from '../../test/bed/settings.ts';
-import { compileCache } from '../../test/compile-cache.ts';
+import { compileCache } from '../../test/harness/compile-cache.ts';
 import { openKindSite } from '../kind/harness/restore-site.ts';
 import type { Case } from '../restore/case.ts';
 import { composeCases, embeddedCases, kindCases } from '../restore/cases.ts';

@@ -5,7 +5,7 @@ import { experiment, report } from '../../test/bed/experiment.ts';
 import { launchHosted, type Hosted } from '../../test/bed/hosted.ts';
 import { installProject } from '../../test/bed/install.ts';
 import { readNumber, readParts } from '../../test/bed/settings.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import type { Greed } from '../notes/greedy.ts';
 
 // Measures what one caller's waits do to another tenant, at the default limits: docs/operate/gateway.md.

@@ -6,8 +6,8 @@ import { experiment } from '../../test/bed/experiment.ts';
 import { launchHosted, type Hosted } from '../../test/bed/hosted.ts';
 import { installProject } from '../../test/bed/install.ts';
 import { readNumber } from '../../test/bed/settings.ts';
-import { withClient } from '../../test/database.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { withClient } from '../../test/harness/database.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 // Measures how soon a commit is told to a caller who waits for it, and what waiting costs: docs/adr/0044-waiters-are-told.md.
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { compileCache } from '../../test/compile-cache.ts';
+import { compileCache } from '../../test/harness/compile-cache.ts';
 
 const docker = (...args) =>
   execFileSync('docker', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ComposeContainer } from '@tradewind/compose/servers/containers.ts';
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import type { SupervisedProcess } from '../../test/bed/topologies/compose.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 export const faultModes = ['killed', 'stopped', 'restarted'] as const;
 /** The kind of fault: `kill -9`; SIGSTOP, which keeps connections open; or a graceful restart. */

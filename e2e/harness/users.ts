@@ -11,7 +11,7 @@ import type { Log } from '@tradewind/log/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
-import { serviceNames } from '../../test/shop-processes.ts';
+import { serviceNames } from '../../test/harness/shop-processes.ts';
 
 /** Connects to a platform's servers as one of their users, to test what each may not do. */
 export class ServerUsers {

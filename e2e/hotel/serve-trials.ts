@@ -4,7 +4,7 @@ import type { Verdict } from '../../test/bed/experiment.ts';
 import type { Booking, Guests } from '../../test/bed/guests.ts';
 import type { Hosted } from '../../test/bed/hosted.ts';
 import { startLoad } from '../../test/bed/load.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 /** Two processes of the hotel behind NGINX. */
 type Site = Hosted & { guests: Guests; perSecond: number };

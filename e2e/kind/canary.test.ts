@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { applyCrd, revision, rollback, upgrade } from './harness/helm.ts';
 import { buildPatched, loadImages } from './harness/images.ts';
 import { assertsGoals, injectUnderKindLoad } from './harness/inject-under-load.ts';

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { commandQueues, consumerGroups } from '@tradewind/contracts/topology.ts';
 import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
 import type { ResilientService } from '@tradewind/operator/resource/resilient-service.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { e2eConfig } from '../harness/config.ts';
 import { injectUnderKindLoad } from './harness/inject-under-load.ts';
 import { openKindTestBed, type KindTestBed } from './harness/kind-test-bed.ts';

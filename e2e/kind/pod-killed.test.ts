@@ -1,6 +1,6 @@
 import { beforeAll, test } from '@jest/globals';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
-import { serviceNames } from '../../test/shop-processes.ts';
+import { serviceNames } from '../../test/harness/shop-processes.ts';
 import { e2eConfig } from '../harness/config.ts';
 import { failPodsUnderLoad } from './harness/fail-pods-under-load.ts';
 import { readyPodOf, podsOf, PodProcess, untilReady } from './harness/pods.ts';

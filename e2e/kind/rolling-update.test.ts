@@ -1,6 +1,6 @@
 import { beforeAll, test } from '@jest/globals';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
-import { serviceNames } from '../../test/shop-processes.ts';
+import { serviceNames } from '../../test/harness/shop-processes.ts';
 import { openKindTestBed, LONG_TIMEOUTS, type KindTestBed } from './harness/kind-test-bed.ts';
 import { injectUnderKindLoad } from './harness/inject-under-load.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { runJob } from '@tradewind/kubernetes/job/run.ts';
-import { serviceNames } from '../../test/shop-processes.ts';
+import { serviceNames } from '../../test/harness/shop-processes.ts';
 import { connectAsStranger, platformImage, PROBE } from './harness/stranger.ts';
 
 const cluster = resolveCluster('kind', process.env);

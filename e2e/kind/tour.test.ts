@@ -15,7 +15,7 @@ import {
 } from '../../charts/test/grafana.ts';
 import { askPrometheus, type Series } from '../../charts/test/prometheus.ts';
 import { ROOT } from '../../test/skaffold/config.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { revision, rollback } from './harness/helm.ts';
 import { podsOf } from './harness/pods.ts';
 import { build, deploy, loadArtifacts, pipelineFor, type SkaffoldTarget } from './harness/skaffold.ts';

@@ -5,7 +5,7 @@ import type { TraceView } from '@tradewind/console/traces/store.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { openPortForward, type PortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
-import { serviceNames } from '../../test/shop-processes.ts';
+import { serviceNames } from '../../test/harness/shop-processes.ts';
 import { upgrade } from './harness/helm.ts';
 
 const DELIVERED_WITHIN_MS = 60_000;

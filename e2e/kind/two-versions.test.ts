@@ -7,7 +7,7 @@ import { connectWithKubectl } from '@tradewind/kubernetes/connect-with-kubectl.t
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { findRelease } from '../../compat/releases.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { revision, rollback, upgrade } from './harness/helm.ts';
 import { buildRelease, loadImages } from './harness/images.ts';
 import { isReady, podsOf } from './harness/pods.ts';

@@ -5,8 +5,8 @@ import { startServices, toAnnouncement } from '@tradewind/start/services.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { Bed } from '../../test/bed/bed.ts';
-import { configure } from '../../test/database.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { configure } from '../../test/harness/database.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { drillAll } from '../restore/drill-all.ts';
 import { kill, query, startServer, startStandby, type Server } from './servers.ts';
 

@@ -6,8 +6,8 @@ import { takeBaseBackup } from '@tradewind/start/postgres/base-backup.ts';
 import { postgresAccount } from '@tradewind/start/postgres/binaries.ts';
 import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
-import { withClient, configure } from '../../test/database.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { withClient, configure } from '../../test/harness/database.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 export type Server = PostgresServer & { folder: string };
 

@@ -4,7 +4,7 @@ import type { PlatformSummary } from '@tradewind/cli/platform-summary.ts';
 import { Launched } from '@tradewind/host/launch.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { commandOf, today } from '../../test/bed/versions.ts';
-import { runTradewind } from '../../test/run-tradewind.ts';
+import { runTradewind } from '../../test/harness/run-tradewind.ts';
 
 const RECOVER_WITHIN_MS = 300_000;
 

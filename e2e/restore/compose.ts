@@ -6,7 +6,7 @@ import { composeDown, docker } from '@tradewind/compose/servers/docker.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { prepareShopOnCompose } from '../../test/bed/shop.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { dumpCommands, replaceCommands } from './dumps.ts';
 import type { Site } from './site.ts';
 

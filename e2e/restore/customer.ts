@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import type { AcceptedOrder, NewOrder, Orders } from '../harness/orders.ts';
 import type { Evidence } from './judge.ts';
 

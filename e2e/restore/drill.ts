@@ -3,7 +3,7 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { IN_FLIGHT_MS } from '@tradewind/recovery/databases.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { Orders } from '../harness/orders.ts';
 import { STORES, type Case, type Outcome } from './case.ts';
 import type { CommandLine, Ended } from './command-line.ts';

@@ -5,7 +5,7 @@ import { startServices, toAnnouncement } from '@tradewind/start/services.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { Bed } from '../../test/bed/bed.ts';
-import { connectTo } from '../../test/database.ts';
+import { connectTo } from '../../test/harness/database.ts';
 import type { Site } from './site.ts';
 import { backUpAsTemplates } from './templates.ts';
 

@@ -1,6 +1,6 @@
 import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { STATUS_PATH, type ProcessReport } from '@tradewind/chassis/http/status.ts';
-import { sql } from '../../test/database.ts';
+import { sql } from '../../test/harness/database.ts';
 import { CommandLine } from './command-line.ts';
 
 /** The ways by which a drill reaches a running shop. */

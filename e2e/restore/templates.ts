@@ -1,5 +1,5 @@
 import type pg from 'pg';
-import { withClient } from '../../test/database.ts';
+import { withClient } from '../../test/harness/database.ts';
 
 /**
  * Saves databases of the embedded PostgreSQL, which ships no `pg_dump`, by `CREATE DATABASE … TEMPLATE`. That cuts their

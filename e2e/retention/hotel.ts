@@ -10,7 +10,7 @@ import { launch } from '../../test/bed/launch.ts';
 import { startLoad } from '../../test/bed/load.ts';
 import { endOf, Project } from '../../test/bed/project.ts';
 import { versionOf } from '../../test/bed/versions.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { measureLiveBytes, growthOf, askNumber } from './live-bytes.ts';
 
 /** Data is due this long after its last event: the retention of 10 s, and a margin. */

@@ -7,7 +7,7 @@ import { trustIssuer } from '../../test/bed/hosted.ts';
 import { installProject } from '../../test/bed/install.ts';
 import { launch } from '../../test/bed/launch.ts';
 import { reserveCompose } from '../../test/bed/topologies/compose.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { book, declareRetention } from './hotel.ts';
 import { askNumber } from './live-bytes.ts';
 

@@ -9,7 +9,7 @@ import { installProject } from '../../test/bed/install.ts';
 import { launch } from '../../test/bed/launch.ts';
 import { startLoad } from '../../test/bed/load.ts';
 import type { Project } from '../../test/bed/project.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 const [PERIOD_MS, PERIODS, WARM_UP_MS, SEATS_A_SHOW] = [50_000, 5, 15_000, 100];
 const BETWEEN_KILLS_MS = 8_000;

@@ -1,7 +1,7 @@
 import { describeFailures, type Answer, type Client } from '../../test/bed/client.ts';
 import type { Verdict } from '../../test/bed/experiment.ts';
 import { startLoad } from '../../test/bed/load.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 /** A show begins a day and this long after it is announced, so that its reminders are due while processes are killed. */
 const REMINDED_AFTER_MS = 10_000;

@@ -7,7 +7,7 @@ import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { Bed } from '../../test/bed/bed.ts';
 import { Client } from '../../test/bed/client.ts';
 import { installProject } from '../../test/bed/install.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { hangPod } from '../kind/from-git/hang-pod.ts';
 import { readyPodOf, untilReady } from '../kind/harness/pods.ts';
 import { Buyers } from './buyers.ts';

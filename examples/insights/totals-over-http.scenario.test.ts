@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { RunningPlatform } from '../../test/running-platform.ts';
+import { RunningPlatform } from '../../test/harness/running-platform.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'totals-'));
 let shop: RunningPlatform;

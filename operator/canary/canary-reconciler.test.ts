@@ -3,9 +3,9 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { Registry } from 'prom-client';
-import { signalReaders } from '../../test/signal-readers.ts';
-import { SmallApiServer } from '../../test/small-api-server.js';
-import { waitUntil } from '../../test/wait-until.ts';
+import { signalReaders } from '../../test/fixtures/signal-readers.ts';
+import { SmallApiServer } from '../../test/fixtures/small-api-server.js';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { ApiServer } from '../kubernetes/api-server.ts';
 import { Controller } from '../reconcile/controller.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { NO_BACKOFFS } from '../damping/damped-plan.ts';
 import type { Deployment } from '../kubernetes/objects.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import type { Decision } from './decision.ts';
 import { withDecisions } from './serve-decisions.ts';
 

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { SlowApiServer } from '../../test/slow-api-server.ts';
+import { SlowApiServer } from '../../test/fixtures/slow-api-server.ts';
 import type { Pod } from '../kubernetes/objects.ts';
 import { chooseActive, type Candidate } from './choice.ts';
 import { RoleWriter } from './role-writer.ts';

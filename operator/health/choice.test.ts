@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { answers, silence, unknown } from '../../test/pod-states.ts';
+import { answers, silence, unknown } from '../../test/fixtures/pod-states.ts';
 import { chooseMeasures, type JudgedPod } from './choice.ts';
 
 const pod = (name: string, more: Partial<JudgedPod>): JudgedPod => ({

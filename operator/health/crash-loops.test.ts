@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { Registry } from 'prom-client';
-import { SmallApiServer } from '../../test/small-api-server.js';
-import { waitUntil } from '../../test/wait-until.ts';
+import { SmallApiServer } from '../../test/fixtures/small-api-server.js';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { ApiServer } from '../kubernetes/api-server.ts';
 import type { ContainerStatus, Pod } from '../kubernetes/objects.ts';
 import { CrashLoops } from './crash-loops.ts';

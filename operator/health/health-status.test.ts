@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { silence } from '../../test/pod-states.ts';
+import { silence } from '../../test/fixtures/pod-states.ts';
 import type { TargetFinding } from '../probes/target.ts';
 import type { AskedPod } from './choice.ts';
 import { describeHealth, type HealthFinding } from './health-status.ts';

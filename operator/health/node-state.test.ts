@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { answers, silence, unknown } from '../../test/pod-states.ts';
+import { answers, silence, unknown } from '../../test/fixtures/pod-states.ts';
 import { isOverdue, isSlowedByNode, longestStallOn, type Witness } from './node-state.ts';
 
 const pod = (name: string, more: Partial<Witness> = {}): Witness => ({

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { answers, silence, unknown } from '../../test/pod-states.ts';
+import { answers, silence, unknown } from '../../test/fixtures/pod-states.ts';
 import { findStranded, type PlacedPod } from './stranded.ts';
 
 const states = { unknown, answers, silent: silence({ reachable: false }), stalled: silence() };

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { GoawayProxy } from '../../test/goaway-proxy.ts';
-import { OperatorProcess } from '../../test/operator-process.ts';
-import { SmallApiServer } from '../../test/small-api-server.js';
-import { waitUntil } from '../../test/wait-until.ts';
+import { GoawayProxy } from '../../test/fixtures/goaway-proxy.ts';
+import { OperatorProcess } from '../../test/harness/operator-process.ts';
+import { SmallApiServer } from '../../test/fixtures/small-api-server.js';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 let server: SmallApiServer;
 let proxy: GoawayProxy;

@@ -4,10 +4,10 @@ import { ManualClock } from '@tradewind/log/conformance/manual-clock.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { Registry } from 'prom-client';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { ApiServer } from './api-server.ts';
 import { LeaderElection, type LeaderState } from './leader-election.ts';
-import { SmallApiServer } from '../../test/small-api-server.js';
+import { SmallApiServer } from '../../test/fixtures/small-api-server.js';
 
 let server: SmallApiServer;
 const opened: { api: ApiServer; election: LeaderElection }[] = [];

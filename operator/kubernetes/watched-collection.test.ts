@@ -3,11 +3,11 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { Registry } from 'prom-client';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { ApiServer } from './api-server.ts';
 import { PODS } from './kinds.ts';
 import type { Pod } from './objects.ts';
-import { SmallApiServer } from '../../test/small-api-server.js';
+import { SmallApiServer } from '../../test/fixtures/small-api-server.js';
 import { WatchedCollection } from './watched-collection.ts';
 
 let server: SmallApiServer;

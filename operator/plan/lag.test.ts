@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { backlogOf, replicasForDelay, replicasForRecords } from './lag.ts';
-import { simulateConsumers } from '../../test/simulated-consumers.ts';
+import { simulateConsumers } from '../../test/fixtures/simulated-consumers.ts';
 
 test('replicas share a backlog, and each has a partition', () => {
   const lag = [0, 1, 2].map((partition) => ({ topic: 'any', partition, committed: 10, next: 10 + 70 * partition }));
@@ -74,7 +74,7 @@ describe('a target for the delay', () => {
 test('a recorded load is followed up and down, once for each burst', () => {
   // The file has the order events per second, recorded on a kind cluster: three orders a second, a pause, then
   // `make demo`.
-  const file = new URL('../../test/recorded-load.json', import.meta.url);
+  const file = new URL('../../test/fixtures/recorded-load.json', import.meta.url);
   const recorded = JSON.parse(readFileSync(file, 'utf8')) as number[];
   const arriving = (second: number) => recorded[Math.floor(second) % recorded.length]!;
   const minutes = (3 * recorded.length) / 60;

@@ -5,8 +5,8 @@ import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { selfSigned } from '../../test/self-signed.ts';
-import { hung, startPod, stopPods, well } from '../../test/small-pod.ts';
+import { selfSigned } from '../../test/fixtures/self-signed.ts';
+import { hung, startPod, stopPods, well } from '../../test/fixtures/small-pod.ts';
 import { ask, NO_ANSWER } from './ask.ts';
 import type { HttpTarget } from './target.ts';
 

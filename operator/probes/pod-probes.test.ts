@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { ManualClock } from '@tradewind/log/conformance/manual-clock.ts';
-import { hung, startPod, stopPods, well } from '../../test/small-pod.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { hung, startPod, stopPods, well } from '../../test/fixtures/small-pod.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import type { Deployment, Pod } from '../kubernetes/objects.ts';
 import { PodProbes, type Silence } from './pod-probes.ts';
 import { SUSPENDED } from './readiness.ts';

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { Registry } from 'prom-client';
 import { json } from 'node:stream/consumers';
-import { SmallApiServer } from '../../test/small-api-server.js';
+import { SmallApiServer } from '../../test/fixtures/small-api-server.js';
 import { ApiServer } from '../kubernetes/api-server.ts';
 import type { Pod } from '../kubernetes/objects.ts';
 import { writeDeletionCosts } from './deletion-cost.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Registry } from 'prom-client';
-import { SmallApiServer } from '../../test/small-api-server.js';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { SmallApiServer } from '../../test/fixtures/small-api-server.js';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { ApiServer } from '../kubernetes/api-server.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
 import { describeStatus, StatusWriter, type StatusPart } from './status-writer.ts';

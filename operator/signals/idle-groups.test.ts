@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { OffsetSurvey } from '@tradewind/log/kafka/offset-survey.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { IdleGroups } from './idle-groups.ts';
 
 const offsets = (...all: number[]) => new Map([['letters', all]]);

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { GroupLag } from '@tradewind/log/port.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { KafkaLagSignal } from './kafka-lag-signal.ts';
 
 /** Opens a lag signal, and returns a function that feeds it one second's lag and returns the desired replicas. */

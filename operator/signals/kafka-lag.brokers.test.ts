@@ -12,7 +12,7 @@ import kafkajs from 'kafkajs';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { ADMIN, startSecuredKafka, type SecuredKafka } from '../../test/brokers/secured-kafka.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import type { GroupMemory, KafkaLagSpec } from '../resource/signals.ts';
 import { KafkaLagSignal } from './kafka-lag-signal.ts';
 import { openLagReader } from './kafka-lag.ts';

@@ -7,7 +7,7 @@ import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { logConfig } from '@tradewind/service-runner/config.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { backlogOf } from '../plan/lag.ts';
 import { plan, type Reading } from '../plan/plan.ts';
 import { KafkaLagReader, openLagReader } from './kafka-lag.ts';

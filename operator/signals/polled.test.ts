@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { Polled } from './polled.ts';
 
 test('a source is asked once a second, and holds nobody up but the first', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { tasksErrors } from '@tradewind/tasks/port.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { QueueDepthSignal } from './queue-depth-signal.ts';
 import type { QueueReader } from './queue-reader.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import type { Pod } from '../kubernetes/objects.ts';
 import { sumMetric } from './pod-metrics.ts';
 import { RequestsSignal } from './requests-signal.ts';

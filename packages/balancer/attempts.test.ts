@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { httpErrors, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import type { Endpoint } from './endpoint.ts';
 import { createServicesClient, type ServicesClientOptions } from './services-client.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { createServicesClient, type ServicesClient } from './services-client.ts';
 
 let endpoints: { origin: string; tier?: number }[];

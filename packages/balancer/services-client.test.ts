@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { httpErrors, type HttpRequest } from '@tradewind/chassis/http/client.ts';
 import { Registry } from 'prom-client';
-import type { VirtualClock } from '../../test/virtual-clock.ts';
+import type { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { answer, open } from './conformance/replicas.ts';
 
 test('a service that is down sees a few calls now and then, and all of them soon after it is back', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { SharedTimer } from './shared-timer.ts';
 
 test('each alarm rings once, when it is due, unless it is cancelled before', async () => {

@@ -6,7 +6,7 @@ import { contract } from '@tradewind/messages/contract.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { accessOf, taskTopologyOf } from '@tradewind/declaration/access.ts';
 import { createService } from './create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { Aggregates } from './aggregates.ts';
 import { expectStream, newEvent, storedResponse } from './conformance/harness.ts';
 import { DurableState } from './memory/durable.ts';

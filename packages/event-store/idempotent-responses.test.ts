@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { IdempotencyKey, RouteResponse } from '@tradewind/chassis/http/route.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { IdempotentResponses } from './idempotent-responses.ts';
 import { newEvent, expectStream, storedResponse } from './conformance/harness.ts';
 import { KeyDigests } from './key-digest.ts';

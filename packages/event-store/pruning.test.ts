@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { memoryEventStore } from './memory/store.ts';
 import { startPruning } from './pruning.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { newEvent, expectStream, outcome } from './conformance/harness.ts';
 import { memoryEventStore } from './memory/store.ts';
 import { storeErrors } from './port.ts';

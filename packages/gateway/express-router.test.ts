@@ -29,8 +29,8 @@ import express from 'express';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { VirtualClock } from '../../test/virtual-clock.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { gateway } from './service.ts';
 
 jest.setTimeout(120_000);

@@ -11,7 +11,7 @@ import { contract } from '@tradewind/messages/contract.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { SystemTestBed } from '../../test/system-test-bed.ts';
+import { SystemTestBed } from '../../test/harness/system-test-bed.ts';
 import { gateway } from './service.ts';
 
 const book = z.object({ bookId: z.string() });

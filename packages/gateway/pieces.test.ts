@@ -10,7 +10,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { sampleManifest } from './conformance/sample-manifest.ts';
 import { gateway } from './service.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { message } from './conformance/harness.ts';
 import { memoryLog } from './memory/log.ts';
 import { measureConsumers } from './metrics.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { AdaptiveLimit } from './adaptive-limit.ts';
 
 test('more calls than the limit wait, and what exceeds the queue is refused', async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import fc from 'fast-check';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { refusal } from './errors.ts';
 import type { Outcome } from './policy.ts';
 import { RetryBudget } from './retry-budget.ts';

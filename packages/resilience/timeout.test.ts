@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { policyErrors } from './errors.ts';
 import type { Call } from './policy.ts';
 import { Timeout } from './timeout.ts';

@@ -9,7 +9,7 @@ import { task } from '@tradewind/tasks/conformance/harness.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { countDeliveries } from '@tradewind/tasks/metrics.ts';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { asCanary } from './canary.ts';
 
 const wakeup = { wake: () => undefined, listen: () => () => undefined };

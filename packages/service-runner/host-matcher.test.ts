@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { createHostMatcher } from './host-matcher.ts';
 
 test('an address is known by the names that stand for it, also as IPv6 writes it', async () => {

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import pg from 'pg';
-import { testDatabase } from '../../test/database.ts';
-import { compileCache } from '../../test/compile-cache.ts';
+import { testDatabase } from '../../test/harness/database.ts';
+import { compileCache } from '../../test/harness/compile-cache.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 jest.setTimeout(90_000);

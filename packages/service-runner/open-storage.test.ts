@@ -6,7 +6,7 @@ import { readSettings } from '@tradewind/engine/create-service.ts';
 import { bookingService } from '@tradewind/ledger/conformance/inn.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../test/database.ts';
+import { testDatabase } from '../../test/harness/database.ts';
 import { openStorage } from './open-storage.ts';
 import { ServiceResources } from './resources.ts';
 

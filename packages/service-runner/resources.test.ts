@@ -4,7 +4,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../test/database.ts';
+import { testDatabase } from '../../test/harness/database.ts';
 import { ServiceResources } from './resources.ts';
 import { createRetryWindow } from './startup-retry.ts';
 

@@ -7,8 +7,8 @@ import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts
 import { startRelay } from '@tradewind/event-store/relay/relay.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../test/database.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { testDatabase } from '../../test/harness/database.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { ServiceResources } from './resources.ts';
 import { restWithoutWork } from './rest.ts';
 import { createRetryWindow } from './startup-retry.ts';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { testDatabase } from '../../test/database.ts';
-import { compileCache } from '../../test/compile-cache.ts';
+import { testDatabase } from '../../test/harness/database.ts';
+import { compileCache } from '../../test/harness/compile-cache.ts';
 
 /** A test service with one slow route and a database, which prints its address. */
 const PROGRAM = `

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { logErrors } from '@tradewind/log/port.ts';
 import { tasksErrors } from '@tradewind/tasks/port.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { startupErrors } from './errors.ts';
 import { retryUntilOpen } from './startup-retry.ts';
 

@@ -10,8 +10,8 @@ import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { done, task } from '@tradewind/tasks/conformance/harness.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import { sql, testDatabase } from '../../test/database.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { sql, testDatabase } from '../../test/harness/database.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { watchForWork } from './watch-for-work.ts';
 
 const WAITING = { withinMs: 20_000, everyMs: 20 };

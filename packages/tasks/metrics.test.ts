@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { task } from './conformance/harness.ts';
 import { memoryTasks } from './memory/tasks.ts';
 import { registerQueueMetrics } from './metrics.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { bookings, status } from './conformance/hotel.ts';
 import { ViewTestBed } from './conformance/test-bed.ts';
 import { scopedKey } from './fold/scope.ts';

@@ -8,7 +8,7 @@ import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { snapshotInMemory } from './audit.ts';
 import { billing, bookings, status, stay, takings } from './conformance/hotel.ts';
 import { delayCommits, ViewTestBed, type Pod } from './conformance/test-bed.ts';

@@ -8,8 +8,8 @@ import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { RECOVERY_LOCK } from '@tradewind/running-system/recovery.ts';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { createFolder } from '../../test/bed/bed.ts';
-import { runTradewind } from '../../test/run-tradewind.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { runTradewind } from '../../test/harness/run-tradewind.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 jest.setTimeout(120_000);
 

@@ -5,9 +5,9 @@ import { closeSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
-import { RunningPlatform } from '../../test/running-platform.ts';
-import { runTradewind as onFolder } from '../../test/run-tradewind.ts';
-import { openUnwritable, WRITE_ERROR } from '../../test/unwritable.ts';
+import { RunningPlatform } from '../../test/harness/running-platform.ts';
+import { runTradewind as onFolder } from '../../test/harness/run-tradewind.ts';
+import { openUnwritable, WRITE_ERROR } from '../../test/fixtures/unwritable.ts';
 
 jest.setTimeout(120_000);
 

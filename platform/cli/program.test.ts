@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Command } from 'commander';
-import { runTradewind as onFolder, shopEdition } from '../../test/run-tradewind.ts';
+import { runTradewind as onFolder, shopEdition } from '../../test/harness/run-tradewind.ts';
 import { createProgram } from './program.ts';
 
 let folder: string;

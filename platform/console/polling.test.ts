@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { startPolling, type PollState } from './page/polling.ts';
 
 let polling: ReturnType<typeof startPolling>;

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { sampleSystem } from '../../test/sample-system.ts';
+import { sampleSystem } from '../../test/systems/sample-system.ts';
 import { useProjectFolder } from './conformance/sample-project.ts';
 import { generate } from './generate.ts';
 import { publishImages, type PublishSettings } from './publish.ts';

@@ -7,9 +7,9 @@ import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issue
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import express from 'express';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { stayOf, useInn } from './conformance/embedded-inn.ts';
-import { rooms, status, stay } from '../../test/sample-inn.ts';
+import { rooms, status, stay } from '../../test/systems/sample-inn.ts';
 import type { AppCaller } from './types.ts';
 
 const world = useInn();

@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import pg from 'pg';
-import { testDatabase } from '../../test/database.ts';
-import { clinic, list, visiting } from '../../test/declared/clinic/system.ts';
+import { testDatabase } from '../../test/harness/database.ts';
+import { clinic, list, visiting } from '../../test/systems/clinic/system.ts';
 import { env } from './conformance/embedded-inn.ts';
 import { embed } from './embed.ts';
 import type { AppCaller, Embedded } from './types.ts';
@@ -15,7 +15,7 @@ let clinics: Embedded;
 
 beforeAll(async () => {
   database = await testDatabase();
-  const file = new URL('../../test/declared/clinic/system.ts', import.meta.url);
+  const file = new URL('../../test/systems/clinic/system.ts', import.meta.url);
   clinics = await embed(file, { databaseUrl: database.url, env });
 });
 afterAll(async () => {

@@ -6,11 +6,11 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import pg from 'pg';
 import { pino } from 'pino';
-import { testDatabase } from '../../test/database.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { testDatabase } from '../../test/harness/database.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { runSystem } from '@tradewind/serve/run-system.ts';
 import { env, INN, stayOf, useInn } from './conformance/embedded-inn.ts';
-import { status, stay } from '../../test/sample-inn.ts';
+import { status, stay } from '../../test/systems/sample-inn.ts';
 import { embed } from './embed.ts';
 
 /** How long a transaction stays open under load. It exceeds the time in which the saga's step would give up. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { openKeyStore } from '@tradewind/privacy/keys/open.ts';
-import { testDatabase } from '../../test/database.ts';
+import { testDatabase } from '../../test/harness/database.ts';
 import { copyKeys, hasKeys } from './copy-keys.ts';
 import { Session } from './session.ts';
 

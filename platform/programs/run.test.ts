@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { upstream } from '@tradewind/declaration/programs/upstream.ts';
-import { poll } from '../../test/wait-until.ts';
+import { poll } from '../../test/harness/wait-until.ts';
 import { withPrograms } from './run.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'programs '));

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import path from 'node:path';
-import { sampleSystem } from '../../test/sample-system.ts';
+import { sampleSystem } from '../../test/systems/sample-system.ts';
 import { readLocalConfig } from './local-config.ts';
 
 const system = sampleSystem('rooms', 'bookings');

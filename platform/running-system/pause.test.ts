@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { grantPauses, requestPauses } from './pause.ts';
 
 let folder: string;

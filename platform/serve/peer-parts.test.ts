@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { restingPart, type PartKind } from '@tradewind/chassis/clock.ts';
 import { Rest } from '@tradewind/chassis/rest.ts';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { PeerParts } from './peer-parts.ts';
 
 /** Starts two busy processes whose messages reach each other. */

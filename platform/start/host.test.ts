@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { sql } from '../../test/database.ts';
+import { sql } from '../../test/harness/database.ts';
 import { openHost } from './host.ts';
 
 test('the PostgreSQL of forty services takes more connections than they keep', async () => {

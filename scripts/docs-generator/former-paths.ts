@@ -32,36 +32,40 @@ export function runbooksAtFormerPath(): string {
   return ['<!-- Written by `make docs`. Alerts link to this path. -->', '', '# Runbooks', '', ...links, ''].join('\n');
 }
 
-/** Where the text is now, by the place below docs/ that messages, comments and templates up to 0.4.0 name. */
+/** Where the text is now, by the place below docs/ that the charts and messages of releases up to 0.4.0 name. */
 const movedPages = {
-  'architecture.md': 'docs/start/architecture.md',
   'backups.md': 'docs/operate/backups.md',
-  'benchmarks.md': 'docs/evidence/benchmarks.md',
   'cluster.md#listeners': 'docs/operate/cluster.md#listeners',
+  'dashboards.md': 'docs/operate/monitoring.md#dashboards',
+  'deploy.md': 'docs/operate/kubernetes.md',
+  'deploy.md#listeners': 'docs/operate/cluster.md#listeners',
+  'invariants.md': 'docs/build/invariants.md',
+  'kubernetes.md': 'docs/operate/kubernetes.md',
+  'operator.md': 'docs/operate/operator.md',
+  'personal-data.md': 'docs/build/personal-data.md',
+  'tracing.md#on-kubernetes': 'docs/operate/monitoring.md#traces',
+};
+
+/** The same for places that only their comments and templates name. The package and the site have these pages, and the repository has not. */
+const movedInPackage = {
+  'architecture.md': 'docs/start/architecture.md',
+  'benchmarks.md': 'docs/evidence/benchmarks.md',
   'compatibility.md': 'docs/reference/compatibility.md',
   'compose.md': 'docs/operate/compose.md',
   'configuration.md': 'docs/reference/configuration.md',
   'console.md': 'docs/operate/console.md',
-  'dashboards.md': 'docs/operate/monitoring.md#dashboards',
   'declaration.md': 'docs/build/declaration.md',
-  'deploy.md': 'docs/operate/kubernetes.md',
-  'deploy.md#listeners': 'docs/operate/cluster.md#listeners',
   'e2e.md': 'docs/evidence/e2e.md',
   'errors.md': 'docs/reference/errors.md',
   'features.md': 'docs/reference/features.md',
-  'invariants.md': 'docs/build/invariants.md',
-  'kubernetes.md': 'docs/operate/kubernetes.md',
   'listeners.md': 'docs/build/listeners.md',
-  'operator.md': 'docs/operate/operator.md',
   'partitions.md': 'docs/operate/scaling.md#partitions',
-  'personal-data.md': 'docs/build/personal-data.md',
   'planted-bugs.md': 'docs/evidence/planted-bugs.md',
   'recovery.md': 'docs/operate/backups.md#recover',
   'sagas.md': 'docs/build/sagas.md',
   'simulation.md': 'docs/build/simulation.md',
   'testing.md': 'docs/build/testing.md',
   'tour.md': 'services/shop/docs/tour.md',
-  'tracing.md#on-kubernetes': 'docs/operate/monitoring.md#traces',
   'tutorial.md': 'docs/start/tutorial.md',
   'views.md': 'docs/build/views.md',
 };
@@ -80,16 +84,22 @@ export function signpostsAtFormerPaths(): Map<string, string> {
   return signposts(movedPages);
 }
 
+/** Returns the pages that the builds of the package and the site add, by their paths from the root. */
+export function signpostsForBuilds(): Map<string, string> {
+  const pages = [...signposts(movedInPackage, 'for the package')];
+  return new Map(pages.map(([name, text]) => [`docs/${name}`, withRelativeLinks(`docs/${name}`, text)]));
+}
+
 /** Returns a page with a link for each page that was beside its code, by its former path from the root. */
 export function signpostsBesideCode(): Map<string, string> {
   return new Map([...signposts(movedFromCode)].map(([page, text]) => [page, withRelativeLinks(page, text)]));
 }
 
-function signposts(targets: Record<string, string>): Map<string, string> {
+function signposts(targets: Record<string, string>, origin = 'by `make docs`'): Map<string, string> {
   const pages = new Map<string, string>();
   for (const [former, target] of Object.entries(targets)) {
     const [name = '', anchor] = former.split('#');
-    const head = pages.get(name) ?? '<!-- Written by `make docs`. Earlier releases name this path. -->\n';
+    const head = pages.get(name) ?? `<!-- Written ${origin}. Earlier releases name this path. -->\n`;
     const mark = anchor ? `<a id="${anchor}"></a>` : '';
     pages.set(name, `${head}\n${mark}See [${target}](/${target}).\n`);
   }

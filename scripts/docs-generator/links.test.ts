@@ -2,6 +2,7 @@ import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { commandDefinitions, eventDefinitions } from '@tradewind/contracts/catalogue.ts';
+import { signpostsForBuilds } from './former-paths.ts';
 
 interface Link {
   text: string;
@@ -52,7 +53,10 @@ const isBroken = ({ target, anchor }: Omit<Link, 'text'>) =>
 test('pages and headings that the messages, alerts, comments and templates of a release name still exist', () => {
   const urls = read('scripts/docs-generator/released-links.txt').trim().split('\n');
   const links = urls.map((url) => url.split('#')).map(([target = '', anchor = '']) => ({ target, anchor }));
-  expect(links.filter(isBroken)).toEqual([]);
+  const built = signpostsForBuilds();
+  expect(links.filter((link) => isBroken(link) && (link.anchor || !built.has(link.target)))).toEqual([]);
+  const ledTo = [...built.values()].map((text) => /\]\(([^)#]+)#?(.*)\)/.exec(text)!);
+  expect(ledTo.filter(([, to, anchor]) => isBroken({ target: path.join('docs', to!), anchor: anchor! }))).toEqual([]);
 });
 
 test('links lead to files and headings that exist', () => {

@@ -12,7 +12,7 @@ export function plantedBugsPage(mutants: readonly Mutant[], results: KeptResults
     'Each bug is a patch of the real source that the [simulation](/docs/build/simulation.md) must find. *Seeds* is how many runs it took,',
     'from seed 1 on; *Found by* names the invariants that were broken. `make simulate MUTANTS=1 KEEP=1` plays them all again',
     'and keeps the results; `make simulate MUTANTS=1 ONLY=name` plays some. The bugs from `receipt-unchecked` on are in the',
-    'runtime of a declaration, and are found with [a ferry line](/test/declared/ferry/system.ts) or another small system beside it; the others with the shop.',
+    'runtime of a declaration, and are found with [a ferry line](/test/systems/ferry/system.ts) or another small system beside it; the others with the shop.',
     '',
     ...table(
       ['Bug', 'What goes wrong', 'Seeds', 'Found by'],

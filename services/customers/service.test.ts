@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { commandQueues } from '@tradewind/contracts/topology.ts';
-import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
+import { loseAppendResponses, ServiceTestBed } from '../../test/harness/service-test-bed.ts';
 import customers from './service.ts';
 
 const eur = (amount: number) => ({ amount, currency: 'EUR' });

@@ -4,7 +4,7 @@ import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { exchanges } from '@tradewind/contracts/topology.ts';
-import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
+import { loseAppendResponses, ServiceTestBed } from '../../test/harness/service-test-bed.ts';
 import inventory from './service.ts';
 
 type Stock = 'ReserveStock' | 'ReleaseStock' | 'SellStock';

@@ -12,7 +12,7 @@ import { createService } from '@tradewind/engine/create-service.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import type { Task, Tasks } from '@tradewind/tasks/port.ts';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { notificationCursor } from './http/cursor.ts';
 import { memoryNotifications } from './model/memory/model.ts';
 import notifications, { notificationModel } from './service.ts';

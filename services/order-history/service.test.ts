@@ -10,7 +10,7 @@ import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../test/virtual-clock.ts';
+import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { foldAll, readEverything } from './conformance/fold-all.ts';
 import { START_TIME, OrderEvents, type OrderOutcome, type PublishedEvent } from './conformance/order-events.ts';
 import { DurableReadModel } from './read-model/memory/generations.ts';

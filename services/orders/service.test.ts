@@ -10,7 +10,7 @@ import { streamName } from '@tradewind/contracts/ids.ts';
 import { exchanges, notificationsQueue, commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
 import { commandExchange } from '@tradewind/messages/names.ts';
-import { ServiceTestBed, type ReplicaOptions, type TestPorts } from '../../test/service-test-bed.ts';
+import { ServiceTestBed, type ReplicaOptions, type TestPorts } from '../../test/harness/service-test-bed.ts';
 import { refundSaga } from './refunds/saga.ts';
 import orders from './service.ts';
 

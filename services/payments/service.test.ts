@@ -3,7 +3,7 @@ import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
-import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
+import { loseAppendResponses, ServiceTestBed } from '../../test/harness/service-test-bed.ts';
 import type { ChargeStore } from './provider/charge-store.ts';
 import { createMemoryChargeStore } from './provider/memory/charge-store.ts';
 import { paymentKey, providerErrors, type PaymentProvider } from './provider/port.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { formatPrincipal } from '@tradewind/messages/principal.ts';
-import { eur, ShopTestBed, toLines } from '../../test/shop-test-bed.ts';
+import { eur, ShopTestBed, toLines } from '../../test/harness/shop-test-bed.ts';
 import { shop as system } from './loaded.ts';
 
 let shop: ShopTestBed;

@@ -9,8 +9,8 @@ import path from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { compileCache } from '../../test/compile-cache.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { compileCache } from '../../test/harness/compile-cache.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 
 jest.setTimeout(180_000);
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { MAX_AMOUNT } from '@tradewind/messages/money.ts';
-import { eur, ShopTestBed, toLines } from '../../test/shop-test-bed.ts';
+import { eur, ShopTestBed, toLines } from '../../test/harness/shop-test-bed.ts';
 import { memoryAdapters } from './ledger/sources/memory.ts';
 import { shop as system } from './loaded.ts';
 

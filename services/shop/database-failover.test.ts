@@ -17,7 +17,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import pg from 'pg';
 import { createFolder } from '../../test/bed/bed.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 
 const AT_ONCE = 3;

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
-import { sql } from '../database.ts';
+import { sql } from '../harness/database.ts';
 import type { Bed } from './bed.ts';
 
 export const OWNER = { username: 'owner', password: 'not-a-secret' };

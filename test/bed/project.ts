@@ -3,7 +3,7 @@ import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'no
 import path from 'node:path';
 import { Launched, type Ended } from '@tradewind/host/launch.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { compileCache } from '../compile-cache.ts';
+import { compileCache } from '../harness/compile-cache.ts';
 import type { Bed } from './bed.ts';
 import { commandOf, ROOT, type Version } from './versions.ts';
 

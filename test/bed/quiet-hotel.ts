@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sql } from '../database.ts';
+import { sql } from '../harness/database.ts';
 import { addBystanders } from './bystanders.ts';
 import { launch } from './launch.ts';
 import { startDatabaseServer } from './postgres.ts';

@@ -1,4 +1,4 @@
-import setUpPostgres from '../global-setup.js';
+import setUpPostgres from '../jest/global-setup.js';
 import { startServers } from './servers.ts';
 
 /** Starts the PostgreSQL of `npm test`, and a Kafka and a RabbitMQ in containers. */

@@ -1,4 +1,4 @@
-import tearDownPostgres from '../global-teardown.js';
+import tearDownPostgres from '../jest/global-teardown.js';
 
 export default async function tearDown() {
   await Promise.allSettled([globalThis.tradewindTestBrokers?.(), tearDownPostgres()]);

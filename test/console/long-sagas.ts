@@ -1,5 +1,5 @@
 import { contract, id, saga, service, system, worker, z } from 'tradewind';
-import clinics, { clinicService } from '../declared/clinic/system.ts';
+import clinics, { clinicService } from '../systems/clinic/system.ts';
 
 const file = z.object({ fileId: id });
 const paperwork = contract('paperwork-of-the-insurers', {

@@ -7,8 +7,8 @@ import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import { startEmbedded } from '@tradewind/start/start.ts';
 import type { Browser } from 'playwright-core';
 import { createFolder } from '../bed/bed.ts';
-import { launchBrowser } from '../browser.ts';
-import { describeWith } from '../describe-with.ts';
+import { launchBrowser } from '../harness/browser.ts';
+import { describeWith } from '../harness/describe-with.ts';
 import { DESKTOP, visitConsole } from './visit.ts';
 
 jest.setTimeout(120_000);

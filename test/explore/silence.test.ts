@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { forEachConcurrently } from '@tradewind/client/for-each-concurrently.ts';
 import fc from 'fast-check';
-import { isInstalled } from '../describe-with.ts';
+import { isInstalled } from '../harness/describe-with.ts';
 import { SEARCH_TIMEOUT_MS, searchRuns } from './runs.ts';
 import { listStatements, play, type Case } from './silence/play.ts';
 

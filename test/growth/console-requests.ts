@@ -1,4 +1,4 @@
-import { launchBrowser } from '../browser.ts';
+import { launchBrowser } from '../harness/browser.ts';
 import { visitConsole } from '../console/visit.ts';
 import { LodgeBed } from './lodge-bed.ts';
 

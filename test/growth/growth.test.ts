@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { createProgram } from '@tradewind/cli/program.ts';
 import type { Command } from 'commander';
-import { describeWith, isInstalled } from '../describe-with.ts';
+import { describeWith, isInstalled } from '../harness/describe-with.ts';
 import { recordConsole } from './console-requests.ts';
 import { COMMANDS, NOT_PLAYED, PAGES, PROCESS, type Decision } from './decisions.ts';
 import { LodgeBed } from './lodge-bed.ts';

@@ -7,8 +7,8 @@ import { totalLag } from '@tradewind/log/total-lag.ts';
 import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import { prepareConsole } from '@tradewind/serve/console.ts';
 import { Client } from '../bed/client.ts';
-import { ServedBed } from '../tenants/served-bed.ts';
-import { waitUntil } from '../wait-until.ts';
+import { ServedBed } from '../engine/tenants/served-bed.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import lodge from './lodge.ts';
 import { readStatistics } from './statistics.ts';
 

@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 import pg from 'pg';
-import { sql } from '../database.ts';
+import { sql } from '../harness/database.ts';
 
 const TABLES = `
   select schemaname || '.' || relname as name, n_tup_ins::int as written,

@@ -5,8 +5,8 @@ import { afterAll, expect, test } from '@jest/globals';
 import type { PostgresServer } from '@tradewind/start/postgres/server.ts';
 import type { Launched } from '@tradewind/host/launch.ts';
 import { startDatabaseServer } from '../bed/postgres.ts';
-import { sql } from '../database.ts';
-import { waitUntil } from '../wait-until.ts';
+import { sql } from '../harness/database.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { InstallFolder } from './install-folder.ts';
 
 const project = new InstallFolder().useSharedInstall();

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import type { Client } from '../bed/client.ts';
 import type { EmbeddedSystem } from '../bed/topologies/embedded.ts';
-import { waitUntil } from '../wait-until.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { InstallFolder } from './install-folder.ts';
 
 /** The mistakes of the system below, one a line, so that each has a line number of its own. */

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { Guests } from '../bed/guests.ts';
 import { startLoad } from '../bed/load.ts';
 import { ROOT } from '../bed/versions.ts';
-import { waitUntil } from '../wait-until.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import type { InstallFolder } from './install-folder.ts';
 
 const EXAMPLE = path.join(ROOT, 'examples/hotel');

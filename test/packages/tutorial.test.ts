@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { waitUntil } from '../wait-until.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { InstallFolder } from './install-folder.ts';
 import { applyEdit, instructionsIn, writeFilesOf, type Instruction } from './page.ts';
 

@@ -1,6 +1,6 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-const system = 'test/declared/club/system.ts';
+const system = 'test/systems/club/system.ts';
 
 /** Planted bugs in schedules and reactions. */
 export const automationBugs: Mutant[] = [

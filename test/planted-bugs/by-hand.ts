@@ -3,7 +3,7 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 const inReceipt = (name: string, description: string, find: string, replace: string): Mutant => ({
   name,
   description,
-  system: 'test/declared/rental/system.ts',
+  system: 'test/systems/rental/system.ts',
   patches: [{ file: 'packages/engine/commands/receipt.ts', find, replace }],
 });
 

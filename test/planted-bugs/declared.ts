@@ -6,7 +6,7 @@ const inFile =
   (name: string, description: string, find: string, replace: string): Mutant => ({
     name,
     description,
-    system: 'test/declared/ferry/system.ts',
+    system: 'test/systems/ferry/system.ts',
     patches: [{ file: `packages/${file}`, find, replace }],
   });
 

@@ -5,7 +5,7 @@ const inFile =
   (name: string, description: string, find: string, replace: string): Mutant => ({
     name,
     description,
-    system: 'test/declared/depot/system.ts',
+    system: 'test/systems/depot/system.ts',
     patches: [{ file: `packages/sagas/${file}`, find, replace }],
   });
 

@@ -8,9 +8,9 @@ const planted =
     ...(system && { system }),
     patches: [{ file: `packages/${file}`, find, replace }],
   });
-const [inShop, inFerry] = [planted(), planted('test/declared/ferry/system.ts')];
+const [inShop, inFerry] = [planted(), planted('test/systems/ferry/system.ts')];
 const inHotel = planted('examples/hotel/system.ts');
-const inRush = planted('test/declared/rush/system.ts');
+const inRush = planted('test/systems/rush/system.ts');
 const sharing = 'declaration/runtime/shared-commits/shared-commits.ts';
 
 /** Planted bugs in claims, shared commits, kept commands, batches and the signals between pods. */

@@ -1,7 +1,7 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const hotel = 'examples/hotel/system.ts';
-const pier = 'test/declared/pier/system.ts';
+const pier = 'test/systems/pier/system.ts';
 const deadlines = 'packages/sagas/deadlines';
 
 /** Planted bugs by which accepted work is not done, although nothing is lost. */

@@ -1,6 +1,6 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-const system = 'test/declared/lockers/system.ts';
+const system = 'test/systems/lockers/system.ts';
 
 const bug = (name: string, description: string, file: string, ...edits: [string, string][]): Mutant => ({
   name: `retention-${name}`,

@@ -1,6 +1,6 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-const BIKES = 'test/declared/bikes';
+const BIKES = 'test/systems/bikes';
 const planted =
   (release: 'prepared' | 'unprepared') =>
   (name: string, description: string, file: string, ...[find, replace]: [string, string]): Mutant => ({

@@ -3,7 +3,7 @@ import type { Mutant, Patch } from '@tradewind/simulator/mutants/mutant.ts';
 const leak = (name: string, description: string, ...patches: Patch[]): Mutant => ({
   name,
   description,
-  system: 'test/declared/clinic/system.ts',
+  system: 'test/systems/clinic/system.ts',
   patches,
 });
 

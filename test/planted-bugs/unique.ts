@@ -1,6 +1,6 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-const system = 'test/declared/forum/system.ts';
+const system = 'test/systems/forum/system.ts';
 
 /** Planted bugs that give a unique value to two aggregates. */
 export const uniqueBugs: Mutant[] = [
@@ -28,7 +28,7 @@ export const uniqueBugs: Mutant[] = [
     name: 'unique-stored-values-unclaimed',
     description: 'the values that a release without the rule has stored are never claimed',
     system,
-    release: { old: 'test/declared/forum/without-rule.ts', rollsBack: false },
+    release: { old: 'test/systems/forum/without-rule.ts', rollsBack: false },
     patches: [{ file: 'packages/engine/unique/follower.ts', find: '...behind, ', replace: '' }],
   },
 ];

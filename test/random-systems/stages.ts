@@ -1,8 +1,8 @@
 import type { System } from '@tradewind/declaration/system.ts';
 import pg from 'pg';
-import { SystemOnPostgres } from '../system-on-postgres.ts';
-import { SystemTestBed, type Replica } from '../system-test-bed.ts';
-import { waitUntil } from '../wait-until.ts';
+import { SystemOnPostgres } from '../harness/system-on-postgres.ts';
+import { SystemTestBed, type Replica } from '../harness/system-test-bed.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import type { Request } from './requests.ts';
 
 export interface StoredEvent {

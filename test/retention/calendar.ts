@@ -1,4 +1,4 @@
-import { sql } from '../database.ts';
+import { sql } from '../harness/database.ts';
 
 export const DAY_MS = 86_400_000;
 

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { PassReport } from '@tradewind/retention/pass.ts';
-import { ServedBed } from '../tenants/served-bed.ts';
-import { waitUntil } from '../wait-until.ts';
+import { ServedBed } from '../engine/tenants/served-bed.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { Calendar, DAY_MS } from './calendar.ts';
 import { clubs, lateCalls, type Release } from './clubs.ts';
 

@@ -11,7 +11,7 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { aggregate, contract, id, post, service, z } from 'tradewind';
 import { startSecuredKafka, type SecuredKafka } from '../brokers/secured-kafka.ts';
-import { waitUntil } from '../wait-until.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 
 const { AclResourceTypes: RESOURCE, AclPermissionTypes: PERMISSION } = kafkajs;
 const KEPT = { retention: '10s' } as const;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
-import { ServedBed } from '../tenants/served-bed.ts';
-import { waitUntil } from '../wait-until.ts';
+import { ServedBed } from '../engine/tenants/served-bed.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { Calendar } from './calendar.ts';
 import { sales } from './sales.ts';
 

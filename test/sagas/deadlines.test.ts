@@ -5,8 +5,8 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { aggregate, contract, get, id, post, saga, service, worker, z } from 'tradewind';
-import { ending, expectLedgerToHold } from '../declared/endings.ts';
-import { SystemTestBed, type Replica } from '../system-test-bed.ts';
+import { ending, expectLedgerToHold } from '../harness/endings.ts';
+import { SystemTestBed, type Replica } from '../harness/system-test-bed.ts';
 
 const loan = z.object({ loanId: id });
 const report = loan.extend({ reportId: id });

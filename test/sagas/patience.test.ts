@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { contract, get, id, post, saga, service, system, worker, z } from 'tradewind';
-import { ending, expectLedgerToHold } from '../declared/endings.ts';
-import { SystemTestBed } from '../system-test-bed.ts';
+import { ending, expectLedgerToHold } from '../harness/endings.ts';
+import { SystemTestBed } from '../harness/system-test-bed.ts';
 
 const cake = z.object({ cakeId: id });
 const counter = contract('counter', {});

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import type pg from 'pg';
-import { waitUntil } from '../wait-until.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import type { Variant } from './bookshop.ts';
 import { ShopBed } from './shop-bed.ts';
 

@@ -3,7 +3,7 @@ import { projection } from 'tradewind';
 import { given } from 'tradewind/testing';
 import { customers, sales, shows } from '../../examples/tickets/contracts.ts';
 import { desk, orderList } from '../../examples/tickets/office.ts';
-import { testServer } from '../database.ts';
+import { testServer } from '../harness/database.ts';
 import { bookshop, readers, shelves, type Variant } from './bookshop.ts';
 
 jest.setTimeout(90_000);

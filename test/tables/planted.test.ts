@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
-import { testServer } from '../database.ts';
+import { testServer } from '../harness/database.ts';
 import { projectionBugs } from '../planted-bugs/tables.ts';
 
 test.each([{ name: 'no bug', foundAs: 'is sound' }, ...projectionBugs])(

@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import pg from 'pg';
-import { waitUntil } from '../wait-until.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { ADD, type Variant } from './bookshop.ts';
 import { SCHEMA, ShopBed } from './shop-bed.ts';
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { generateOpenApi } from '@tradewind/chassis/http/openapi.ts';
 import { inspect } from '@tradewind/engine/manifest.ts';
 import { parse } from 'csv-parse/sync';
-import { waitUntil } from '../wait-until.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { bookshop } from './bookshop.ts';
 import { ShopBed } from './shop-bed.ts';
 

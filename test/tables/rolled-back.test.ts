@@ -4,11 +4,11 @@ import { createProgress } from '@tradewind/client/progress.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
 import { runCommand } from '@tradewind/simulator/run-command.ts';
-import { sql } from '../database.ts';
-import { ending, expectLedgerToHold } from '../declared/endings.ts';
-import { OneDatabaseBed } from '../one-database.ts';
-import { SystemTestBed, type Replica } from '../system-test-bed.ts';
-import { waitUntil } from '../wait-until.ts';
+import { sql } from '../harness/database.ts';
+import { ending, expectLedgerToHold } from '../harness/endings.ts';
+import { OneDatabaseBed } from '../harness/one-database.ts';
+import { SystemTestBed, type Replica } from '../harness/system-test-bed.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { seating, type Variant } from './seats.ts';
 
 jest.setTimeout(120_000);

@@ -4,9 +4,9 @@ import { expect } from '@jest/globals';
 import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
-import { sql } from '../database.ts';
-import { OneDatabaseBed } from '../one-database.ts';
-import { waitUntil } from '../wait-until.ts';
+import { sql } from '../harness/database.ts';
+import { OneDatabaseBed } from '../harness/one-database.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { bookshop, type Variant } from './bookshop.ts';
 
 export const SCHEMA = 'tradewind_books__tables';

@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
-import { sql } from '../database.ts';
-import { SystemOnPostgres } from '../system-on-postgres.ts';
+import { sql } from '../harness/database.ts';
+import { SystemOnPostgres } from '../harness/system-on-postgres.ts';
 import { bookshop, type Variant } from './bookshop.ts';
 import { ShopBed } from './shop-bed.ts';
 

@@ -3,7 +3,7 @@ import type { TablesDefinition } from '@tradewind/tables/definition.ts';
 import type { Purpose, TableStore } from '@tradewind/tables/port.ts';
 import { openTables } from '@tradewind/tables/postgres/store.ts';
 import pg from 'pg';
-import { testDatabase } from '../database.ts';
+import { testDatabase } from '../harness/database.ts';
 
 export const NOTES = 'create table notes (tenant text, id int, primary key (tenant, id))';
 export type Role = 'owner' | 'superuser';

@@ -8,7 +8,7 @@ import { acknowledgedOrders, createLocalLoad, type LoadRun } from '@tradewind/sh
 import { longestGap } from '@tradewind/shop/load/longest-gap.ts';
 import { loadImages } from '../../../e2e/kind/harness/images.ts';
 import type { Pod } from '../../../e2e/kind/harness/pods.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import type { Benchmark } from '../../benchmark.ts';
 import { figure } from '../../pages/figures.ts';
 import { row, type BenchmarkRow } from '../../result.ts';

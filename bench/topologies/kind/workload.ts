@@ -1,6 +1,6 @@
 import { kubectl, kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { isReady, type Pod } from '../../../e2e/kind/harness/pods.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 
 /** Each look at the pods starts a kubectl, which takes CPU from what is measured. */
 const WAITING = { withinMs: 240_000, everyMs: 1_000 };

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { readQueries } from '../../test/dashboard.ts';
 import { findSilentPanels } from '../../test/find-silent-panels.ts';
-import { describeWith } from '../../../test/describe-with.ts';
+import { describeWith } from '../../../test/harness/describe-with.ts';
 import { startObservedPlatform, type ObservedPlatform } from '../../test/observed-platform.ts';
 
 describeWith('prometheus', () => {

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
-import { describeWith } from '../../../test/describe-with.ts';
+import { describeWith } from '../../../test/harness/describe-with.ts';
 import {
   planQueries,
   readDataSourceIntervals,

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { findFreePorts } from '@tradewind/host/ports.ts';
-import { OperatorProcess } from '../../../test/operator-process.ts';
-import { SmallApiServer } from '../../../test/small-api-server.js';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { OperatorProcess } from '../../../test/harness/operator-process.ts';
+import { SmallApiServer } from '../../../test/fixtures/small-api-server.js';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { readQueries } from '../../test/dashboard.ts';
-import { describeWith } from '../../../test/describe-with.ts';
+import { describeWith } from '../../../test/harness/describe-with.ts';
 import { startPrometheus, type Prometheus } from '../../test/prometheus.ts';
 
 const deployment = { kind: 'Deployment', spec: { replicas: 1, selector: { matchLabels: { app: 'web' } } } };

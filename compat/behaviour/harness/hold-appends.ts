@@ -1,4 +1,4 @@
-import { connectTo } from '../../../test/database.ts';
+import { connectTo } from '../../../test/harness/database.ts';
 
 /** Makes every append to an event store wait, while reads go on. @returns a function that lets the appends go on */
 export async function holdAppends(url: string): Promise<() => Promise<void>> {

@@ -7,7 +7,7 @@ import { Guests } from '../../../test/bed/guests.ts';
 import { launch } from '../../../test/bed/launch.ts';
 import { Project } from '../../../test/bed/project.ts';
 import { today, versionOf, type Version } from '../../../test/bed/versions.ts';
-import { sql } from '../../../test/database.ts';
+import { sql } from '../../../test/harness/database.ts';
 import { releases } from '../../releases.ts';
 
 const release = await versionOf(releases.at(-1)!);

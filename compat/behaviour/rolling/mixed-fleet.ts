@@ -6,8 +6,8 @@ import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { Version } from '../../../test/bed/versions.ts';
-import { compileCache } from '../../../test/compile-cache.ts';
-import { serviceNames } from '../../../test/shop-processes.ts';
+import { compileCache } from '../../../test/harness/compile-cache.ts';
+import { serviceNames } from '../../../test/harness/shop-processes.ts';
 import { say } from '../harness/progress.ts';
 import { markedAs } from './work.ts';
 

@@ -6,8 +6,8 @@ import { launch } from '../../../test/bed/launch.ts';
 import { startLoad } from '../../../test/bed/load.ts';
 import { Project } from '../../../test/bed/project.ts';
 import { today, versionOf, type Version } from '../../../test/bed/versions.ts';
-import { sql } from '../../../test/database.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { sql } from '../../../test/harness/database.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { releases } from '../../releases.ts';
 import { say } from '../harness/progress.ts';
 

@@ -10,7 +10,7 @@ import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
 import type { Bed } from '../../../test/bed/bed.ts';
 import { startDatabaseServer } from '../../../test/bed/postgres.ts';
 import type { Version } from '../../../test/bed/versions.ts';
-import { serviceNames } from '../../../test/shop-processes.ts';
+import { serviceNames } from '../../../test/harness/shop-processes.ts';
 import { say } from '../harness/progress.ts';
 import { MixedFleet } from './mixed-fleet.ts';
 

@@ -1,6 +1,6 @@
 import type { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import type { Version } from '../../../test/bed/versions.ts';
-import { sql } from '../../../test/database.ts';
+import { sql } from '../../../test/harness/database.ts';
 
 /** SQL that makes the stores record which version appends, since no metric says which process handled a command. */
 const NOTE_APPENDS = `

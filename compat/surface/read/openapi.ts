@@ -1,6 +1,6 @@
 import type { JsonObject } from '@tradewind/evolution/json.ts';
 import { withoutProse } from '@tradewind/evolution/schema/prose.ts';
-import { poll } from '../../../test/wait-until.ts';
+import { poll } from '../../../test/harness/wait-until.ts';
 import type { RunningPlatform } from '../running/platform.ts';
 import type { RunningProcess } from '../running/processes.ts';
 import { objectsIn, type Fact, type Part } from '../surface.ts';

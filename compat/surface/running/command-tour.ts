@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import type { Client } from '../../../test/bed/client.ts';
-import { poll } from '../../../test/wait-until.ts';
+import { poll } from '../../../test/harness/wait-until.ts';
 import type { CommandSession } from './command-session.ts';
 import { POISONED_QUEUE, publishUnknownEvent, sendUnknownCommand, whileProviderHangs } from './trouble.ts';
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { sql, withClient } from '../../../test/database.ts';
+import { sql, withClient } from '../../../test/harness/database.ts';
 import type { RunningPlatform } from './platform.ts';
 
 // No API can produce these states, so they are made in SQL. The tables and functions used are stored data, which every

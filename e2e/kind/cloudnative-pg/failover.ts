@@ -4,7 +4,7 @@ import { kubectl, kubectlJson, type Cluster } from '@tradewind/kubernetes/kubect
 import { readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
 import type { Answer } from '../../../test/bed/client.ts';
 import { report } from '../../../test/bed/experiment.ts';
-import { poll } from '../../../test/wait-until.ts';
+import { poll } from '../../../test/harness/wait-until.ts';
 import { PodProcess, podsByUid, replacedSince, type Pod } from '../harness/pods.ts';
 import { checkLedger, describeLoad, underLoad, untilAnswered, type Stage } from '../own-system/scenes.ts';
 import { PATIENTLY, seconds, untilHealthy } from './stage.ts';

@@ -4,7 +4,7 @@ import { CLUSTERS, readClusters } from '@tradewind/kubernetes/postgres/resources
 import { primaryOf, runSql } from '@tradewind/kubernetes/postgres/server.ts';
 import { parseDocument } from 'yaml';
 import type { Project } from '../../../test/bed/project.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 
 const VALUES = 'deploy/values.yaml';
 export const PATIENTLY = { withinMs: 600_000, everyMs: 3_000 };

@@ -1,6 +1,6 @@
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { isReady, podsOf, POLL_MS, readyPodOf } from '../harness/pods.ts';
 
 /**

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { TraceSummary, TraceView } from '@tradewind/console/traces/store.ts';
 import { findTraces } from '../../../charts/test/prometheus.ts';
 import type { Client } from '../../../test/bed/client.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 
 const SAGAS = 8;
 /** This pause is longer than the collector waits before it decides on a trace. */

@@ -1,4 +1,4 @@
-import { accessOfProcess, serviceNames } from '../../../test/shop-processes.ts';
+import { accessOfProcess, serviceNames } from '../../../test/harness/shop-processes.ts';
 import { injectUnderKindLoad, type KindFault } from './inject-under-load.ts';
 import type { KindTestBed } from './kind-test-bed.ts';
 import { failPods, type PodFailure } from './last-request.ts';

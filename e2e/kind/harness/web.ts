@@ -1,5 +1,5 @@
 import { kubectl, kubectlJson, kubectlLines, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { isReady, readyPodOf, type Pod } from './pods.ts';
 
 export const WEB = 'web';

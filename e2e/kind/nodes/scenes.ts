@@ -5,7 +5,7 @@ import { kubectl, kubectlJson, type Cluster } from '@tradewind/kubernetes/kubect
 import { CLUSTERS, HEALTHY, readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
 import { untilSettled } from '@tradewind/kubernetes/postgres/settle.ts';
 import { report } from '../../../test/bed/experiment.ts';
-import { poll, waitUntil } from '../../../test/wait-until.ts';
+import { poll, waitUntil } from '../../../test/harness/wait-until.ts';
 import { readPrimary, readPromotion } from '../cloudnative-pg/failover.ts';
 import { PATIENTLY, seconds, setValues } from '../cloudnative-pg/stage.ts';
 import { nodes, untilNodeReady, workersOf } from '../harness/nodes.ts';

@@ -12,7 +12,7 @@ import { startLoad } from '../../../test/bed/load.ts';
 import type { Project } from '../../../test/bed/project.ts';
 import { readNumber } from '../../../test/bed/settings.ts';
 import type { KindSystem } from '../../../test/bed/topologies/kind.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { podsByUid, podsOf, readyPodOf, replacedSince, untilReady, type Pod } from '../harness/pods.ts';
 import { nodePortOrigin, patchSecret, serialOf, servesItsCertificate } from './servers.ts';
 

@@ -3,7 +3,7 @@ import type { TraceSummary } from '@tradewind/console/traces/store.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import { report } from '../../../test/bed/experiment.ts';
-import { poll } from '../../../test/wait-until.ts';
+import { poll } from '../../../test/harness/wait-until.ts';
 import { askPanels } from '../from-git/panels.ts';
 import { POLL_MS } from '../harness/pods.ts';
 import { untilAnswered } from '../own-system/scenes.ts';

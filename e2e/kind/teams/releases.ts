@@ -1,6 +1,6 @@
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { judgeLedger, report, toVerdict } from '../../../test/bed/experiment.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { podsByUid, POLL_MS, replacedSince, untilReady } from '../harness/pods.ts';
 import { untilAnswered } from '../own-system/scenes.ts';
 import { reportPrinted, type Stage } from './stage.ts';

@@ -3,7 +3,7 @@ import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-cl
 import type { RawResponse } from '@tradewind/chassis/http/raw.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { createServicesClient, type ServicesClientOptions } from '../services-client.ts';
 
 export const answer = (status: number): RawResponse => ({ status, headers: {}, body: '' });

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { parseAddresses } from './address.ts';
 import { Discovery } from './discovery.ts';

@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { describeWithImage } from '../../../test/describe-with.ts';
-import type { Scene } from '../../../test/discovery-scenes.ts';
-import { NODE_IMAGE, runNodeInContainer } from '../../../test/node-container.ts';
-import type { DnsAnswer, DnsRecords } from '../../../test/small-dns-server.ts';
+import { describeWithImage } from '../../../test/harness/describe-with.ts';
+import type { Scene } from '../../../test/fixtures/discovery-scenes.ts';
+import { NODE_IMAGE, runNodeInContainer } from '../../../test/harness/node-container.ts';
+import type { DnsAnswer, DnsRecords } from '../../../test/fixtures/small-dns-server.ts';
 
 /**
  * A resolver configuration like a pod's. The system's resolver cannot be pointed at another server, so these tests need
@@ -51,7 +51,7 @@ describeWithImage(NODE_IMAGE, () => {
     const file = path.join(folder, 'resolv.conf');
     writeFileSync(file, RESOLV_CONF);
     const options = ['--volume', `${file}:/etc/resolv.conf:ro`, '--env', 'UV_THREADPOOL_SIZE=64'];
-    const printed = await runNodeInContainer(options, 'test/discovery-scenes.ts', JSON.stringify(scenes));
+    const printed = await runNodeInContainer(options, 'test/fixtures/discovery-scenes.ts', JSON.stringify(scenes));
     found = JSON.parse(printed) as typeof found;
   }, 120_000);
 

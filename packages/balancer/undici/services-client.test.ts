@@ -7,7 +7,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { Registry } from 'prom-client';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { httpClientConformance } from '@tradewind/chassis/http/client.conformance.ts';
 import { isActive } from '../eligible.ts';
 import type { ServicesClient } from '../services-client.ts';

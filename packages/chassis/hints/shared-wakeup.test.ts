@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { localWakeup } from '../wakeup.ts';
 import { keyedChannel } from './channels.ts';
 import { Expectation, SLOW_LOOK_MS } from './expectation.ts';

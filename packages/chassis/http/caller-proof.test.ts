@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { pino } from 'pino';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { createInProcessHttpClient } from './in-process-client.ts';
 import { verifyCallers, signCallers, type CallerVerification } from './caller-proof.ts';
 import type { Handler, RawRequest } from './raw.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import pg from 'pg';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { watchConnections } from '../connections.ts';
 import { systemClock } from '../system/clock.ts';
 import { PostgresPool, type PostgresPoolOptions } from './pool.ts';

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { PostgresClient } from './client.ts';
 import { databaseOf, isPostgresUrl, splitHosts } from './hosts.ts';
 import { PostgresPool } from './pool.ts';

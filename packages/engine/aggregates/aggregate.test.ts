@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { contract } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { z } from 'zod';
-import { SystemTestBed, type Replica } from '../../../test/system-test-bed.ts';
+import { SystemTestBed, type Replica } from '../../../test/harness/system-test-bed.ts';
 import { post } from '@tradewind/declaration/routes/post.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import { decodeWrite } from '@tradewind/declaration/routes/write-token.ts';

@@ -14,7 +14,7 @@ import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { createFeedCursor } from './cursor.ts';

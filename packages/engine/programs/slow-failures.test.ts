@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { contract } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { SlowFailures } from './slow-failures.ts';
 
 test('five commands that have failed slowly are repeated at once, beside any number of new ones', async () => {

@@ -7,7 +7,7 @@ import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { planPeriod, startedPeriod } from './periods.ts';
 import { registerProcess } from './processes.ts';
 

@@ -4,7 +4,7 @@ import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { Limiter, type Permit } from './limiter.ts';
 
 test('two processes that begin to wait at the same moment do not each leave the slot to the other', async () => {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach } from '@jest/globals';
 import type { Delivery, DeliveryOutcome } from '@tradewind/tasks/port.ts';
 import type pg from 'pg';
-import { connectTo, testDatabase } from '../../../test/database.ts';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 
 export const DONE: DeliveryOutcome = { type: 'done' };
 export const TOPOLOGY = {

@@ -1,4 +1,4 @@
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { TOPIC } from '../conformance/harness.ts';
 import { relayConformance } from '../conformance/relay.conformance.ts';
 import { memoryEventStore } from './store.ts';

@@ -1,4 +1,4 @@
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { eventStoreConformance } from '../conformance/event-store.conformance.ts';
 import { TOPIC } from '../conformance/harness.ts';
 import { DurableState } from './durable.ts';

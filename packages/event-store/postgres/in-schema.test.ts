@@ -3,7 +3,7 @@ import { withParameters } from '@tradewind/chassis/postgres/hosts.ts';
 import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { eventStoreConformance } from '../conformance/event-store.conformance.ts';
 import { newEvent, TOPIC } from '../conformance/harness.ts';
 import { migrate } from './migrate.ts';

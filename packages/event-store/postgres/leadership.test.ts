@@ -5,7 +5,7 @@ import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { task, TOPIC } from '../conformance/harness.ts';
 import { DONE, numberOf, TOPOLOGY, useDatabase } from '../conformance/work-queue.ts';
 import { startRelay } from '../relay/relay.ts';

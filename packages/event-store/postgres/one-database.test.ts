@@ -6,7 +6,7 @@ import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Delivery, DeliveryOutcome } from '@tradewind/tasks/port.ts';
 import type { QueueEntry } from '@tradewind/tasks/postgres/claims.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { newEvent, task, TOPIC } from '../conformance/harness.ts';
 import { DONE, numberOf, TOPOLOGY, useDatabase } from '../conformance/work-queue.ts';
 import { appendTogether } from '../joint-append.ts';

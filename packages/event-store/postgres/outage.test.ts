@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import pg from 'pg';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { newEvent, expectStream, outcome, task, TOPIC, waiting } from '../conformance/harness.ts';
 import { outboxChannel, type Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';

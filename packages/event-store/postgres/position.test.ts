@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
-import { testDatabase } from '../../../test/database.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { newEvent, newEvents, task, TOPIC, waiting } from '../conformance/harness.ts';
 import type { Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';

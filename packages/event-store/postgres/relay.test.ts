@@ -6,7 +6,7 @@ import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
 import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { newEvent, task, TOPIC, waiting } from '../conformance/harness.ts';
 import { relayConformance } from '../conformance/relay.conformance.ts';
 import { outboxChannel, type Outbox } from '../outbox.ts';

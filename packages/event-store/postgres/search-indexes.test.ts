@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { newEvent, TOPIC } from '../conformance/harness.ts';
 import { buildSearchIndexes } from './search-indexes.ts';
 import { openPostgresEventStore } from './store.ts';

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { newEvent, TOPIC } from '../conformance/harness.ts';
 import { eventStoreConformance } from '../conformance/event-store.conformance.ts';
 import type { Outbox } from '../outbox.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { logErrors } from '@tradewind/log/port.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { memoryEventStore } from '../memory/store.ts';
 import { LaneLease } from './lease.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import type { OutboxRow } from '../outbox.ts';
 import { RelayNotices } from './notices.ts';
 

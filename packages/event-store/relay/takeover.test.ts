@@ -7,7 +7,7 @@ import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { newEvent, task, TOPIC } from '../conformance/harness.ts';
 import { memoryEventStore } from '../memory/store.ts';
 import { startRelay, type RelayOptions } from './relay.ts';

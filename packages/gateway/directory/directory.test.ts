@@ -5,7 +5,7 @@ import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { sampleManifest } from '../conformance/sample-manifest.ts';
 import { gateway } from '../service.ts';
 import { announcedRoutes } from './announced-routes.ts';

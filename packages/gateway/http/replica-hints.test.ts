@@ -9,7 +9,7 @@ import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { ReplicaHints } from './replica-hints.ts';
 
 const FAMILY = 'outcome:bookings';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { HttpRequest } from '@tradewind/chassis/http/client.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { createStartLines } from './starts.ts';
 
 /** Sets up a service that works on 10 starts at a time, for 100 ms each: 100 a second. */

@@ -6,8 +6,8 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { upstream } from '@tradewind/declaration/programs/upstream.ts';
-import { SECRET, startGateway, tokenWith, type UpstreamOptions } from '../../../test/upstream-gateway.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { SECRET, startGateway, tokenWith, type UpstreamOptions } from '../../../test/harness/upstream-gateway.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 
 const ADA = { authorization: 'Bearer customer:ada;tenant=acme;roles=merchant' };
 const closing: (() => unknown)[] = [];

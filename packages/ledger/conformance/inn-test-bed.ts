@@ -1,6 +1,6 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { SystemTestBed, type Replica } from '../../../test/system-test-bed.ts';
+import { SystemTestBed, type Replica } from '../../../test/harness/system-test-bed.ts';
 import type { CheckResult } from '../check-result.ts';
 import { check, type CheckOptions } from '../check.ts';
 import { memorySources } from '../memory/sources.ts';

@@ -16,7 +16,7 @@ import { viewStore } from '@tradewind/views/store/declared-port.ts';
 import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { check, type CheckOptions } from '../check.ts';
 import { broken, lineOf } from '../conformance/inn-test-bed.ts';
 import { inn, onlyConfirmedHold } from '../conformance/inn.ts';

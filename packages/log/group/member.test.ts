@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { DurableLog } from '../memory/durable.ts';
 import { memoryGroupStore } from '../memory/group-store.ts';
 import { memoryLog } from '../memory/log.ts';

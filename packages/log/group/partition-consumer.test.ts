@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { PartitionConsumer } from './partition-consumer.ts';
 
 test('positions are committed four times a second, and once a second while commits are slow', async () => {

@@ -5,7 +5,7 @@ import { watchConnections } from '@tradewind/chassis/connections.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import type { BrokerConnection } from './broker-connection.ts';
 import { ConnectionPool } from './connection-pool.ts';
 import { openKafkaLog } from './log.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, expect, test } from '@jest/globals';
 import kafkajs from 'kafkajs';
 import { sharedServers } from '../../../test/brokers/servers.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { KafkaLogs } from '../conformance/kafka-logs.ts';
 import { unwrapForeign } from '../foreign.ts';
 import type { LogRecord } from '../port.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import type { BrokerConnection } from './broker-connection.ts';
 import { KafkaCluster } from './cluster.ts';
 import { ConnectionPool } from './connection-pool.ts';

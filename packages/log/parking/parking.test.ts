@@ -4,7 +4,7 @@ import { errorCatalogue, messageErrors } from '@tradewind/messages/errors.ts';
 import fc from 'fast-check';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { message, messageNumber } from '../conformance/harness.ts';
 import type { LogRecord } from '../port.ts';
 import { unreadableRecord } from '../unreadable.ts';

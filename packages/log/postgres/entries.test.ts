@@ -4,7 +4,7 @@ import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import fc from 'fast-check';
 import pg from 'pg';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { message, messageNumber, messages, until } from '../conformance/harness.ts';
 import { encodeMessage } from '../message.ts';
 import type { Log, LogRecord, Message } from '../port.ts';

@@ -1,5 +1,5 @@
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { groupStoreConformance } from '../group/store.conformance.ts';
 import { connectLogDatabase } from './database.ts';
 import { postgresGroupStore } from './group-store.ts';

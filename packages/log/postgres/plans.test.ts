@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { messages } from '../conformance/harness.ts';
 import { connectLogDatabase } from './database.ts';
 import { openPostgresLog } from './log.ts';

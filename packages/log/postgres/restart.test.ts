@@ -5,7 +5,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
-import { startPostgres } from '../../../test/servers.ts';
+import { startPostgres } from '../../../test/harness/servers.ts';
 import { readTopic, message, messageNumber, until } from '../conformance/harness.ts';
 import { openPostgresLog } from './log.ts';
 

@@ -3,7 +3,7 @@ import pg from 'pg';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { messages, until } from '../conformance/harness.ts';
 import { openPostgresLog } from './log.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import pg from 'pg';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { keyIdOf } from '../cipher.ts';
 import { memoryKeyStore } from './memory/store.ts';
 import { missingKeys } from './missing.ts';

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { newEvent } from '@tradewind/event-store/conformance/harness.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { readQueue } from './waiting-commands.ts';
 
 const QUEUE = 'commands';

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { Rest } from '@tradewind/chassis/rest.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { pino } from 'pino';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { startTimerPoller } from './timer-poller.ts';
 
 test('a timer that a clock has set a year ahead is brought forward during a rest too', async () => {

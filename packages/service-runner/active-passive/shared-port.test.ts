@@ -7,9 +7,9 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { readHolder } from './holder.ts';
-import { compileCache } from '../../../test/compile-cache.ts';
+import { compileCache } from '../../../test/harness/compile-cache.ts';
 
 jest.setTimeout(60_000);
 

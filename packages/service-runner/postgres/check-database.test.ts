@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { afterAll, expect, test } from '@jest/globals';
-import { sql, testServer } from '../../../test/database.ts';
-import { certified } from '../../../test/self-signed.ts';
+import { sql, testServer } from '../../../test/harness/database.ts';
+import { certified } from '../../../test/fixtures/self-signed.ts';
 import { checkDatabase } from './check-database.ts';
 
 const { ca, ...identity } = await certified('db.example');

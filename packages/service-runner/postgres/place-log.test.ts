@@ -12,8 +12,8 @@ import fc from 'fast-check';
 import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../../test/database.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { placeLog, type LogLayout } from './place-log.ts';
 import { withConnection } from './with-connection.ts';
 

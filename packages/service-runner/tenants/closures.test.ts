@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { openClosures } from './closures.ts';
 
 test('the closed tenants are fetched again only after a change', async () => {

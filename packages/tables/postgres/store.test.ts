@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import pg from 'pg';
 import { NOTES, TablesBed } from '../../../test/tables/tables-bed.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import type { TablesDefinition } from '../definition.ts';
 import type { TableStore } from '../port.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { done, ids, scripted, task } from '../conformance/harness.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Topology } from '../port.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import type { RemoteWorker, WorkerJob, TasksUnderTest } from '../conformance/harness.ts';
 import { tasksConformance } from '../conformance/tasks.conformance.ts';
 import { startLocalWorker } from '../conformance/worker.ts';

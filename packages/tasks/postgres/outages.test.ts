@@ -7,9 +7,9 @@ import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import pg from 'pg';
 import { createFolder } from '../../../test/bed/bed.ts';
-import { startPostgres } from '../../../test/servers.ts';
-import { testDatabase } from '../../../test/database.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { startPostgres } from '../../../test/harness/servers.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import {
   openTasksTestBed,
   done,

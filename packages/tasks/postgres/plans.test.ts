@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import pg from 'pg';
-import { testDatabase } from '../../../test/database.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { openTasksDatabase, type TasksDatabase } from './database.ts';
 import { migrateTasks } from './migrate.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { testDatabase, withClient } from '../../../test/database.ts';
+import { testDatabase, withClient } from '../../../test/harness/database.ts';
 import { openTasksDatabase } from './database.ts';
 import { migrateTasks } from './migrate.ts';
 import { TopologyCache } from './topology-cache.ts';

@@ -3,7 +3,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { startFakeAmqpServer, type FakeAmqpServer } from '../../../test/brokers/fake-amqp-server.ts';
 import { startUrlProxy } from '../../../test/brokers/tcp-proxy.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { RabbitConnection } from './connection.ts';
 import { parseServerUrl } from './server.ts';
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { startRabbitCluster, type RabbitCluster } from '../../../test/brokers/containers.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { expectDepth, task } from '../conformance/harness.ts';
 import type { Tasks, Topology } from '../port.ts';
 import { openRabbitTasks } from './tasks.ts';

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { connect } from 'amqplib';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
-import { findFreePorts } from '../../../test/servers.ts';
+import { findFreePorts } from '../../../test/harness/servers.ts';
 import { startRabbit, type RabbitServer } from '../../../test/brokers/containers.ts';
 import { openTasksTestBed, done, scripted, task, type TasksTestBed } from '../conformance/harness.ts';
 import type { Tasks, Topology } from '../port.ts';

@@ -2,7 +2,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { startFakeAmqpServer, type FakeAmqpServer } from '../../../test/brokers/fake-amqp-server.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { done } from '../conformance/harness.ts';
 import type { Tasks } from '../port.ts';
 import { openRabbitTasks } from './tasks.ts';

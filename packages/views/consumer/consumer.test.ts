@@ -5,7 +5,7 @@ import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { billing, takings } from '../conformance/hotel.ts';
 import { ViewTestBed } from '../conformance/test-bed.ts';
 import { Catalogues } from '../rebuild/catalogues.ts';

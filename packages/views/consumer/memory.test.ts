@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import fc from 'fast-check';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { bookings, status } from '../conformance/hotel.ts';
 import { ViewTestBed } from '../conformance/test-bed.ts';
 import { foldRecords } from '../fold/changes.ts';

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
 import fc from 'fast-check';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { sales, till, type Sale } from '../conformance/shop.ts';
 import { ViewTestBed } from '../conformance/test-bed.ts';
 import type { Bounds, Page, ViewReader } from '../declared-view.ts';

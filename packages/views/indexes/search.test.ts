@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import fc from 'fast-check';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { aSale, sales, till, type Sale } from '../conformance/shop.ts';
 import { ViewTestBed } from '../conformance/test-bed.ts';
 import type { ViewStore } from '../store/port.ts';

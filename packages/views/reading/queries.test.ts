@@ -6,7 +6,7 @@ import { service } from '@tradewind/declaration/service.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { personal } from '@tradewind/messages/personal.ts';
 import { z } from 'zod';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { status } from '../conformance/hotel.ts';
 import { aSale, sale, sales, till, type Sale } from '../conformance/shop.ts';
 import { delayCommits, ViewTestBed } from '../conformance/test-bed.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import { z } from 'zod';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { billing, bookings, status, stay, takings } from '../conformance/hotel.ts';
 import { delayCommits, ViewTestBed, type Pod } from '../conformance/test-bed.ts';
 import type { ViewStore } from '../store/port.ts';

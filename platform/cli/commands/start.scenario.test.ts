@@ -5,8 +5,8 @@ import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync }
 import path from 'node:path';
 import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
-import { runTradewind } from '../../../test/run-tradewind.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { runTradewind } from '../../../test/harness/run-tradewind.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { consoleHeaders } from '../../../test/console/headers.ts';
 
 jest.setTimeout(120_000);

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { runTradewind } from '../../../test/run-tradewind.ts';
+import { runTradewind } from '../../../test/harness/run-tradewind.ts';
 
 let bash: string;
 let zsh: string;

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { AclOperations, AclPermissionTypes, Admin, ResourcePatternTypes, ResourceTypes } from '@platformatic/kafka';
 import { isDeepStrictEqual } from 'node:util';
 import { startKafka, saslSettings, type KafkaServer } from '../../../test/brokers/containers.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { applyAcls } from './apply-acls.ts';
 import type { KafkaAcl } from './kafka.ts';
 

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { createServer, connect } from 'node:tls';
 import { once } from 'node:events';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { sampleSystem } from '../../../test/sample-system.ts';
+import { sampleSystem } from '../../../test/systems/sample-system.ts';
 import { openPasswords, createScramVerifier, hashRabbitPassword, userNamesOf } from './accounts.ts';
 import { generateServerFiles } from './generate.ts';
 import { postgresStatements } from './postgres.ts';

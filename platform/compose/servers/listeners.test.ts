@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { sampleSystem } from '../../../test/sample-system.ts';
+import { sampleSystem } from '../../../test/systems/sample-system.ts';
 import { kafkaAclsOf, kafkaEnvironment } from './kafka.ts';
 import { parseListeners } from './listeners.ts';
 

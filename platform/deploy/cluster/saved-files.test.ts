@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
-import { sampleSystem } from '../../../test/sample-system.ts';
+import { sampleSystem } from '../../../test/systems/sample-system.ts';
 import type { Hook } from '../../../test/skaffold/pipeline.ts';
 import { useProjectFolder } from '../conformance/sample-project.ts';
 import { syncOf } from '../files/skaffold-hooks.ts';

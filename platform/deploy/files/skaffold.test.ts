@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { sampleSystem } from '../../../test/sample-system.ts';
+import { sampleSystem } from '../../../test/systems/sample-system.ts';
 import type { Pipeline } from '../../../test/skaffold/pipeline.ts';
 import { applied, type Profile } from '../../../test/skaffold/profile.ts';
 import { syncOf } from '../../../test/skaffold/sync.ts';

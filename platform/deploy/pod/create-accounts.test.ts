@@ -2,7 +2,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import pg from 'pg';
 import { Bed } from '../../../test/bed/bed.ts';
-import { startPostgres } from '../../../test/servers.ts';
+import { startPostgres } from '../../../test/harness/servers.ts';
 import { AccountsRefused, createPostgresAccounts, type PostgresAccounts } from './create-accounts.ts';
 
 const bed = new Bed('accounts');

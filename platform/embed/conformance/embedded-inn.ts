@@ -1,9 +1,9 @@
 import { afterAll, beforeAll } from '@jest/globals';
 import { embed } from '../embed.ts';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import type { Embedded } from '../types.ts';
 
-export const INN = new URL('../../../test/sample-inn.ts', import.meta.url);
+export const INN = new URL('../../../test/systems/sample-inn.ts', import.meta.url);
 export const env = { PERSONAL_KEYS_IN_DATABASE: 'true', LOG_LEVEL: 'silent' };
 
 /** Runs the inn on a database of its own during the tests of a file. A test may replace `inn`. */

@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
-import { runTradewind } from '../../../test/run-tradewind.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { runTradewind } from '../../../test/harness/run-tradewind.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { handOver, SOCKET_VARIABLE } from '../job/hand-over.ts';
 import { runJob } from '../job/run.ts';
 import { mapAdminPorts } from './admin-ports.ts';
@@ -15,7 +15,7 @@ import { openPortForward } from './port-forward.ts';
 // Some tests start dozens of Node.js processes, one after another.
 jest.setTimeout(240_000);
 
-/** These tests start and read kubectl as an external program; test/kubectl.js stands in for it and its cluster. */
+/** These tests start and read kubectl as an external program; test/fixtures/kubectl.js stands in for it and its cluster. */
 const cluster = { context: 'there', namespace: 'tradewind' };
 const pathBefore = process.env.PATH;
 let bin: string;
@@ -23,7 +23,7 @@ let folder: string;
 
 beforeAll(() => {
   bin = mkdtempSync(path.join(tmpdir(), 'tradewind-kubectl-'));
-  symlinkSync(path.resolve(import.meta.dirname, '../../../test/kubectl.js'), path.join(bin, 'kubectl'));
+  symlinkSync(path.resolve(import.meta.dirname, '../../../test/fixtures/kubectl.js'), path.join(bin, 'kubectl'));
   symlinkSync(process.execPath, path.join(bin, 'node'));
   process.env.PATH = `${bin}:${pathBefore}`;
 });

@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { describeWithImage } from '../../../test/describe-with.ts';
-import { poll } from '../../../test/wait-until.ts';
+import { describeWithImage } from '../../../test/harness/describe-with.ts';
+import { poll } from '../../../test/harness/wait-until.ts';
 import { readContents } from './contents.ts';
 import { carrySequences, listLeftDatabases, skipNumbersInCopy, stageCopy, swapInCopy } from './replace.ts';
 import { runSql, type Server } from './server.ts';

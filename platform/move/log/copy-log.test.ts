@@ -6,7 +6,7 @@ import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Log, Message } from '@tradewind/log/port.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { Session } from '../session.ts';
 import { findTopicMisfit } from './check-topic.ts';
 import { copyLog } from './copy-log.ts';
@@ -16,7 +16,7 @@ let database: Awaited<ReturnType<typeof testDatabase>>;
 let session: Session;
 let old: Log;
 let from: OldLog;
-/** Another log in PostgreSQL takes the copy here. test/move.brokers.test.ts copies to Kafka. */
+/** Another log in PostgreSQL takes the copy here. test/move/move.brokers.test.ts copies to Kafka. */
 let to: Log;
 let topic: string;
 let published = 0;

@@ -9,8 +9,8 @@ import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import { openRabbitIntake } from '@tradewind/tasks/rabbitmq/intake.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { createVhost } from '../../../test/brokers/vhost.ts';
-import { testDatabase } from '../../../test/database.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { Session } from '../session.ts';
 import { OldQueues } from './old-queues.ts';
 

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import { migrate } from '@tradewind/event-store/postgres/migrate.ts';
 import { prepareTables } from '@tradewind/tables/postgres/migrating/prepare.ts';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
 import { Session } from '../session.ts';
 import { handOver, readMoveRecord, revokeHandOver, writeMoveRecord } from './move-record.ts';
 import { copyDatabase } from './copy-database.ts';

@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
 import { afterAll, expect, jest, test } from '@jest/globals';
 import { createFolder } from '../../../test/bed/bed.ts';
-import { sql } from '../../../test/database.ts';
-import { depot, type DepotRelease } from '../../../test/sample-depot.ts';
+import { sql } from '../../../test/harness/database.ts';
+import { depot, type DepotRelease } from '../../../test/systems/sample-depot.ts';
 import { openHost } from '../host.ts';
 import { startEmbedded } from '../start.ts';
 

@@ -17,8 +17,8 @@ import type { Tasks } from '@tradewind/tasks/port.ts';
 import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase, testServer } from '../../../test/database.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { testDatabase, testServer } from '../../../test/harness/database.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import inventory from '../service.ts';
 import { migrate } from './migrate.ts';
 

@@ -10,7 +10,7 @@ import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { OrderEvents, type OrderOutcome, type PublishedEvent } from '../conformance/order-events.ts';
 import { memoryReadModel } from '../read-model/memory/read-model.ts';
 import { createHistory } from '../conformance/create-history.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { Registry } from 'prom-client';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { OrderEvents } from '../conformance/order-events.ts';
 import { measureStaleness } from './staleness.ts';
 

@@ -4,7 +4,7 @@ import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import { encodeCommand, encodeEvent } from '@tradewind/contracts/codec.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { exchanges } from '@tradewind/contracts/topology.ts';
-import { ServiceTestBed } from '../../../test/service-test-bed.ts';
+import { ServiceTestBed } from '../../../test/harness/service-test-bed.ts';
 import orders from '../service.ts';
 
 let platform: ServiceTestBed;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { PriceCache } from './price-cache.ts';
 
 const asker = { deadline: Number.MAX_SAFE_INTEGER };

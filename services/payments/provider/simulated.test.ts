@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { createMemoryChargeStore } from './memory/charge-store.ts';
 import type { ProviderCallback } from './port.ts';
 import { createSimulatedProvider, type SimulatedProvider } from './simulated.ts';

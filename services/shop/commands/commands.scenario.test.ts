@@ -12,9 +12,9 @@ import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { exchanges, commandQueues } from '@tradewind/contracts/topology.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
-import { withClient } from '../../../test/database.ts';
-import { RunningPlatform } from '../../../test/running-platform.ts';
-import { runTradewind as onFolder, type CommandResult } from '../../../test/run-tradewind.ts';
+import { withClient } from '../../../test/harness/database.ts';
+import { RunningPlatform } from '../../../test/harness/running-platform.ts';
+import { runTradewind as onFolder, type CommandResult } from '../../../test/harness/run-tradewind.ts';
 
 jest.setTimeout(120_000);
 

@@ -15,7 +15,7 @@ import { checkDatabase } from '@tradewind/service-runner/postgres/check-database
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { shop } from '../loaded.ts';
-import { runTradewind } from '../../../test/run-tradewind.ts';
+import { runTradewind } from '../../../test/harness/run-tradewind.ts';
 import { playDemo } from './demo.ts';
 
 jest.setTimeout(240_000);

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import { RunningPlatform } from '../../../test/running-platform.ts';
+import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 import { registerWorkload } from './register.ts';
 import { createWorkload } from './workload.ts';
 

@@ -5,7 +5,7 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { runTradewind } from '../../../test/run-tradewind.ts';
+import { runTradewind } from '../../../test/harness/run-tradewind.ts';
 
 let written: SampleDatabases;
 let folder: string;

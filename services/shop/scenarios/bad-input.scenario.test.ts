@@ -5,7 +5,7 @@ import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import type { OpenApiDocument } from '@tradewind/chassis/http/openapi/document.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { SignJWT } from 'jose';
-import { RunningPlatform, type RequestOptions, type Reply } from '../../../test/running-platform.ts';
+import { RunningPlatform, type RequestOptions, type Reply } from '../../../test/harness/running-platform.ts';
 import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 
 /** A test case: method, target, the rest of the request, and the status and code of the expected problem. */

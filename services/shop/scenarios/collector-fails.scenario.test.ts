@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { RunningPlatform } from '../../../test/running-platform.ts';
+import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 
 /** The size of each service's queue of spans for the collector, which a few orders fill. */
 const QUEUE = 64;

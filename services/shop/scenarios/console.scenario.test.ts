@@ -10,13 +10,13 @@ import { registerWorkload } from '../demo/register.ts';
 import { countSettledOrders } from '../demo/count-settled-orders.ts';
 import { createWorkload } from '../demo/workload.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
-import { serviceNames } from '../../../test/shop-processes.ts';
-import { launchBrowser } from '../../../test/browser.ts';
+import { serviceNames } from '../../../test/harness/shop-processes.ts';
+import { launchBrowser } from '../../../test/harness/browser.ts';
 import { startProxy, type TestProxy } from '../../../test/console/proxy.ts';
 import { DESKTOP, expectPagesToFit, PHONE, tabTo, visitConsole } from '../../../test/console/visit.ts';
-import { describeWith } from '../../../test/describe-with.ts';
-import { runTradewind } from '../../../test/run-tradewind.ts';
-import { RunningPlatform } from '../../../test/running-platform.ts';
+import { describeWith } from '../../../test/harness/describe-with.ts';
+import { runTradewind } from '../../../test/harness/run-tradewind.ts';
+import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 
 const IMAGES = path.resolve(import.meta.dirname, '../../../docs/images');
 /** With SCREENSHOTS=1, the test takes the documentation's pictures of a platform under load. */

@@ -11,8 +11,8 @@ import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { startEmbedded } from '@tradewind/start/start.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
-import { withClient } from '../../../test/database.ts';
-import { runTradewind } from '../../../test/run-tradewind.ts';
+import { withClient } from '../../../test/harness/database.ts';
+import { runTradewind } from '../../../test/harness/run-tradewind.ts';
 import { shop } from '../loaded.ts';
 import { consoleHeaders } from '../../../test/console/headers.ts';
 

@@ -10,12 +10,12 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import type { TraceView } from '@tradewind/console/traces/store.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
-import { testDatabase } from '../../../test/database.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import type { ScrapeTarget } from '@tradewind/running-system/scrape-targets.ts';
 import { startFleet, type Fleet } from '@tradewind/compose/fleet/fleet.ts';
-import { serviceNames } from '../../../test/shop-processes.ts';
+import { serviceNames } from '../../../test/harness/shop-processes.ts';
 import { shop } from '../loaded.ts';
 import { consoleHeaders } from '../../../test/console/headers.ts';
 

@@ -9,7 +9,7 @@ import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { findOrphan } from '@tradewind/start/postgres/pid-file.ts';
 import { startPostgres } from '@tradewind/start/postgres/server.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
-import { openUnwritable } from '../../../test/unwritable.ts';
+import { openUnwritable } from '../../../test/fixtures/unwritable.ts';
 
 const MAIN = fileURLToPath(new URL('../start.ts', import.meta.url));
 

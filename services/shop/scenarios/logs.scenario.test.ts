@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { withClient } from '../../../test/database.ts';
-import { runTradewind } from '../../../test/run-tradewind.ts';
-import { RunningPlatform, type Json } from '../../../test/running-platform.ts';
+import { withClient } from '../../../test/harness/database.ts';
+import { runTradewind } from '../../../test/harness/run-tradewind.ts';
+import { RunningPlatform, type Json } from '../../../test/harness/running-platform.ts';
 
 /** A marker in every private or secret text, so that one search finds any leak. */
 const MARK = 'markwell7731';

@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
-import { withClient } from '../../../test/database.ts';
-import { anyOrderIds, expectOwnOrderIdAccepted, expectOwnWritesShown } from '../../../test/own-writes.ts';
-import { RunningPlatform, type Json, type Order } from '../../../test/running-platform.ts';
+import { withClient } from '../../../test/harness/database.ts';
+import { anyOrderIds, expectOwnOrderIdAccepted, expectOwnWritesShown } from '../../../test/harness/own-writes.ts';
+import { RunningPlatform, type Json, type Order } from '../../../test/harness/running-platform.ts';
 
 let running: RunningPlatform;
 beforeAll(async () => {

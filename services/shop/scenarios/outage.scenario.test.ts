@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { drill } from '../../../e2e/restore/drill.ts';
 import { backUpAsTemplates } from '../../../e2e/restore/templates.ts';
-import { RunningPlatform, type Reply } from '../../../test/running-platform.ts';
+import { RunningPlatform, type Reply } from '../../../test/harness/running-platform.ts';
 
 /** Every request must be answered within this time: the gateway's deadline, and a second to report it. */
 const DEADLINE_MS = 11_000;

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
-import { RunningPlatform } from '../../../test/running-platform.ts';
-import { runTradewind as onFolder } from '../../../test/run-tradewind.ts';
+import { RunningPlatform } from '../../../test/harness/running-platform.ts';
+import { runTradewind as onFolder } from '../../../test/harness/run-tradewind.ts';
 import { openBrokers } from '@tradewind/running-system/brokers.ts';
 
 jest.setTimeout(120_000);

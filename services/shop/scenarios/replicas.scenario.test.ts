@@ -5,10 +5,10 @@ import { RetryingClient } from '@tradewind/client/client.ts';
 import type { GatewayStatus, ReplicaAction, ReplicaStatus } from '@tradewind/console/status.ts';
 import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { shop } from '../loaded.ts';
-import { anyOrderIds, expectOwnOrderIdAccepted, expectOwnWritesShown } from '../../../test/own-writes.ts';
-import { runTradewind } from '../../../test/run-tradewind.ts';
-import { RunningPlatform } from '../../../test/running-platform.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { anyOrderIds, expectOwnOrderIdAccepted, expectOwnWritesShown } from '../../../test/harness/own-writes.ts';
+import { runTradewind } from '../../../test/harness/run-tradewind.ts';
+import { RunningPlatform } from '../../../test/harness/running-platform.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 
 jest.setTimeout(180_000);
 

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { createFolder } from '../../../test/bed/bed.ts';
-import { runTradewind } from '../../../test/run-tradewind.ts';
+import { runTradewind } from '../../../test/harness/run-tradewind.ts';
 
 jest.setTimeout(120_000);
 

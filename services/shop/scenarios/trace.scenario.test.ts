@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { TraceView } from '@tradewind/console/traces/store.ts';
-import { serviceNames } from '../../../test/shop-processes.ts';
-import { RunningPlatform } from '../../../test/running-platform.ts';
+import { serviceNames } from '../../../test/harness/shop-processes.ts';
+import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 
 let running: RunningPlatform;
 beforeAll(async () => {

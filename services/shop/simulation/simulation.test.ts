@@ -6,7 +6,7 @@ import { platformScenario, restoresScenario } from '@tradewind/simulation/run-si
 import { LIVENESS_TIMEOUT_MS } from '@tradewind/simulation/runtime/drain.ts';
 import type { SeedOutcome } from '@tradewind/simulation/scenario.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
-import { compileCache } from '../../../test/compile-cache.ts';
+import { compileCache } from '../../../test/harness/compile-cache.ts';
 import { shop } from '../loaded.ts';
 import driver from './driver.ts';
 

@@ -15,7 +15,7 @@ import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import type { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
-import { waitUntil } from '../../wait-until.ts';
+import { waitUntil } from '../../harness/wait-until.ts';
 import { isReady } from '../client.ts';
 import type { Project } from '../project.ts';
 import { OVERLAP_MS, RunningSystem } from '../running-system.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { DAY_MS } from '../../retention/calendar.ts';
 import { ClubsBed } from '../../retention/clubs-bed.ts';
 import { lateCalls, type Release } from '../../retention/clubs.ts';
-import { waitUntil } from '../../wait-until.ts';
+import { waitUntil } from '../../harness/wait-until.ts';
 import { history, type Era, type History } from './draw.ts';
 import { Model } from './model.ts';
 

@@ -13,7 +13,7 @@ import { recoverSystem, type SystemRecoveryOptions } from '@tradewind/recovery/s
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { SystemTestBed, type Replica } from '../../system-test-bed.ts';
+import { SystemTestBed, type Replica } from '../../harness/system-test-bed.ts';
 import { insurer, Outside, type Release } from './system.ts';
 
 export const PAYING = 'claims.on.accepted-pay';

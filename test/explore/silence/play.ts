@@ -3,10 +3,10 @@ import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import { Bed } from '../../bed/bed.ts';
 import { startPgBouncer } from '../../bed/proxies.ts';
-import { sql } from '../../database.ts';
-import { OneDatabaseBed } from '../../one-database.ts';
-import { archiveSystem, submitPaper } from '../../sample-archive.ts';
-import { waitUntil } from '../../wait-until.ts';
+import { sql } from '../../harness/database.ts';
+import { OneDatabaseBed } from '../../harness/one-database.ts';
+import { archiveSystem, submitPaper } from '../../systems/sample-archive.ts';
+import { waitUntil } from '../../harness/wait-until.ts';
 import { SilencingProxy, type Cut } from './proxy.ts';
 
 const POOLER = { auth_type: 'any', default_pool_size: 6 };

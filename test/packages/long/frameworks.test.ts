@@ -5,8 +5,8 @@ import { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import { ROOT } from '../../bed/versions.ts';
-import { sql } from '../../database.ts';
-import { waitUntil } from '../../wait-until.ts';
+import { sql } from '../../harness/database.ts';
+import { waitUntil } from '../../harness/wait-until.ts';
 import { InstallFolder } from '../install-folder.ts';
 
 // The applications of docs/build/frameworks.md, each installed and built as its framework does it.

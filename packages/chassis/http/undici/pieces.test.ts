@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { waitUntil } from '../../../../test/wait-until.ts';
+import { waitUntil } from '../../../../test/harness/wait-until.ts';
 import { systemClock as clock } from '../../system/clock.ts';
 import { createUndiciHttpClient } from './client.ts';
 

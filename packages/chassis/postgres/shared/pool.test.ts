@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import pg from 'pg';
-import { testDatabase } from '../../../../test/database.ts';
+import { testDatabase } from '../../../../test/harness/database.ts';
 import { PostgresPool, type PostgresPoolOptions } from '../pool.ts';
 import { inSchema, renameSchemas } from '../schema.ts';
 import { SharedPool, type SharedPoolOptions } from './pool.ts';

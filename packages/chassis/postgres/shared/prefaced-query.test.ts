@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import pg from 'pg';
-import { testDatabase } from '../../../../test/database.ts';
+import { testDatabase } from '../../../../test/harness/database.ts';
 import { PrefacedQuery } from './prefaced-query.ts';
 
 test("a named statement's text begins a write of its own, and later runs take one write", async () => {

@@ -5,10 +5,10 @@ import type { IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { VirtualClock } from '../../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
 import { WebSocket, WebSocketServer } from 'ws';
-import { startGateway, tokenWith } from '../../../../test/upstream-gateway.ts';
-import { waitUntil } from '../../../../test/wait-until.ts';
+import { startGateway, tokenWith } from '../../../../test/harness/upstream-gateway.ts';
+import { waitUntil } from '../../../../test/harness/wait-until.ts';
 import { Tunnels } from './tunnels.ts';
 
 const TOKEN = tokenWith({});

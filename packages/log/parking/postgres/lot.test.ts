@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import pg from 'pg';
-import { testDatabase } from '../../../../test/database.ts';
+import { testDatabase } from '../../../../test/harness/database.ts';
 import { recordAt, parkingLotConformance } from '../conformance/lot.conformance.ts';
 import { openPostgresParkingLot } from './lot.ts';
 

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import pg from 'pg';
 import { TablesBed } from '../../../../test/tables/tables-bed.ts';
-import { waitUntil } from '../../../../test/wait-until.ts';
+import { waitUntil } from '../../../../test/harness/wait-until.ts';
 
 const PRICES = `create type size as enum ('s'); create table prices (tenant text, amount int); insert into prices values ('north', 12)`;
 const CENTS = 'update prices set amount = amount * 100';

@@ -3,7 +3,7 @@ import { applySessionSettings } from '@tradewind/chassis/postgres/client.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import pg from 'pg';
-import { testDatabase } from '../../../../test/database.ts';
+import { testDatabase } from '../../../../test/harness/database.ts';
 import { snapshotInDatabase } from '../../audit.ts';
 import { billing, takings } from '../../conformance/hotel.ts';
 import { viewStoreConformance } from '../../conformance/store.conformance.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { runTradewind } from '../../../../test/run-tradewind.ts';
+import { runTradewind } from '../../../../test/harness/run-tradewind.ts';
 import { parseMoment } from './moment.ts';
 
 test.each([

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { runTradewind } from '../../../../test/run-tradewind.ts';
+import { runTradewind } from '../../../../test/harness/run-tradewind.ts';
 
 const ROOM = 'z.object({ roomId: z.string() })';
 const WITH_FLOOR = 'z.object({ roomId: z.string(), floor: z.int() })';

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
-import { testDatabase } from '../../../../test/database.ts';
+import { testDatabase } from '../../../../test/harness/database.ts';
 import type { Report } from './report.ts';
 
 /** No route refuses a repeated row, so a second effect would show. */

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import pg from 'pg';
-import { testDatabase } from '../../../../test/database.ts';
+import { testDatabase } from '../../../../test/harness/database.ts';
 import { notification, notificationModelConformance } from '../../conformance/notification-model.conformance.ts';
 import type { NotificationModel } from '../port.ts';
 import { openPostgresNotifications } from './model.ts';

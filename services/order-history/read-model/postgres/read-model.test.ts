@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { topics } from '@tradewind/contracts/topology.ts';
 import pg from 'pg';
-import { testDatabase } from '../../../../test/database.ts';
+import { testDatabase } from '../../../../test/harness/database.ts';
 import { foldAll } from '../../conformance/fold-all.ts';
 import { readModelConformance } from '../../conformance/read-model.conformance.ts';
 import { OrderEvents, type PublishedEvent } from '../../conformance/order-events.ts';

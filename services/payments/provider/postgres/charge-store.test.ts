@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import pg from 'pg';
-import { testDatabase } from '../../../../test/database.ts';
+import { testDatabase } from '../../../../test/harness/database.ts';
 import { chargeStoreConformance } from '../conformance/charge-store.conformance.ts';
 import { openPostgresChargeStore } from './charge-store.ts';
 

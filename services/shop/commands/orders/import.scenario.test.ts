@@ -9,8 +9,8 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Terminal } from '@tradewind/cli/index.ts';
 import { platformId } from '@tradewind/importer/platform-id.ts';
-import { RunningPlatform, type Order } from '../../../../test/running-platform.ts';
-import { runTradewind } from '../../../../test/run-tradewind.ts';
+import { RunningPlatform, type Order } from '../../../../test/harness/running-platform.ts';
+import { runTradewind } from '../../../../test/harness/run-tradewind.ts';
 
 jest.setTimeout(120_000);
 

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { workbook, type Cell } from '../../../../test/workbook.ts';
-import { runTradewind } from '../../../../test/run-tradewind.ts';
+import { workbook, type Cell } from '../../../../test/fixtures/workbook.ts';
+import { runTradewind } from '../../../../test/harness/run-tradewind.ts';
 
 let folder: string;
 beforeAll(() => {

@@ -10,7 +10,7 @@ import { openPostgresNotifications } from '@tradewind/notifications/model/postgr
 import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import { testDatabase } from '../../../../test/database.ts';
+import { testDatabase } from '../../../../test/harness/database.ts';
 import { storeNames, type SampleRun } from './sample-run.ts';
 import { writeBook, writeHistory, writeLog, writeNotifications, writeStore } from './write-sample.ts';
 

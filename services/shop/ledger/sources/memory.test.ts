@@ -15,7 +15,7 @@ import { contract, type EventType } from '@tradewind/messages/contract.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
 import { z } from 'zod';
-import { VirtualClock } from '../../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
 import { checkShop, shop } from '../conformance/check-shop.ts';
 import { notification, sampleRun, SAMPLE_TIME, storeNames, type SampleRun } from '../conformance/sample-run.ts';
 import { sampleSources } from '../conformance/sample-sources.ts';

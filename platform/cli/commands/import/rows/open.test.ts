@@ -8,7 +8,7 @@ import { money } from '@tradewind/messages/money.ts';
 import { BYTE_ORDER_MARK, toCsvLine } from '@tradewind/tables/query/csv.ts';
 import fc from 'fast-check';
 import { z } from 'zod';
-import { workbook, type Cell } from '../../../../../test/workbook.ts';
+import { workbook, type Cell } from '../../../../../test/fixtures/workbook.ts';
 import { openZone } from '../../../spreadsheets/values/zones.ts';
 import type { ReadingOptions } from '../options.ts';
 import { createRowCheck } from '../route/check.ts';

@@ -1,0 +1,117 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { warningsIn } from '@tradewind/declaration/service.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Task } from '@tradewind/tasks/port.ts';
+import { aggregate, contract, get, id, part, post, saga, service, view, worker, z, type Part } from 'tradewind';
+import { SystemTestBed } from '../harness/system-test-bed.ts';
+import { ending, expectLedgerToHold } from '../harness/endings.ts';
+
+const loan = z.object({ loanId: id, riderId: id });
+const shed = contract('shed', {
+  commands: { Lend: loan, TakeBack: loan, Bill: loan },
+  events: { Lent: loan, TakenBack: loan, Billed: loan },
+});
+const bike = aggregate(shed, 'bike', {
+  id: 'riderId',
+  initial: { riderId: '' },
+  decide: { Lend: shed.Lent, TakeBack: shed.TakenBack },
+  evolve: {},
+});
+const bill = worker(shed.Bill, { run: shed.Billed });
+const lending = saga(shed, 'lending', { input: loan, id: 'loanId' })
+  .step(shed.Lend, { done: shed.Lent })
+  .undo(shed.TakeBack, { done: shed.TakenBack })
+  .step(shed.Bill, { done: shed.Billed })
+  .wait('1h');
+const loans = view('loans', {
+  from: [shed],
+  row: loan,
+  key: 'loanId',
+  by: ['riderId'],
+  on: { Lent: (_, data) => data },
+});
+const shedWith = (...more: Part[]) => service(shed, [bike, bill, ...more]);
+
+let bed: SystemTestBed;
+beforeEach(() => void (bed = new SystemTestBed()));
+afterEach(() => bed.stop());
+
+test('the derived events of all parts are published', async () => {
+  const deriving = (name: string) =>
+    part({
+      create: () => ({
+        derivedEvents: ({ envelope }) => [{ ...envelope, id: `${envelope.id}.${name}`, type: `${name}.v1` }],
+      }),
+    });
+  const replica = await bed.start(shedWith(deriving('one'), deriving('two'), post('/loans', shed.Lend)));
+  const types: string[] = [];
+  await replica.ports.log!.subscribe({ group: 'reader', topics: ['tradewind.shed'] }, async (records) => {
+    types.push(...records.map(({ envelope }) => envelope.type));
+  });
+  await bed.request(replica, 'POST /loans', { body: { loanId: 'l1', riderId: 'ada' } });
+  await bed.clock.sleep(2_000);
+  expect(types).toEqual(['tradewind.shed.lent.v1', 'one.v1', 'two.v1']);
+});
+
+test("the store's migrations of all parts run", async () => {
+  const ran: string[] = [];
+  const migrating = (name: string) => part({ storeMigration: async () => void ran.push(name), create: () => ({}) });
+  await shedWith(migrating('one'), migrating('two')).needs.storeMigration?.('');
+  expect(ran).toEqual(['one', 'two']);
+});
+
+test.each([
+  ['every row of the view loans', (options: object) => get('/loans', loans, options)],
+  ['every row of the view loans', (options: object) => get('/loans/{id}', loans, options)],
+  ['every bike', (options: object) => get('/bikes/{id}', bike, options)],
+  ['every lending', (options: object) => get('/lendings/{id}', lending, options)],
+  ['every lending', (options: object) => post('/lendings/{id}/cancel', lending.cancel, options)],
+  ['whatever the input of a lending names', (options: object) => post('/lendings', lending, options)],
+  ['whatever shed.Lend names', (options: object) => post('/loans', shed.Lend, options)],
+])('a route by which every customer reaches %s gets a warning, unless it means it', (reach, route) => {
+  const warningsWith = (options: object) => warningsIn(shedWith(route(options)));
+  const roles = ['customer'];
+  expect(warningsWith({ roles })).toEqual([expect.stringContaining(`lets every customer reach ${reach}`)]);
+  const meant = [{ roles, shared: true }, { roles, owner: 'riderId' }, { roles: [] }, {}];
+  expect(meant.flatMap(warningsWith)).toEqual([]);
+  expect(() => route({ owner: 'riderId', shared: true })).toThrow('choose one');
+});
+
+test.each([
+  ['copy', 'copy', true],
+  ['refer', 'refer', false],
+  ['copy', 'refer', true],
+  ['refer', 'copy', false],
+])(
+  'a receipt written as %s and read as %s answers a repeated command, and lets it be undone',
+  async (first, then, copies) => {
+    const declared = shedWith(
+      lending,
+      post('/loans', lending),
+      post('/loans/{id}/cancel', lending.cancel),
+      get('/loans/{id}', lending),
+    );
+    const sent: Task[] = [];
+    const before = await bed.start(declared, {
+      settings: { RECEIPTS: first },
+      ports: ({ tasks }) => ({ tasks: { ...tasks!, publish: (all) => (sent.push(...all), tasks!.publish(all)) } }),
+    });
+    for (const loanId of ['l1', 'l2']) await bed.request(before, 'POST /loans', { body: { loanId, riderId: 'ada' } });
+    await bed.clock.sleep(2_000);
+    expect(JSON.stringify(await before.ports.store!.listLevels('receipt:', '', 10)).includes('riderId')).toBe(copies);
+    await before.stop();
+    const after = await bed.start(declared, { settings: { RECEIPTS: then } });
+    await after.ports.tasks!.publish(sent);
+    await bed.clock.sleep(2_000);
+    const causedBy = (commandId: string) => bed.stored('shed').filter(({ causationid }) => causationid === commandId);
+    expect(sent).toHaveLength(4);
+    for (const { envelope } of sent) {
+      const [{ type, data }, answer] = causedBy(envelope.id) as [Envelope, Envelope];
+      expect(answer.data).toEqual({ outcome: 'events', events: [{ type, data }] });
+    }
+    for (const loanId of ['l1', 'l2']) await bed.request(after, `POST /loans/${loanId}/cancel`);
+    await ending(bed, after, '/loans/l2');
+    expect(bed.happened('shed').sort()).toEqual(['billed', 'billed', 'lent', 'lent', 'taken-back', 'taken-back']);
+    await expectLedgerToHold(bed, declared);
+  },
+);

@@ -1,0 +1,184 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { toCancelledNotice } from '@tradewind/declaration/commands/withdrawal.ts';
+import type { Part } from '@tradewind/declaration/part.ts';
+import { receiptLevels } from '@tradewind/engine/commands/receipt-store.ts';
+import { Withdrawals } from '@tradewind/engine/commands/withdrawals.ts';
+import { contract, get, handler, id, post, Refusal, saga, service, worker, z } from 'tradewind';
+import { SystemTestBed, type Replica } from '../harness/system-test-bed.ts';
+import { ending, expectLedgerToHold } from '../harness/endings.ts';
+
+const order = z.object({ orderId: id });
+const desk = contract('desk', {});
+const shop = contract('shop', {
+  commands: { Ship: order, Recall: order, Charge: order, Refund: order, Stamp: order },
+  events: { Shipped: order, Recalled: order, Charged: order, Refunded: order, Stamped: order },
+});
+
+let bed: SystemTestBed;
+/** The calls that have begun, such as `ship o1`. */
+let calls: string[];
+/** A call for the order `first` waits for this, and so does the charge for `slow`. */
+let carrier: PromiseWithResolvers<void>;
+
+beforeEach(() => void ([bed, calls, carrier] = [new SystemTestBed(), [], Promise.withResolvers()]));
+afterEach(() => (carrier.resolve(), bed.stop()));
+
+async function perform(verb: string, { orderId }: { orderId: string }) {
+  const call = `${verb} ${orderId}`;
+  calls.push(call);
+  if (['ship first', 'stamp first', 'charge slow'].includes(call)) await carrier.promise;
+  if (call === 'charge declined')
+    await bed.clock.sleep(1_000).then(() => Promise.reject(new Refusal('declined', 'No.')));
+  if (call === 'ship failing') throw new Error('the carrier is down');
+  return { orderId };
+}
+
+const receivers = () => [
+  worker(shop.Ship, { limits: { atOnce: 1 }, run: async (data) => shop.Shipped(await perform('ship', data)) }),
+  worker(shop.Recall, { run: async (data) => shop.Recalled(await perform('recall', data)) }),
+  worker(shop.Charge, { run: async (data) => shop.Charged(await perform('charge', data)) }),
+  worker(shop.Refund, { run: async (data) => shop.Refunded(await perform('refund', data)) }),
+  handler([shop.Stamp], {
+    create:
+      ({ store }) =>
+      async ({ data }, { inbox }) =>
+        perform('stamp', data).then(() => store.append([], { inbox })),
+  }),
+];
+
+const SHIP = { done: shop.Shipped, attempts: Infinity };
+const begin = (name: string) => saga(shop, name, { input: order, id: 'orderId' });
+const plain = begin('plain').step(shop.Ship, SHIP);
+const parent = begin('parent').child(plain, { data: (input) => input });
+const sagas = {
+  plain,
+  parent,
+  hurried: begin('hurried').step(shop.Ship, { done: shop.Shipped, timeout: '2s', attempts: 1 }),
+  beside: begin('beside').step(shop.Ship, SHIP).step(shop.Charge, { done: shop.Charged, alongside: true }),
+  listed: begin('listed').step(shop.Ship, {
+    ...SHIP,
+    each: () => [{ orderId: 'i1' }, { orderId: 'i2' }],
+    by: 'orderId',
+  }),
+  undone: begin('undone')
+    .step(shop.Ship, SHIP)
+    .undo(shop.Recall, { done: shop.Recalled })
+    .step(shop.Charge, { done: shop.Charged, alongside: true })
+    .undo(shop.Refund, { done: shop.Refunded }),
+  stamped: begin('stamped').step(shop.Stamp, { done: shop.Stamped, attempts: Infinity }),
+};
+const routesOf = (name: string, each: typeof plain): Part[] => [
+  post(`/${name}`, each),
+  post(`/${name}/{id}/cancel`, each.cancel),
+  get(`/${name}/{id}`, each),
+];
+const declared = service(shop, [
+  ...receivers(),
+  ...Object.entries(sagas).flatMap(([name, each]) => routesOf(name, each as typeof plain)),
+]);
+
+async function place(replica: Replica, name: string, orderId: string) {
+  await bed.request(replica, `POST /${name}`, { body: { orderId } });
+  await bed.clock.sleep(500);
+}
+const cancel = (replica: Replica, path: string) => bed.request(replica, `POST ${path}/cancel`);
+const reported = () =>
+  bed.logged.filter((line) => line.includes('"command-not-undone"')).map((line) => JSON.parse(line) as object);
+
+async function letCarrierAnswer() {
+  await bed.clock.sleep(3_000);
+  carrier.resolve();
+  await bed.clock.sleep(35_000);
+}
+
+test.each([
+  ['a request', 'plain', 'o2', true],
+  ['a timeout', 'hurried', 'o2', false],
+  ['the rejection of a step alongside', 'beside', 'declined', false],
+  ['its parent', 'parent', 'o2', true],
+  ['a request during a list', 'listed', 'o2', true],
+])('a waiting command never runs if its saga is cancelled by %s', async (_, name, orderId, isRequested) => {
+  const replica = await bed.start(declared);
+  await place(replica, 'plain', 'first');
+  await place(replica, name, orderId);
+  if (isRequested) await cancel(replica, `/${name}/${orderId}`);
+  await letCarrierAnswer();
+  expect([calls.filter((call) => call.startsWith('ship')), reported()]).toEqual([['ship first'], []]);
+  expect(await ending(bed, replica, `/${name}/${orderId}`)).toMatchObject({ outcome: 'cancelled' });
+  expect(await ending(bed, replica, '/plain/first')).toMatchObject({ outcome: 'confirmed' });
+  await expectLedgerToHold(bed, declared);
+});
+
+test('a command is withdrawn although its notice waits behind full slots', async () => {
+  const replica = await bed.start(declared, { settings: { PREFETCH: 2 } });
+  for (const orderId of ['first', 'o2', 'o3', 'o4']) await place(replica, 'plain', orderId);
+  for (const orderId of ['o2', 'o3']) await cancel(replica, `/plain/${orderId}`);
+  await letCarrierAnswer();
+  expect(calls).toEqual(['ship first', 'ship o4']);
+  await expectLedgerToHold(bed, declared);
+});
+
+test('a command is withdrawn while its compensation waits for that of another step', async () => {
+  const replica = await bed.start(declared);
+  const charging = carrier;
+  await place(replica, 'plain', 'first');
+  const slowCharge = (carrier = Promise.withResolvers());
+  await place(replica, 'undone', 'slow');
+  await cancel(replica, '/undone/slow');
+  carrier = charging;
+  await letCarrierAnswer();
+  slowCharge.resolve();
+  expect(await ending(bed, replica, '/undone/slow')).toMatchObject({ outcome: 'cancelled' });
+  expect(calls).toEqual(['ship first', 'charge slow', 'refund slow']);
+  await bed.clock.sleep(35_000);
+  await expectLedgerToHold(bed, declared);
+});
+
+test('a receiver in another process gets the notice by its queue, and tries a failing command no more', async () => {
+  const remote = saga(desk, 'remote', { input: order, id: 'orderId' }).step(shop.Ship, SHIP);
+  const office = service(desk, [post('/remote', remote), post('/remote/{id}/cancel', remote.cancel)]);
+  const store = service(shop, receivers());
+  await bed.start(store);
+  const replica = await bed.start(office);
+  await place(replica, 'remote', 'failing');
+  await cancel(replica, '/remote/failing');
+  await bed.clock.sleep(500);
+  const tried = calls.length;
+  await letCarrierAnswer();
+  expect([calls.length, reported()]).toMatchObject([tried, [{ queue: 'shop.ship', effect: 'begun' }]]);
+  await expectLedgerToHold(bed, office, store);
+});
+
+test('a command that runs all the same, and has no undo, is reported once', async () => {
+  const replica = await bed.start(declared);
+  await place(replica, 'plain', 'first');
+  await cancel(replica, '/plain/first');
+  await letCarrierAnswer();
+  expect([bed.happened('shop'), reported()]).toMatchObject([['shipped'], [{ message: 'shop.plain:ship:0:first' }]]);
+  expect(await replica.metrics.metrics()).toContain('commands_not_undone_total{queue="shop.ship",effect="begun"} 1');
+  await expectLedgerToHold(bed, declared);
+});
+
+test('a hand-written handler gets no withdrawn command, and one that it has handled is reported', async () => {
+  const replica = await bed.start(declared, { settings: { PREFETCH: 1 } });
+  for (const orderId of ['first', 'o2']) await place(replica, 'stamped', orderId);
+  for (const orderId of ['first', 'o2']) await cancel(replica, `/stamped/${orderId}`);
+  await letCarrierAnswer();
+  expect([calls, reported()]).toMatchObject([
+    ['stamp first'],
+    [{ message: 'shop.stamped:stamp:0:first', effect: 'done' }],
+  ]);
+  await expectLedgerToHold(bed, declared);
+});
+
+test('a receiver that reads only the fields of 0.7.0 withdraws a command, unless it has a compensation', async () => {
+  const { store } = (await bed.start(declared)).ports;
+  const withdrawals = new Withdrawals({ store: store!, runtime: bed });
+  for (const [commandId, hasUndo] of [
+    ['plain', false],
+    ['undone', true],
+  ] as const)
+    await withdrawals.record(toCancelledNotice(shop.Ship.definition.type, { commandId, hasUndo, at: 0, unless: [] }));
+  const receipts = await receiptLevels.readAll(store!, ['plain', 'undone']);
+  expect(receipts.map(({ data }) => data.answer?.outcome)).toEqual(['rejected', undefined]);
+});
