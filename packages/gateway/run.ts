@@ -14,6 +14,7 @@ import { mountConsoleProxy, mountConsoleRedirect } from './express/console.ts';
 import { frontOf, graceOf } from './express/front.ts';
 import { ReplicaHints } from './http/replica-hints.ts';
 import { gateway, type GatewayManifest } from './service.ts';
+import { awaitKeys } from './tokens/await-keys.ts';
 import { acceptsPlatformTokens, createTokenVerifier } from './tokens/system/open.ts';
 import { openUpstreams } from './upstreams/system/open.ts';
 
@@ -41,7 +42,9 @@ export function runGateway(
           tokens: createTokenVerifier(settings, resources.runtime, manifest),
           sharedRate: await openSharedRate(settings, limits.rate, resources),
         };
-        return gateway(manifest, ports, resources.runtime, limits);
+        const service = gateway(manifest, ports, resources.runtime, limits);
+        // Only on Kubernetes do other gateways take the requests while this one is unready.
+        return env['KUBERNETES_SERVICE_HOST'] ? awaitKeys(service, ports.tokens, resources.runtime.clock) : service;
       },
       front: (settings, door) => ({
         ...graceOf(databaseWaitOf(manifest, settings, env), settings),

@@ -12,6 +12,8 @@ export interface TokenVerifier {
   verify(token: string): Promise<Caller>;
   /** State of the keys of each issuer that publishes them, by `iss`. */
   keys?(): Record<string, KeysState>;
+  /** Fetches the keys of the callers' issuer if they are due. @returns whether there are usable ones */
+  loadKeys?(): Promise<boolean>;
 }
 
 /**

@@ -8,6 +8,7 @@ export function createMultiIssuerVerifier(first: TokenVerifier, others: Record<s
   const known = new Map(Object.entries(others));
   return {
     verify: (token) => (known.get(decodeIssuer(token) ?? '') ?? first).verify(token),
+    loadKeys: async () => (await first.loadKeys?.()) ?? true,
     keys: () =>
       Object.assign({}, ...[first, ...known.values()].map((each) => each.keys?.())) as ReturnType<
         NonNullable<TokenVerifier['keys']>

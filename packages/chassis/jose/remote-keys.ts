@@ -23,7 +23,7 @@ const DAY_MS = 86_400_000;
 export function createRemoteKeys(
   { url, maxStaleMs = DAY_MS, logger }: RemoteKeysOptions,
   clock: Clock,
-): { key: JWTVerifyGetKey; state(): KeysState } {
+): { key: JWTVerifyGetKey; state(): KeysState; load(): Promise<boolean> } {
   const remote = createRemoteJWKSet(new URL(url), { timeoutDuration: TIMEOUT_MS, cacheMaxAge: Infinity });
   let fetchedAt = -Infinity;
   let failedAt: number | undefined;
@@ -66,6 +66,7 @@ export function createRemoteKeys(
       if (!hasUsable()) throw failure;
       return remote(header, token);
     },
+    load: async () => (await refresh(), hasUsable()),
     state() {
       void refresh();
       if (failedAt === undefined) return 'current';

@@ -61,7 +61,7 @@ export function createJoseTokenVerifier({
   claims = defaultClaims,
   declared,
 }: JoseTokenVerifierOptions): TokenVerifier {
-  const { key, state }: { key: JWTVerifyGetKey; state?: () => KeysState } =
+  const { key, state, load }: { key: JWTVerifyGetKey; state?: () => KeysState; load?: () => Promise<boolean> } =
     'url' in keys ? createRemoteKeys(keys, clock) : { key: createLocalJWKSet(keys.jwks) };
   const audiences = [audience].flat();
   const believed = new Map<string, { caller: Caller; until: number }>();
@@ -94,6 +94,7 @@ export function createJoseTokenVerifier({
       return found.caller;
     },
     ...(state && { keys: () => ({ [issuer]: state() }) }),
+    ...(load && { loadKeys: load }),
   };
 }
 
