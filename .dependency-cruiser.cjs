@@ -131,6 +131,7 @@ module.exports = {
           '^services/contracts/',
           '^packages/(messages/|declaration/commands/engine-events\\.ts$)',
           '^node_modules/zod/',
+          '^platform/library/index\\.ts$',
         ],
       },
     ),

@@ -164,6 +164,8 @@ export interface CreatedPart<Value = unknown> {
   recovery?: PartRecovery;
   /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
   aroundAppend?(append: EventStore['append']): EventStore['append'];
+  /** Says that `aroundAppend` calls `append` once, with all the effects that it got, so that the service can still share commits. */
+  allowsSharedCommits?: boolean;
 }
 
 /** The log offsets that a consumer stores in its own database, instead of relying on its consumer group's offsets. */

@@ -214,6 +214,12 @@ function checkStoredNames({ service: name, commands, events }: Contract, parts: 
 
 /** Checks that each command with its own queue has exactly one handler, in the service that owns the command. */
 function checkHandlers({ service: name, commands }: Contract, ofParts: Needs[]): void {
+  if (Object.values(commands).some(({ isLocal }) => isLocal))
+    refuseDeclaration(`the service ${name} needs its contract itself: only its aggregates take withLocalCommands`);
+  const local = ofParts
+    .flatMap(({ sends = [], handles = [] }) => [...sends, ...handles])
+    .find(({ isLocal }) => isLocal);
+  if (local) refuseDeclaration(`${nameOf(local)} is local, so only a route can send it, and only to an aggregate`);
   const handled = ofParts.flatMap(({ handles = [] }) => handles).filter(hasOwnQueue);
   const foreign = handled.find((command) => command.service !== name);
   if (foreign) refuseDeclaration(`${name} handles ${nameOf(foreign)}, which is a command of another service`);

@@ -282,6 +282,6 @@ function createPartsOn(
   };
   for (const part of parts) created.set(part, part.create(context));
   for (const each of created.values()) addHooksOf(each);
-  isWrapped = [...created.values()].some(({ aroundAppend }) => aroundAppend !== undefined);
+  isWrapped = [...created.values()].some((each) => each.aroundAppend && !each.allowsSharedCommits);
   return [...created.values(), ...(sealing ? [sealing.part] : [])];
 }

@@ -13,6 +13,7 @@ import { createAggregate } from './aggregates/create.ts';
 import { createStateRoute, createCommandRoute } from './aggregates/routes.ts';
 import { consumeCommands } from './commands/consume.ts';
 import { createDispatcher } from './commands/dispatcher.ts';
+import { createCounter } from './counter.ts';
 import { createOwnRoute } from './own-routes/create.ts';
 import { readOwnEvent } from './programs/messages.ts';
 import { openRemote } from './programs/open.ts';
@@ -32,6 +33,7 @@ export const partsEngine = {
   createCommandRoute,
   createOwnRoute,
   createWorker,
+  createCounter,
   createReaction,
   createWebhook,
   createSource,

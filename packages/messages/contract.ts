@@ -70,6 +70,8 @@ export interface CommandType<
   /** The command's queue, which is also its routing key. It applies only on the shared command exchange. */
   readonly queue: string;
   readonly routingKey?: RoutingKey | undefined;
+  /** Set for a command of `withLocalCommands`, which never travels. */
+  readonly isLocal?: true;
 }
 /* eslint-enable @typescript-eslint/no-explicit-any */
 
@@ -169,6 +171,26 @@ export function contract<
     ...(warnings.length > 0 && { warnings }),
   };
   return declared as ContractOf<S, C, E, Q>;
+}
+
+/**
+ * Adds commands that only the routes of the contract's own service send. They have no queue, and no other service sees them.
+ * Give the result to `aggregate`, and the contract itself to `service`.
+ * @throws CodedError `declaration-invalid`
+ */
+export function withLocalCommands<C extends Contract, Local extends Record<string, z.ZodType>>(
+  base: C,
+  schemas: Local,
+): C & Commands<C['service'], Local> & { readonly commands: Commands<C['service'], Local> };
+export function withLocalCommands(base: Contract, schemas: Record<string, z.ZodType>): Contract {
+  const repeated = Object.keys(schemas).find((name) => name in base);
+  if (repeated) refuseDeclaration(`${base.service} has two messages that are called ${repeated}`);
+  const local = byName(
+    Object.entries(schemas).map(([name, schema]) =>
+      Object.assign(toCommand(base.service, name, schema), { isLocal: true as const }),
+    ),
+  );
+  return { ...base, ...local, commands: { ...base.commands, ...local } };
 }
 
 function reviewContract(service: string, messages: { commands?: Specs; events?: Specs; questions?: object }): string[] {

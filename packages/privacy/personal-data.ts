@@ -20,6 +20,7 @@ import { SealedBrokers } from './ports/brokers.ts';
 import { sealedStore } from './ports/store.ts';
 import { personalDataRoutes } from './routes.ts';
 import { Sealer } from './sealer.ts';
+import { replaceSealed } from './sealed-values.ts';
 import { isSealing } from './settings.ts';
 import { systemKeysOf, type SystemKeys } from './system-keys.ts';
 
@@ -47,6 +48,11 @@ export interface Personal {
    * Decrypts values that have the personal fields and person ids of a message, with at most one read of the key store.
    */
   open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
+  /**
+   * Decrypts the sealed values anywhere in plain objects and lists.
+   * @throws TypeError for a value that is not under the name of its field
+   */
+  openWithin<Value>(value: Value): Promise<Value>;
   /** Decrypts the sealed values of messages that are in their wire format. */
   openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
   /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
@@ -135,6 +141,7 @@ function createPersonal(
     },
     open: ({ definition }, all) =>
       sealer.open((replace) => all.map((data) => messages.replace({ type: wireType(definition), data }, replace).data)),
+    openWithin: (value) => sealer.open((replace) => replaceSealed(messages.fields, value, replace) as typeof value),
     openAll: (all) => sealer.open((replace) => all.map((message) => messages.replace(message, replace))),
     async asDelivered(clear) {
       const sealed = await sealer.seal((replace) => messages.replace(clear, replace));

@@ -38,7 +38,11 @@ export const problems: Record<string, ProblemKinds> = {
   ...Object.fromEntries(
     shop.services
       .map(inspect)
-      .flatMap(({ name, problems = {} }) => (Object.keys(problems).length > 0 ? [[name, problems]] : [])),
+      .map(({ name, problems, routes }) => [
+        name,
+        Object.assign({}, problems, ...routes.map((each) => each.ownProblems)),
+      ])
+      .filter(([, problems]) => Object.keys(problems).length > 0),
   ),
 };
 

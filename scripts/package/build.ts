@@ -31,6 +31,7 @@ const toBuilt = (source: string) => path.join(DIST, path.relative(ROOT, source))
 
 /** Returns the file that one of our own specifiers names. */
 function findImported(specifier: string, importer: string): string | undefined {
+  if (specifier === 'tradewind') return ENTRY;
   const [scope, name, ...rest] = specifier.split('/');
   const folder = workspaces.get(`${scope}/${name}`);
   if (folder) return path.join(folder, ...rest);

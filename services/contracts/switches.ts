@@ -1,4 +1,5 @@
 import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { MAX_AMOUNT, money, type Money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
@@ -47,12 +48,30 @@ export function largestAmount({ LARGE_AMOUNTS }: Switches): number {
   return LARGE_AMOUNTS === 'true' ? MAX_AMOUNT : RELEASED_MAX_AMOUNT;
 }
 
+/**
+ * Refuses the amounts of a request that are larger than the settings allow.
+ * @param amounts by their JSON pointers.
+ * @throws Problem `request-invalid`
+ */
+export function assertAmountAllowed(switched: Switches, amounts: Record<string, Money | undefined>): void {
+  const errors = Object.entries(amounts).flatMap(([pointer, given]) =>
+    given && given.amount > largestAmount(switched)
+      ? { pointer: `${pointer}/amount`, detail: describeTooLarge(switched, given) }
+      : [],
+  );
+  if (errors.length > 0) throw requestInvalid(errors);
+}
+
+function describeTooLarge(switched: Switches, { currency }: Money): string {
+  return `must be at most ${describeLimit(largestAmount(switched), currency)}`;
+}
+
 /** The schema of an amount in a request, limited to the largest that the settings allow. */
 export function requestMoney(switched: Switches) {
   const largest = largestAmount(switched);
   // Amounts above every limit pass here, since `money` itself refuses them.
   return money.refine(({ amount }) => amount <= largest || amount > MAX_AMOUNT, {
     path: ['amount'],
-    error: ({ input }) => `must be at most ${describeLimit(largest, (input as Money).currency)}`,
+    error: ({ input }) => describeTooLarge(switched, input as Money),
   });
 }

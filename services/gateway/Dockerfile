@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (5afc44dc). Once you edit it, it is left alone.
+# Written by `tradewind generate` (a2241cb8). Once you edit it, it is left alone.
 # Every service's Dockerfile comes from services/shop/deploy/Dockerfile.template, so that the images share their first layers. Each
 # service has its own copy, because a Dockerfile cannot include another, and so that `docker build --file services/NAME/Dockerfile .`
 # needs no build argument.
@@ -9,6 +9,7 @@ FROM node:24-bookworm-slim AS code
 WORKDIR /app
 COPY packages packages
 COPY platform/bundle platform/bundle
+COPY platform/library/declare platform/library/declare
 COPY platform/kubernetes/restart platform/kubernetes/restart
 COPY services/contracts services/contracts
 COPY services/shop/manifest.json services/shop/
@@ -40,7 +41,7 @@ RUN --mount=type=cache,target=/root/.npm \
 # for scanners.
 FROM modules AS files
 COPY --from=code /app/packages packages
-RUN rm -rf node_modules/esbuild node_modules/@esbuild node_modules/.bin node_modules/@tradewind services operator \
+RUN rm -rf node_modules/esbuild node_modules/@esbuild node_modules/.bin node_modules/@tradewind node_modules/tradewind services operator \
  && find . -type f ! -name package.json ! -iname 'licen[cs]e*' ! -iname 'notice*' ! -name '*.sql' ! -name '*.wasm' ! -path '*/@node-rs/*' \
       ! -path './packages/gateway/express/docs/*' ! -regex '.*/swagger-ui-dist/\(swagger-ui\.css\|swagger-ui-bundle\.js\|favicon.*\)' -delete \
  && find . -type d -empty -delete
@@ -48,6 +49,7 @@ RUN rm -rf node_modules/esbuild node_modules/@esbuild node_modules/.bin node_mod
 # Each main.ts of the service becomes a link into its bundle.
 FROM modules AS bundled
 COPY --from=code /app/platform/bundle platform/bundle
+COPY --from=code /app/platform/library platform/library
 COPY --from=code /app/packages packages
 COPY --from=code /app/services/contracts services/contracts
 COPY --from=code /app/services/gateway services/gateway

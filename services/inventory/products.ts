@@ -3,7 +3,7 @@ import type { ImpliedLevel } from '@tradewind/declaration/recovery.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { EventStore, Level, LevelChange, Version } from '@tradewind/event-store/port.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import type { Money } from '@tradewind/messages/money.ts';
+import type { Money } from 'tradewind';
 import type { Line } from './domain/lines.ts';
 import { movementsOf } from './domain/movements.ts';
 import { availableUnits, type Product, type ProductEvent } from './domain/product.ts';

@@ -1,11 +1,7 @@
 import { inventory } from '@tradewind/contracts/inventory.ts';
 import { ofOrder } from '@tradewind/contracts/lineage.ts';
 import { switches } from '@tradewind/contracts/switches.ts';
-import { part } from '@tradewind/declaration/parts/custom.ts';
-import { handler } from '@tradewind/declaration/parts/handler.ts';
-import { settings } from '@tradewind/declaration/parts/settings.ts';
-import { service } from '@tradewind/declaration/service.ts';
-import { z } from 'zod';
+import { handler, part, service, settings, z } from 'tradewind';
 import { problems } from './http/problems.ts';
 import { productCommandRoutes } from './http/product-commands.ts';
 import { productQueryRoutes } from './http/product-queries.ts';

@@ -1,6 +1,6 @@
 import type { PortDefinition } from '@tradewind/declaration/part.ts';
-import { port } from '@tradewind/declaration/parts/port.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { port } from 'tradewind';
 import type { Sender } from './sender.ts';
 import { notificationsService } from './service.ts';
 

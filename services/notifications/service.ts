@@ -1,11 +1,8 @@
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
-import type { Port } from '@tradewind/declaration/part.ts';
-import { part } from '@tradewind/declaration/parts/custom.ts';
 import { count } from '@tradewind/chassis/config.ts';
-import { port } from '@tradewind/declaration/parts/port.ts';
-import { settings } from '@tradewind/declaration/parts/settings.ts';
-import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { part, port, service, settings, type Port } from 'tradewind';
 import { notificationRoutes } from './http/notification-routes.ts';
 import { problems } from './http/problems.ts';
 import { consumeNotifications, queues } from './messaging/handlers.ts';

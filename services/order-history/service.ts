@@ -1,15 +1,12 @@
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import { events } from '@tradewind/contracts/catalogue.ts';
 import { orderHistory } from '@tradewind/contracts/order-history.ts';
-import { part } from '@tradewind/declaration/parts/custom.ts';
 import { count } from '@tradewind/chassis/config.ts';
-import { port } from '@tradewind/declaration/parts/port.ts';
-import { settings } from '@tradewind/declaration/parts/settings.ts';
-import { service } from '@tradewind/declaration/service.ts';
 import { correlationKey } from '@tradewind/log/correlation-key.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
 import { RebuildWorker } from '@tradewind/views/rebuild/worker.ts';
+import { part, port, service, settings } from 'tradewind';
 import { measureReads } from './http/metrics.ts';
 import { operatorRoutes } from './http/operator-routes.ts';
 import { orderRoutes } from './http/order-routes.ts';

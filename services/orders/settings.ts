@@ -1,6 +1,5 @@
 import { count } from '@tradewind/chassis/config.ts';
-import { settings } from '@tradewind/declaration/parts/settings.ts';
-import { z } from 'zod';
+import { settings, z } from 'tradewind';
 
 export const ordersSettings = settings({
   PRICE_TTL_MS: count.default(60_000).describe('How long a cached price is used'),

@@ -8,7 +8,7 @@ import type { CommandOf, PaymentEvent } from '@tradewind/contracts/catalogue.ts'
 import type { NewEvent, Lineage, Principal } from '@tradewind/messages/envelope.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { ofOrder } from '@tradewind/contracts/lineage.ts';
-import type { CommandContext } from '@tradewind/declaration/parts/handler.ts';
+import type { CommandContext } from 'tradewind';
 import { needsProvider, payment, type Payment, type PaymentCommand } from './domain/payment.ts';
 import { chargeOnce, refundOnce } from './provider/charge-once.ts';
 import { paymentKey, refundKey, type ProviderCallback, type ProviderAdapter } from './provider/port.ts';

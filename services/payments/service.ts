@@ -1,12 +1,9 @@
 import { count } from '@tradewind/chassis/config.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { payments } from '@tradewind/contracts/payments.ts';
-import type { Port, PortDefinition } from '@tradewind/declaration/part.ts';
-import { part } from '@tradewind/declaration/parts/custom.ts';
-import { handler } from '@tradewind/declaration/parts/handler.ts';
-import { port } from '@tradewind/declaration/parts/port.ts';
-import { settings } from '@tradewind/declaration/parts/settings.ts';
-import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
+import type { PortDefinition } from '@tradewind/declaration/part.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { handler, part, port, service, settings, type Port } from 'tradewind';
 import { paymentRoutes, providerCallbackRoute } from './http/payment-routes.ts';
 import { problems } from './http/problems.ts';
 import { CALLBACKS, Payments, PROVIDER } from './payments.ts';

@@ -4,12 +4,12 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 export const messageBugs: Mutant[] = [
   {
     name: 'inbox-skipped',
-    description: 'customers writes no inbox row with the events of a command',
+    description: 'inventory writes no inbox row with the stock that a refund returns',
     patches: [
       {
-        file: 'services/customers/service.ts',
-        find: "command.type === 'UseCredit' ? {} : { inbox }",
-        replace: 'inbox && {}',
+        file: 'services/inventory/stock.ts',
+        find: "command.type === 'ReturnStock' ? message : undefined",
+        replace: 'message && undefined',
       },
     ],
   },

@@ -12,9 +12,9 @@ export const requestBugs: Mutant[] = [
     description: 'the response to an order is not stored under its idempotency key',
     patches: [
       {
-        file: 'services/orders/orders.ts',
-        find: 'events: messages.events(events) }], { response });',
-        replace: 'events: messages.events(events) }], {});',
+        file: 'packages/engine/own-routes/writes.ts',
+        find: 'stored: keep?.(mayLeak ? reference : response)',
+        replace: 'stored: undefined',
       },
     ],
   },
@@ -67,9 +67,9 @@ export const requestBugs: Mutant[] = [
     description: 'any customer can cancel an order',
     patches: [
       {
-        file: 'services/orders/orders.ts',
-        find: 'owner !== undefined && state.customerId !== owner',
-        replace: 'owner !== undefined && state.customerId === undefined',
+        file: 'services/orders/http/order-routes.ts',
+        find: "owner: 'customerId',",
+        replace: 'shared: true,',
       },
     ],
   },

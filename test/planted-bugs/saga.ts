@@ -51,9 +51,7 @@ export const sagaBugs: Mutant[] = [
   {
     name: 'order-unchecked',
     description: 'the saga appends to an order without checking the version that it read',
-    patches: [
-      { file: 'services/orders/saga/subject.ts', find: 'expected: loaded.version', replace: "expected: 'any'" },
-    ],
+    patches: [{ file: 'services/orders/saga/subject.ts', find: 'expected: version', replace: "expected: 'any'" }],
   },
   {
     name: 'duplicate-answer-counted',

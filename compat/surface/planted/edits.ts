@@ -32,8 +32,8 @@ export const plantedBreaks: PlantedBreak[] = [
   {
     name: 'a required field of a request',
     files: CODE,
-    from: 'z.strictObject({ creditLimit: requestMoney(switched) })',
-    to: 'z.strictObject({ creditLimit: requestMoney(switched), reason: z.string() })',
+    from: 'z.strictObject({ creditLimit: money })',
+    to: 'z.strictObject({ creditLimit: money, reason: z.string() })',
     reported: /^openapi: PUT .*credit-limit: added the new required request property reason$/,
   },
   {
@@ -164,7 +164,7 @@ function after(files: string, text: string, addition: string): Edit {
 /** Additions that no released program notices. */
 export const plantedAdditions: Edit[] = [
   after('services/customers/**/*.ts', 'reserved: money,', 'rating: z.number().optional(),'),
-  after(CODE, 'z.strictObject({ creditLimit: requestMoney(switched)', ', reason: z.string().optional()'),
+  after(CODE, 'body: z.strictObject({ creditLimit: money', ', reason: z.string().optional()'),
   after(CODE, 'reason: cancelReason, detail: z.string().max(500).optional()', ', note: z.string().optional()'),
   after(CODE, "help: 'Register the customer first.' },", "late: { status: 409, title: 'Late', help: 'Hurry.' },"),
   after(CODE, ".option('--dropped', 'list the dropped records instead')", ".option('--newest', 'newest first')"),

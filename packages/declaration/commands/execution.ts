@@ -41,10 +41,15 @@ export interface AggregateExecution extends Execution {
 }
 
 /** What a part gets from `use(aggregate)`. */
-export interface RunningAggregate {
+export interface RunningAggregate<State = unknown> {
   readonly actsOutside: false;
-  /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
-  load(id: string): Promise<VersionedState<unknown>>;
+  /**
+   * Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events.
+   * With `fresh: false` the state may be stale, which an append at its version finds out.
+   */
+  load(id: string, options?: { fresh: boolean }): Promise<VersionedState<State>>;
+  /** Opens the personal values in a state of an aggregate with `leavesSealed`. */
+  open(loaded: VersionedState<unknown>): Promise<VersionedState<State>>;
   /** Finds the id of the current tenant's aggregate that has a value of `unique`. */
   findId(field: string, value: unknown): Promise<string | undefined>;
   inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;

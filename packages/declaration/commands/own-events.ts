@@ -22,7 +22,11 @@ export type NamesIn<Result> = Result extends readonly (infer Event)[]
  * @returns the events as a store gives them back: as JSON, without fields that their schemas do not know
  * @throws CodedError `message-type-unknown` · `message-invalid`
  */
-export function checkEvents(contract: Contract, decided: Decided<Named>, sources: readonly EventType[] = []): Named[] {
+export function checkEvents(
+  contract: Contract,
+  decided: Decided<Named>,
+  sources: readonly KnownMessage[] = [],
+): Named[] {
   return [decided ?? []].flat().map((event) => {
     const known = eventTypeOf(contract, event);
     return { type: known.type, data: checkMadeData(known, event.data, sources) };

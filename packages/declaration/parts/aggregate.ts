@@ -79,6 +79,13 @@ export interface AggregateDefinition<C extends Contract, State, D, Id extends st
    * then repeats none of its commands, and undoes its steps.
    */
   replaces?: 'handler';
+  /**
+   * Keeps personal values sealed in the state, so that no command waits for a key. `evolve` must keep each under the name of its
+   * field, and `decide` cannot read it. Routes get the state in clear.
+   */
+  leavesSealed?: boolean;
+  /** The field of a command whose value is the correlation id of its events, in the place of the sender's. */
+  correlatedBy?: IdField<C>;
 }
 
 export interface Aggregate<
@@ -87,7 +94,7 @@ export interface Aggregate<
   State = unknown,
   Decides = string,
 >
-  extends Part<RunningAggregate, Emits>, Readable<State> {
+  extends Part<RunningAggregate<State>, Emits>, Readable<State> {
   readonly kind: 'aggregate';
   readonly name: string;
   readonly contract: C;
@@ -107,6 +114,8 @@ const OPTIONS: KnownOptions<AggregateDefinition<Contract, unknown, unknown>> = {
   closed: 'guard',
   formerly: 'plain',
   replaces: 'plain',
+  leavesSealed: 'plain',
+  correlatedBy: 'plain',
 };
 
 /**
@@ -128,6 +137,10 @@ export function aggregate<
   const storedAs = toStoredName('aggregate', name, definition);
   const rules = { ...definition, name, storedAs } as AggregateRules;
   checkUnique(rules);
+  if (rules.leavesSealed && rules.unique)
+    refuseDeclaration(
+      `the aggregate ${name} cannot have unique with leavesSealed, since sealed values cannot be compared`,
+    );
   if (rules.closed !== undefined && typeof rules.closed !== 'function')
     refuseDeclaration(`closed of the aggregate ${name} must be a function of its state`);
   const commands = Object.keys(rules.decide).map(
@@ -140,6 +153,7 @@ export function aggregate<
     ({ definition: { schema } }) => 'shape' in schema && !(rules.id in asRecord(schema.shape)),
   );
   if (nameless) refuseDeclaration(`${nameOf(nameless)} lacks the field ${rules.id}, which names a ${name}`);
+  const queued = commands.filter(({ isLocal }) => !isLocal);
   const declared: Aggregate<Emitted<D>, C, State, keyof D & string> = {
     kind: 'aggregate',
     name,
@@ -149,10 +163,10 @@ export function aggregate<
     rules,
     commands,
     expires: rules.closed && { idField: rules.id },
-    uses: [dispatcher],
-    needs: () => ({ handles: commands, streams: storedAs }),
+    uses: queued.length > 0 ? [dispatcher] : [],
+    needs: () => ({ handles: queued, streams: storedAs }),
     warnings: () => [...doubts, ...warningsOf(contract, rules)],
-    create: (context) => engine().createAggregate(declared, context),
+    create: (context) => engine().createAggregate<State>(declared, context),
     get: (route) => readAggregateRoute(declared, route),
   };
   return declared;

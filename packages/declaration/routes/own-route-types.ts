@@ -13,8 +13,8 @@ export type AnswerSpec =
   z.ZodType | null | { body?: z.ZodType; description?: string; headers?: Record<string, string> };
 export type Answers = Record<number, AnswerSpec>;
 
-/** The status of a refusal, with texts for OpenAPI if it needs any. */
-export type RefusalSpec = number | { status: number; title?: string; help?: string };
+/** The status of a refusal, with texts for OpenAPI if it needs any. With `kept`, a repeat under the same key gets the refusal too. */
+export type RefusalSpec = number | { status: number; title?: string; help?: string; kept?: boolean };
 
 /** The schema of the body that an `AnswerSpec` describes. */
 export type BodySchemaOf<Spec> = Spec extends z.ZodType ? Spec : Spec extends { body: infer Body } ? Body : undefined;
@@ -167,7 +167,11 @@ export interface OwnRouteDefinition<
   /** Looks up what it needs, and returns the one write of the request, or nothing. It must have no effect itself. */
   write?(request: Request, context: Lookups<Used>): Write | Promise<Write>;
   /** Makes the answer to a write. It must be pure: it runs before the commit, and may run again for a repeated request. */
-  answer?(written: ResultOf<Used, Write>, request: Request): Answered;
+  answer?(
+    written: ResultOf<Used, Write>,
+    request: Request,
+    context: Pick<Lookups<Extract<Used, { kind: 'settings' }>>, 'use'>,
+  ): Answered;
   /** Answers from what it looks up. After a `write`, views and queries show that write, and `answer` counts if this fails or returns nothing. */
   read?(request: Request, context: Lookups<Used> & { written: WrittenBy<Write> }): Read | Promise<Read>;
 }

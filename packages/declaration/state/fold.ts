@@ -16,6 +16,8 @@ export interface AggregateRules {
   evolve: Record<string, (state: unknown, event: unknown) => unknown>;
   snapshots?: string;
   unique?: Unique<unknown>;
+  leavesSealed?: boolean;
+  correlatedBy?: string;
   closed?(state: unknown, world: { now: number }): boolean;
 }
 

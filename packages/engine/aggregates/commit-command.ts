@@ -39,9 +39,9 @@ export async function commitCommand(
       lineage,
       fresh: true,
     });
-    if (before) check(before);
+    if (before) check(await executor.open(before));
     if (refusal || !write || !before || !after) throw refusal ?? new Error('a command that is not refused has a write');
-    const { response, stored } = respond({ before, after, events });
+    const { response, stored } = respond({ before, after: await executor.open(after), events });
     const effects = { ...(stored && { response: stored }), ...(levels && { levels }) };
     await commitStep(context, { store: context.store, writes: [write], effects, committed });
     return response;

@@ -8,13 +8,15 @@ import { AggregateExecutor } from './executor.ts';
 import { pastStateRoute } from './past-state.ts';
 import { aggregateProblems } from './routes.ts';
 
-export function createAggregate(
+export function createAggregate<State>(
   { rules, commands }: AggregatePart,
   context: PartContext,
-): CreatedPart<RunningAggregate> {
+): CreatedPart<RunningAggregate<State>> {
   const unique = rules.unique && new UniqueValues(rules, foldOf(rules), context);
-  const value = new AggregateExecutor(rules, context, unique);
-  const start = context.use(dispatcherPart).register(commands, value);
+  const executor = new AggregateExecutor(rules, context, unique, commands);
+  const queued = commands.filter(({ isLocal }) => !isLocal);
+  const start = queued.length > 0 ? context.use(dispatcherPart).register(queued, executor) : async () => [];
+  const value = executor as RunningAggregate as RunningAggregate<State>;
   const created = { value, start, routes: [pastStateRoute(rules, context)], problems: aggregateProblems };
   if (!unique) return created;
   return { ...created, start: () => unique.start(start), recovery: { review: (review) => unique.review(review) } };

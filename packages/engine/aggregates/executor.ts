@@ -5,7 +5,7 @@ import type {
   AggregateExecution,
   RunningAggregate,
 } from '@tradewind/declaration/commands/execution.ts';
-import { asStored, checkEvents, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { asStored, checkEvents, eventTypeOf, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { BatchingQueue, type Ways } from '@tradewind/declaration/runtime/shared-commits/batching-queue.ts';
@@ -19,8 +19,9 @@ import { ValueTaken } from '@tradewind/declaration/unique/rule.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import type { StreamWrite } from '@tradewind/event-store/port.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
-import type { Named } from '@tradewind/messages/contract.ts';
+import type { CommandType, Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { scopedId, scopedText, unscopedId } from '@tradewind/messages/tenant.ts';
@@ -47,16 +48,26 @@ export class AggregateExecutor implements Executor, RunningAggregate {
   readonly #states: Aggregates<unknown, Named>;
   readonly #queue = new BatchingQueue<Delivered>();
   readonly #unique: UniqueValues | undefined;
+  readonly #local: readonly CommandType[];
+  /** Set if personal values stay sealed in the states. */
+  readonly #sealing: PartContext['personal'];
   #hasWarned = false;
   #hasMetLongStream = false;
 
-  constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues) {
+  constructor(
+    rules: AggregateRules,
+    context: PartContext,
+    unique?: UniqueValues,
+    commands: readonly CommandType[] = [],
+  ) {
+    this.#local = commands.filter(({ isLocal }) => isLocal);
+    this.#sealing = rules.leavesSealed ? context.personal : undefined;
     this.#unique = unique;
     this.#rules = rules;
     this.#context = context;
     const decoder = new Decoder(Object.values(context.contract.events));
     this.#states = new Aggregates({
-      store: context.store,
+      store: this.#sealing?.leaveSealed(context.store) ?? context.store,
       ...context.runtime,
       decider: foldOf(rules),
       decode: (envelope) => decoder.decode(envelope),
@@ -68,9 +79,13 @@ export class AggregateExecutor implements Executor, RunningAggregate {
     });
   }
 
-  load(id: string): Promise<VersionedState<unknown>> {
+  async load(id: string, { fresh } = { fresh: true }): Promise<VersionedState<unknown>> {
     const scoped = scopedText(currentTenant(), String(id));
-    return this.#states.loadOne(this.#streamOf(scoped), true);
+    return this.open(await this.#states.loadOne(this.#streamOf(scoped), fresh));
+  }
+
+  async open(loaded: VersionedState<unknown>): Promise<VersionedState<unknown>> {
+    return this.#sealing ? { ...loaded, state: await this.#sealing.openWithin(loaded.state) } : loaded;
   }
 
   async findId(field: string, value: unknown): Promise<string | undefined> {
@@ -137,10 +152,11 @@ export class AggregateExecutor implements Executor, RunningAggregate {
     const { id, before } = loaded;
     try {
       const decided = this.#rules.decide[type]?.(data, isolate(before.state), { now: runtime.clock.now() });
-      const events = checkEvents(contract, decided);
-      const copies = events.map((event) => ({ ...event, data: asStored(event.type, event.data) }));
+      const events = checkEvents(contract, decided, this.#local);
+      const stored = this.#sealing ? await this.#seal(events) : events;
+      const copies = stored.map((event) => ({ ...event, data: asStored(event.type, event.data) }));
       const after = checkFoldable(() => this.#states.evolve(before, copies));
-      const encoded = new EventWriter(this.#context, id, lineage).events(events);
+      const encoded = new EventWriter(this.#context, id, this.#correlate(lineage, data)).events(stored);
       const write = { stream: before.stream, expected: before.version, events: encoded };
       const levels = this.#unique && (await this.#unique.reserve(before, after));
       return { before, after, events, write, levels, committed: () => this.#states.cacheCommitted(before, after) };
@@ -148,6 +164,20 @@ export class AggregateExecutor implements Executor, RunningAggregate {
       if (!(refusal instanceof Refusal)) throw refusal;
       return { refusal, events: [], before, write: { stream: before.stream, expected: before.version, events: [] } };
     }
+  }
+
+  #seal(events: Named[]): Promise<Named[]> {
+    const seal = async (event: Named) => ({
+      ...event,
+      data: await this.#sealing?.seal(eventTypeOf(this.#context.contract, event), event.data),
+    });
+    return Promise.all(events.map(seal));
+  }
+
+  #correlate(lineage: Lineage, command: unknown): Lineage {
+    const { correlatedBy } = this.#rules;
+    const value = correlatedBy === undefined ? undefined : asRecord(command)[correlatedBy];
+    return typeof value === 'string' ? { ...lineage, correlationid: scopedText(lineage.tenant, value) } : lineage;
   }
 
   /** Finds what an earlier command has written to the stream that `command` is for. */

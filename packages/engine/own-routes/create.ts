@@ -18,7 +18,7 @@ const DEADLINE_MARGIN_MS = 250;
 /** Creates the route of `route(…)`. */
 export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart<undefined> {
   const described = describeOwnRoute(own, context);
-  const writes = own.write && new RouteWrites(own, context);
+  const writes = own.write && new RouteWrites(own, context, described.ownProblems ?? {});
   const answer = async (request: RouteRequest): Promise<RouteResponse> => {
     const asked = toOwnRequest(request);
     if (!writes) {

@@ -109,7 +109,8 @@ function problemsOf({ uses, write, owner, refusals = {} }: OwnRoute): ProblemKin
       const given = refusals[code];
       const title = code.charAt(0).toUpperCase() + code.slice(1).replaceAll('-', ' ');
       const known = Object.hasOwn(KNOWN, code) ? KNOWN[code] : undefined;
-      return [code, { ...REFUSED, title, ...known, ...(typeof given === 'number' ? { status: given } : given) }];
+      const { kept: _, ...texts } = typeof given === 'number' ? { status: given } : { ...given };
+      return [code, { ...REFUSED, title, ...known, ...texts }];
     }),
   );
 }

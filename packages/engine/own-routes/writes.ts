@@ -1,8 +1,10 @@
-import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import type { RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
-import type { PartContext } from '@tradewind/declaration/part.ts';
+import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { isAggregate, type Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import type { OwnRequest, OwnRoute, Written } from '@tradewind/declaration/routes/own-route-types.ts';
+import { isSettings } from '@tradewind/declaration/parts/settings.ts';
+import { keepRefusal } from '@tradewind/declaration/routes/keep-refusal.ts';
+import type { Lookups, OwnRequest, OwnRoute, Written } from '@tradewind/declaration/routes/own-route-types.ts';
 import { isOwnedBy, toLineage } from '@tradewind/declaration/routes/write-request.ts';
 import { AFTER_HEADER, decodeWrite, encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { foldOf } from '@tradewind/declaration/state/fold.ts';
@@ -46,8 +48,12 @@ export class RouteWrites {
   readonly #targets: (Aggregate | Saga)[];
   readonly #startChecks: Map<Saga, ReturnType<typeof createStartCheck>>;
   readonly #responses: IdempotentResponses;
+  /** The refusals that are stored under their request's key. */
+  readonly #kept: { codes: string[]; problems: ProblemKinds };
 
-  constructor(own: OwnRoute, context: PartContext) {
+  constructor(own: OwnRoute, context: PartContext, problems: ProblemKinds) {
+    const codes = Object.entries(own.refusals ?? {}).flatMap(([code, each]) => (asRecord(each)['kept'] ? code : []));
+    this.#kept = { codes, problems };
     this.#own = own;
     this.#context = context;
     this.#targets = own.uses.filter((each) => isAggregate(each) || isSaga(each));
@@ -66,7 +72,10 @@ export class RouteWrites {
     const response = await this.#responses.respondOnce(
       key,
       this.#context.runtime.clock.now(),
-      (keep) => this.#write({ request, asked, keep }, before),
+      (keep) =>
+        this.#write({ request, asked, keep }, before).catch((error: unknown) =>
+          keepRefusal(error, { ...this.#kept, store: this.#context.store, keep, requestId: request.requestId }),
+        ),
       ({ events, ...place }) => this.#answerAgain(place, events.length, asked),
     );
     return response.headers?.['idempotent-replay'] ? this.#toReplay(response, asked) : response;
@@ -150,7 +159,11 @@ export class RouteWrites {
   }
 
   #answer(written: Written | undefined, asked: OwnRequest): RouteResponse {
-    const response = toResponse(this.#own, this.#own.answer?.(written, asked));
+    const use = (part: Part) => {
+      if (isSettings(part) && this.#own.uses.includes(part)) return this.#context.use(part);
+      throw new TypeError(`the answer of ${this.#own.method} ${this.#own.path} can use only settings of its "uses"`);
+    };
+    const response = toResponse(this.#own, this.#own.answer?.(written, asked, { use: use as Lookups['use'] }));
     return written ? { ...response, headers: { ...response.headers, [AFTER_HEADER]: written.after } } : response;
   }
 
@@ -163,7 +176,9 @@ export class RouteWrites {
     }
     // The store keeps an absent body as null.
     const hasBody = stored.body !== null || detailsOf(this.#own.answers[stored.status] ?? null).body;
-    return hasBody ? stored : { ...stored, body: undefined };
+    if (!hasBody) return { ...stored, body: undefined };
+    // A hand-written route that had this key before may have stored values that it had sealed itself.
+    return { ...stored, body: (await this.#context.personal?.openWithin(stored.body)) ?? stored.body };
   }
 
   /** Makes the answer to an earlier write from its stream; undefined if that is gone. */

@@ -2,51 +2,7 @@
 /// <reference types="node" />
 
 declare module 'tradewind' {
-  export { z } from 'zod';
-  export { contract, type CommandType, type Contract, type DataOf, type EventType, } from 'tradewind/messages/contract.ts';
-  export { versions } from 'tradewind/messages/versions.ts';
-  export { personal } from 'tradewind/messages/personal.ts';
-  export { id, int64 } from 'tradewind/messages/id.ts';
-  export { parseExactJson } from 'tradewind/internal/messages/large-integers.ts';
-  export { money, type Money } from 'tradewind/messages/money.ts';
-  export type { Duration } from 'tradewind/messages/duration.ts';
-  export { system } from 'tradewind/declaration/system.ts';
-  export { standIn } from 'tradewind/internal/declaration/stand-in.ts';
-  export { service } from 'tradewind/declaration/service.ts';
-  export { aggregate } from 'tradewind/declaration/parts/aggregate.ts';
-  export { worker } from 'tradewind/declaration/parts/worker.ts';
-  export { saga } from 'tradewind/sagas/saga.ts';
-  export { schedule } from 'tradewind/internal/sagas/schedules/schedule.ts';
-  export { on } from 'tradewind/internal/declaration/reactions/on.ts';
-  export { ask } from 'tradewind/internal/declaration/questions/ask.ts';
-  export { answer } from 'tradewind/internal/declaration/questions/answer.ts';
-  export type { QueryOf } from 'tradewind/views/declared-view.ts';
-  export { view } from 'tradewind/views/view.ts';
-  export { tables } from 'tradewind/internal/tables/tables.ts';
-  export { projection } from 'tradewind/internal/tables/projection/projection.ts';
-  export { query } from 'tradewind/internal/tables/query/query.ts';
-  export { post } from 'tradewind/declaration/routes/post.ts';
-  export { get } from 'tradewind/declaration/routes/route.ts';
-  export { route } from 'tradewind/internal/declaration/routes/own-route.ts';
-  export { webhook } from 'tradewind/internal/declaration/webhooks/webhook.ts';
-  export { source } from 'tradewind/internal/declaration/sources/source.ts';
-  export { remote } from 'tradewind/internal/declaration/programs/remote.ts';
-  export { upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
-  export { port } from 'tradewind/declaration/parts/port.ts';
-  export { settings } from 'tradewind/declaration/parts/settings.ts';
-  export { Refusal } from 'tradewind/messages/decider.ts';
-  export { RetryAfter } from 'tradewind/internal/declaration/workers/retries.ts';
-  export { invariant } from 'tradewind/ledger/invariant.ts';
-  export { workload, type Visitor } from 'tradewind/declaration/workload.ts';
-  export { part } from 'tradewind/declaration/parts/custom.ts';
-  export { handler, type CommandContext } from 'tradewind/declaration/parts/handler.ts';
-  export { callerOf, router } from 'tradewind/declaration/express/router.ts';
-  export type { Part, PartContext, Port } from 'tradewind/declaration/part.ts';
-  export { defineRoute, type Caller } from 'tradewind/chassis/http/route.ts';
-  export { Problem } from 'tradewind/chassis/http/problem.ts';
-  export { audit, type Finding } from 'tradewind/ledger/audit.ts';
-  export { Breaches } from 'tradewind/ledger/breaches.ts';
-  export type { OwnSource } from 'tradewind/ledger/sources.ts';
+  export * from 'tradewind/internal/platform/library/declare/index.ts';
   export { embed } from 'tradewind/internal/platform/embed/embed.ts';
   export { RequestFailed } from 'tradewind/internal/chassis/http/request-failed.ts';
   export type { AppCaller, Embedded, Handle, Transaction } from 'tradewind/internal/platform/embed/types.ts';
@@ -1384,7 +1340,7 @@ declare module 'tradewind/declaration/commands/own-events.ts' {
    * @returns the events as a store gives them back: as JSON, without fields that their schemas do not know
    * @throws CodedError `message-type-unknown` · `message-invalid`
    */
-  export function checkEvents(contract: Contract, decided: Decided<Named>, sources?: readonly EventType[]): Named[];
+  export function checkEvents(contract: Contract, decided: Decided<Named>, sources?: readonly KnownMessage[]): Named[];
   /**
    * Validates the data that the user's code has made for a message, and returns it as it is stored or sent.
    * @throws as `parseMadeData` and `asStored`
@@ -1849,6 +1805,8 @@ declare module 'tradewind/declaration/part.ts' {
     recovery?: PartRecovery;
     /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
     aroundAppend?(append: EventStore['append']): EventStore['append'];
+    /** Says that `aroundAppend` calls `append` once, with all the effects that it got, so that the service can still share commits. */
+    allowsSharedCommits?: boolean;
   }
   /** The log offsets that a consumer stores in its own database, instead of relying on its consumer group's offsets. */
   export interface StoredPositions {
@@ -2049,8 +2007,15 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
      * then repeats none of its commands, and undoes its steps.
      */
     replaces?: 'handler';
+    /**
+     * Keeps personal values sealed in the state, so that no command waits for a key. `evolve` must keep each under the name of its
+     * field, and `decide` cannot read it. Routes get the state in clear.
+     */
+    leavesSealed?: boolean;
+    /** The field of a command whose value is the correlation id of its events, in the place of the sender's. */
+    correlatedBy?: IdField<C>;
   }
-  export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<RunningAggregate, Emits>, Readable<State> {
+  export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<RunningAggregate<State>, Emits>, Readable<State> {
     readonly kind: 'aggregate';
     readonly name: string;
     readonly contract: C;
@@ -3749,10 +3714,17 @@ declare module 'tradewind/internal/declaration/commands/execution.ts' {
     events: Named[];
   }
   /** What a part gets from `use(aggregate)`. */
-  export interface RunningAggregate {
+  export interface RunningAggregate<State = unknown> {
     readonly actsOutside: false;
-    /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
-    load(id: string): Promise<VersionedState<unknown>>;
+    /**
+     * Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events.
+     * With `fresh: false` the state may be stale, which an append at its version finds out.
+     */
+    load(id: string, options?: {
+      fresh: boolean;
+    }): Promise<VersionedState<State>>;
+    /** Opens the personal values in a state of an aggregate with `leavesSealed`. */
+    open(loaded: VersionedState<unknown>): Promise<VersionedState<State>>;
     /** Finds the id of the current tenant's aggregate that has a value of `unique`. */
     findId(field: string, value: unknown): Promise<string | undefined>;
     inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
@@ -3881,6 +3853,30 @@ declare module 'tradewind/internal/declaration/defaults.ts' {
     platformRole?: string;
   }): void;
   export {};
+}
+
+declare module 'tradewind/internal/declaration/parts/counter.ts' {
+  import { type DataOf, type EventType } from 'tradewind/messages/contract.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  export interface CounterDefinition {
+    name: string;
+    event: EventType;
+    help: string;
+    /** The label, and each value that it can have. */
+    label: {
+      name: string;
+      values: string[];
+    } | undefined;
+  }
+  /**
+   * Declares a counter for Prometheus, of the events of one type that its service commits.
+   * @param options `by` names a field of the event that is a `z.enum`, which becomes a label.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function counter<Event extends EventType>(name: string, event: Event, options?: {
+    help?: string;
+    by?: keyof DataOf<Event> & string;
+  }): Part<undefined, never>;
 }
 
 declare module 'tradewind/internal/declaration/programs/program.ts' {
@@ -4196,11 +4192,12 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     headers?: Record<string, string>;
   };
   export type Answers = Record<number, AnswerSpec>;
-  /** The status of a refusal, with texts for OpenAPI if it needs any. */
+  /** The status of a refusal, with texts for OpenAPI if it needs any. With `kept`, a repeat under the same key gets the refusal too. */
   export type RefusalSpec = number | {
     status: number;
     title?: string;
     help?: string;
+    kept?: boolean;
   };
   /** The schema of the body that an `AnswerSpec` describes. */
   export type BodySchemaOf<Spec> = Spec extends import('tradewind/internal/schema.ts').Schema ? Spec : Spec extends {
@@ -4350,7 +4347,9 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     /** Looks up what it needs, and returns the one write of the request, or nothing. It must have no effect itself. */
     write?(request: Request, context: Lookups<Used>): Write | Promise<Write>;
     /** Makes the answer to a write. It must be pure: it runs before the commit, and may run again for a repeated request. */
-    answer?(written: ResultOf<Used, Write>, request: Request): Answered;
+    answer?(written: ResultOf<Used, Write>, request: Request, context: Pick<Lookups<Extract<Used, {
+      kind: 'settings';
+    }>>, 'use'>): Answered;
     /** Answers from what it looks up. After a `write`, views and queries show that write, and `answer` counts if this fails or returns nothing. */
     read?(request: Request, context: Lookups<Used> & {
       written: WrittenBy<Write>;
@@ -4896,6 +4895,8 @@ declare module 'tradewind/internal/declaration/state/fold.ts' {
     evolve: Record<string, (state: unknown, event: unknown) => unknown>;
     snapshots?: string;
     unique?: Unique<unknown>;
+    leavesSealed?: boolean;
+    correlatedBy?: string;
     closed?(state: unknown, world: {
       now: number;
     }): boolean;
@@ -5217,7 +5218,7 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
   import { type AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { Named } from 'tradewind/messages/contract.ts';
+  import type { CommandType, Named } from 'tradewind/messages/contract.ts';
   import { Refusal } from 'tradewind/messages/decider.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { Delivered } from 'tradewind/internal/engine/commands/delivered.ts';
@@ -5232,8 +5233,11 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
   export class AggregateExecutor implements Executor, RunningAggregate {
     #private;
     readonly actsOutside = false;
-    constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues);
-    load(id: string): Promise<VersionedState<unknown>>;
+    constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues, commands?: readonly CommandType[]);
+    load(id: string, { fresh }?: {
+      fresh: boolean;
+    }): Promise<VersionedState<unknown>>;
+    open(loaded: VersionedState<unknown>): Promise<VersionedState<unknown>>;
     findId(field: string, value: unknown): Promise<string | undefined>;
     inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
     /** Like `inTurn`, for a command that may share its turn. Unique values are reserved against the store, so their commands share none. */
@@ -7254,6 +7258,56 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
     totals<Item, By extends string>(totals: ViewTotals<Item, By>, options?: Omit<PageOptions<NoInfer<By>>, 'deadline'>): Promise<Page<Item>>;
   }
   export {};
+}
+
+declare module 'tradewind/internal/platform/library/declare/index.ts' {
+  export { z } from 'zod';
+  export { contract, withLocalCommands, type CommandType, type Contract, type DataOf, type EventType, } from 'tradewind/messages/contract.ts';
+  export { versions } from 'tradewind/messages/versions.ts';
+  export { personal } from 'tradewind/messages/personal.ts';
+  export { id, int64 } from 'tradewind/messages/id.ts';
+  export { textLine } from 'tradewind/chassis/http/fields.ts';
+  export { parseExactJson } from 'tradewind/internal/messages/large-integers.ts';
+  export { money, type Money } from 'tradewind/messages/money.ts';
+  export type { Duration } from 'tradewind/messages/duration.ts';
+  export { system } from 'tradewind/declaration/system.ts';
+  export { standIn } from 'tradewind/internal/declaration/stand-in.ts';
+  export { service } from 'tradewind/declaration/service.ts';
+  export { aggregate } from 'tradewind/declaration/parts/aggregate.ts';
+  export { worker } from 'tradewind/declaration/parts/worker.ts';
+  export { saga } from 'tradewind/sagas/saga.ts';
+  export { schedule } from 'tradewind/internal/sagas/schedules/schedule.ts';
+  export { on } from 'tradewind/internal/declaration/reactions/on.ts';
+  export { ask } from 'tradewind/internal/declaration/questions/ask.ts';
+  export { answer } from 'tradewind/internal/declaration/questions/answer.ts';
+  export type { QueryOf } from 'tradewind/views/declared-view.ts';
+  export { view } from 'tradewind/views/view.ts';
+  export { tables } from 'tradewind/internal/tables/tables.ts';
+  export { projection } from 'tradewind/internal/tables/projection/projection.ts';
+  export { query } from 'tradewind/internal/tables/query/query.ts';
+  export { post } from 'tradewind/declaration/routes/post.ts';
+  export { get } from 'tradewind/declaration/routes/route.ts';
+  export { route } from 'tradewind/internal/declaration/routes/own-route.ts';
+  export { webhook } from 'tradewind/internal/declaration/webhooks/webhook.ts';
+  export { source } from 'tradewind/internal/declaration/sources/source.ts';
+  export { remote } from 'tradewind/internal/declaration/programs/remote.ts';
+  export { upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
+  export { counter } from 'tradewind/internal/declaration/parts/counter.ts';
+  export { port } from 'tradewind/declaration/parts/port.ts';
+  export { settings } from 'tradewind/declaration/parts/settings.ts';
+  export { Refusal } from 'tradewind/messages/decider.ts';
+  export { RetryAfter } from 'tradewind/internal/declaration/workers/retries.ts';
+  export { invariant } from 'tradewind/ledger/invariant.ts';
+  export { workload, type Visitor } from 'tradewind/declaration/workload.ts';
+  export { part } from 'tradewind/declaration/parts/custom.ts';
+  export { handler, type CommandContext } from 'tradewind/declaration/parts/handler.ts';
+  export { callerOf, router } from 'tradewind/declaration/express/router.ts';
+  export type { Part, PartContext, Port } from 'tradewind/declaration/part.ts';
+  export { defineRoute, type Caller } from 'tradewind/chassis/http/route.ts';
+  export { Problem } from 'tradewind/chassis/http/problem.ts';
+  export { audit, type Finding } from 'tradewind/ledger/audit.ts';
+  export { Breaches } from 'tradewind/ledger/breaches.ts';
+  export type { OwnSource } from 'tradewind/ledger/sources.ts';
 }
 
 declare module 'tradewind/internal/platform/simulator/given.ts' {
@@ -10692,6 +10746,8 @@ declare module 'tradewind/messages/contract.ts' {
     /** The command's queue, which is also its routing key. It applies only on the shared command exchange. */
     readonly queue: string;
     readonly routingKey?: RoutingKey | undefined;
+    /** Set for a command of `withLocalCommands`, which never travels. */
+    readonly isLocal?: true;
   }
   /** The data of a message, at its current version. */
   export type DataOf<Message extends (data: never) => Named> = ReturnType<Message>['data'];
@@ -10742,6 +10798,14 @@ declare module 'tradewind/messages/contract.ts' {
     events?: E;
     questions?: Q;
   }): ContractOf<S, C, E, Q>;
+  /**
+   * Adds commands that only the routes of the contract's own service send. They have no queue, and no other service sees them.
+   * Give the result to `aggregate`, and the contract itself to `service`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function withLocalCommands<C extends Contract, Local extends Record<string, z.ZodType>>(base: C, schemas: Local): C & Commands<C['service'], Local> & {
+    readonly commands: Commands<C['service'], Local>;
+  };
   /** Returns the service whose contract has made a command, since two services may have commands of the same name. */
   export function serviceOfCommand(command: unknown): string | undefined;
   /** A version of a message that has no upcaster from the version before it. */
@@ -11659,6 +11723,11 @@ declare module 'tradewind/privacy/personal-data.ts' {
      * Decrypts values that have the personal fields and person ids of a message, with at most one read of the key store.
      */
     open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
+    /**
+     * Decrypts the sealed values anywhere in plain objects and lists.
+     * @throws TypeError for a value that is not under the name of its field
+     */
+    openWithin<Value>(value: Value): Promise<Value>;
     /** Decrypts the sealed values of messages that are in their wire format. */
     openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
     /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
@@ -13230,8 +13299,7 @@ declare module 'tradewind/services/notifications/sender.ts' {
 }
 
 declare module 'tradewind/services/payments/provider/port.ts' {
-  import { type Money } from 'tradewind/messages/money.ts';
-  import { z } from 'zod';
+  import { z, type Money } from 'tradewind';
   /** The port to the payment provider, which moves the money and keeps its own durable records by idempotency key. */
   export interface PaymentProvider {
     /**
@@ -13343,8 +13411,9 @@ declare module 'tradewind/services/payments/provider/port.ts' {
 }
 
 declare module 'tradewind/services/payments/service.ts' {
-  import type { Port, PortDefinition } from 'tradewind/declaration/part.ts';
-  import { type DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { PortDefinition } from 'tradewind/declaration/part.ts';
+  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import { type Port } from 'tradewind';
   import type { PaymentProvider, ProviderAdapter } from 'tradewind/services/payments/provider/port.ts';
   /**
    * The port to the simulated provider. No money moves in either adapter: it keeps its records in its own database, or in

@@ -2,7 +2,11 @@ import { expect, test } from '@jest/globals';
 import { fold, Refusal } from '@tradewind/messages/decider.ts';
 import type { CustomerEvent } from '@tradewind/contracts/catalogue.ts';
 import fc from 'fast-check';
-import { availableCredit, customer, reservedCredit, type Customer, type CustomerCommand } from './customer.ts';
+import { deciderOf } from '../../../test/harness/decider-of.ts';
+import { availableCredit, customer as declared, reservedCredit, type accounts, type Customer } from './customer.ts';
+
+type CustomerCommand = ReturnType<(typeof accounts.commands)[keyof typeof accounts.commands]>;
+const customer = deciderOf(declared);
 
 const eur = (amount: number) => ({ amount, currency: 'EUR' });
 const register = (limit: number): CustomerCommand => ({

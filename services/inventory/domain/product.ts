@@ -1,6 +1,5 @@
 import type { EventOf } from '@tradewind/contracts/catalogue.ts';
-import { Refusal } from '@tradewind/messages/decider.ts';
-import type { Money } from '@tradewind/messages/money.ts';
+import { Refusal, type Money } from 'tradewind';
 
 export type ProductCommand =
   | { type: 'RegisterProduct'; data: { productId: string; name: string; price: Money } }

@@ -1,5 +1,5 @@
 import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
-import { id } from '@tradewind/messages/id.ts';
+import { id } from 'tradewind';
 
 const PREFIX = 'product:';
 

@@ -2,8 +2,8 @@ import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { keepRefusal } from '@tradewind/declaration/routes/keep-refusal.ts';
 import { toLineage } from '@tradewind/declaration/routes/write-request.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { name, textLine } from '@tradewind/chassis/http/fields.ts';
-import { defineRoute, type RouteRequest, type RouteResponse, type Route } from '@tradewind/chassis/http/route.ts';
+import { name } from '@tradewind/chassis/http/fields.ts';
+import type { RouteRequest, RouteResponse, Route } from '@tradewind/chassis/http/route.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import {
   IdempotentResponses,
@@ -15,7 +15,7 @@ import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { decodeEvent } from '@tradewind/contracts/codec.ts';
 import { MAX_STOCK_RECEIPT, productId } from '@tradewind/contracts/ids.ts';
 import { assertCorrectionsOn, requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
-import { z } from 'zod';
+import { defineRoute, textLine, z } from 'tradewind';
 import { evolveProduct } from '../domain/movements.ts';
 import type { ProductCommand } from '../domain/product.ts';
 import { catalogueChangedMessage } from '../messaging/catalogue-changed.ts';

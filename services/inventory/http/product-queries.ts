@@ -1,9 +1,8 @@
 import { cursor } from '@tradewind/chassis/http/fields.ts';
-import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import type { Route } from '@tradewind/chassis/http/route.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { productId } from '@tradewind/contracts/ids.ts';
-import { z } from 'zod';
+import { defineRoute, Problem, z } from 'tradewind';
 import { findProducts, listProducts, type KeptProduct } from '../products.ts';
 import { productCursor } from './cursor.ts';
 import { productPageSchema, productSchema, toProductBody, type ProductBody } from './views.ts';

@@ -1,6 +1,5 @@
 import { productId } from '@tradewind/contracts/ids.ts';
-import { money } from '@tradewind/messages/money.ts';
-import { z } from 'zod';
+import { money, z } from 'tradewind';
 import type { KeptProduct } from '../products.ts';
 
 const unitCount = (description: string) => z.int().min(0).meta({ description });

@@ -1,5 +1,5 @@
 import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
-import { id } from '@tradewind/messages/id.ts';
+import { id } from 'tradewind';
 import type { NotificationCursor } from '../model/port.ts';
 
 const PATTERN = /^n1\.(0|[1-9]\d{0,14})\.(order-confirmed|order-cancelled|order-refunded~\d{1,9})\.(.+)$/;

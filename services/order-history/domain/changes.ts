@@ -1,4 +1,4 @@
-import type { Money } from '@tradewind/messages/money.ts';
+import type { Money } from 'tradewind';
 import type { CancelReason, OrderLine, OrderStatus, SagaState } from './order-view.ts';
 import type { StreamKind } from './order-stream.ts';
 

@@ -1,5 +1,5 @@
 import type { EventOf } from '@tradewind/contracts/catalogue.ts';
-import type { Money } from '@tradewind/messages/money.ts';
+import type { Money } from 'tradewind';
 
 export const orderStatuses = ['placed', 'confirmed', 'cancelled'] as const;
 export type OrderStatus = (typeof orderStatuses)[number];

@@ -1,6 +1,6 @@
 import type { DomainEvent, EventName, EventOf } from '@tradewind/contracts/catalogue.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
-import type { Money } from '@tradewind/messages/money.ts';
+import type { Money } from 'tradewind';
 import { sagaSteps } from './saga-state.ts';
 
 type Summaries = { [Name in EventName]?: (data: EventOf<Name>['data']) => string };

@@ -1,5 +1,5 @@
 import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
-import { id } from '@tradewind/messages/id.ts';
+import { id } from 'tradewind';
 import type { OrderCursor } from '../read-model/port.ts';
 
 const PATTERN = /^o1\.(0|[1-9]\d{0,14})\.(.+)$/;

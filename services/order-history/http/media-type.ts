@@ -1,4 +1,4 @@
-import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { Problem } from 'tradewind';
 
 const offeredMediaTypes = ['application/json', 'text/plain'] as const;
 export type MediaType = (typeof offeredMediaTypes)[number];

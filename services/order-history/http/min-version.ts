@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import { z } from 'tradewind';
 
 const version = z.coerce
   .number()

@@ -1,5 +1,5 @@
-import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
-import { z } from 'zod';
+import type { Route } from '@tradewind/chassis/http/route.ts';
+import { defineRoute, z } from 'tradewind';
 import type { ReadModel } from '../read-model/port.ts';
 import { countsSchema, toOrderBody, orderPageSchema } from './schemas.ts';
 

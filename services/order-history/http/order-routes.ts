@@ -1,8 +1,7 @@
 import { cursor } from '@tradewind/chassis/http/fields.ts';
-import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
+import type { Route } from '@tradewind/chassis/http/route.ts';
 import { customerId, orderId } from '@tradewind/contracts/ids.ts';
-import { z } from 'zod';
+import { defineRoute, Problem, z, type Caller } from 'tradewind';
 import { hideOperators } from '../domain/actor.ts';
 import { trailAhead } from '../domain/read-ahead.ts';
 import { renderTimeline } from '../domain/timeline-text.ts';

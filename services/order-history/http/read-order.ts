@@ -1,6 +1,6 @@
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import { Problem } from '@tradewind/chassis/http/problem.ts';
-import type { Caller, RouteRequest } from '@tradewind/chassis/http/route.ts';
+import type { RouteRequest } from '@tradewind/chassis/http/route.ts';
+import { Problem, type Caller } from 'tradewind';
 import type { OrderView } from '../domain/order-view.ts';
 import { viewAhead } from '../domain/read-ahead.ts';
 import type { RecordedEvent } from '../domain/recorded-event.ts';

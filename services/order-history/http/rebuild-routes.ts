@@ -1,7 +1,7 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { rebuildRoutes, rebuildSchemaWith, toRebuildBody } from '@tradewind/views/rebuild/routes.ts';
 import type { RebuildWorker } from '@tradewind/views/rebuild/worker.ts';
-import { z } from 'zod';
+import { z } from 'tradewind';
 import type { Comparison } from '../read-model/comparison.ts';
 import type { Generations } from '../read-model/generations.ts';
 import { countsSchema } from './schemas.ts';

@@ -1,7 +1,6 @@
 import { cancelReason } from '@tradewind/contracts/saga-events.ts';
 import { customerId, orderId, productId, quantity } from '@tradewind/contracts/ids.ts';
-import { money } from '@tradewind/messages/money.ts';
-import { z } from 'zod';
+import { money, z } from 'tradewind';
 import { orderStatuses, sagaStates, type OrderView } from '../domain/order-view.ts';
 
 const instant = z.iso.datetime();

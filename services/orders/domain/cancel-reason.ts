@@ -1,6 +1,8 @@
 import { cancelReason } from '@tradewind/contracts/saga-events.ts';
 import { SAGA_LOST, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
-import type { CancelReason } from './order.ts';
+
+/** Why an order will not be fulfilled. */
+export type CancelReason = (typeof cancelReason.options)[number];
 
 /**
  * The `detail` of a cancellation that somebody other than the customer asked for. The reason is still

@@ -2,7 +2,20 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { fold, Refusal } from '@tradewind/messages/decider.ts';
 import { eventDefinitions, type OrderEvent } from '@tradewind/contracts/catalogue.ts';
-import { order, type Order, type OrderCommand } from './order.ts';
+import { orders } from '@tradewind/contracts/orders.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import { MAX_AMOUNT } from '@tradewind/messages/money.ts';
+import { deciderOf } from '../../../test/harness/decider-of.ts';
+import { conclude, order as declared, type Order } from './order.ts';
+
+type OrderCommand = Named;
+const { decide, ...folding } = deciderOf(declared);
+/** The aggregate, whose saga confirms it without a command. */
+const order = {
+  ...folding,
+  decide: (command: Named, state: Order) =>
+    (command === confirm ? conclude(state, { outcome: 'confirmed' }) : decide(command, state)) as OrderEvent[],
+};
 
 const line = (productId: string, quantity = 1, amount = 500, currency = 'EUR') => ({
   productId,
@@ -12,14 +25,14 @@ const line = (productId: string, quantity = 1, amount = 500, currency = 'EUR') =
 
 const place = (...lines: ReturnType<typeof line>[]): OrderCommand => ({
   type: 'PlaceOrder',
-  data: { orderId: 'o1', customerId: 'c1', paymentMethod: 'card-visa', lines },
+  data: { orderId: 'o1', customerId: 'c1', paymentMethod: 'card-visa', lines, largestTotal: MAX_AMOUNT },
 });
 
 const after = (...commands: OrderCommand[]): Order =>
   commands.reduce((state, command) => fold(order, order.decide(command, state), state), order.initial);
 
-const confirm: OrderCommand = { type: 'ConfirmOrder' };
-const cancel: OrderCommand = { type: 'CancelOrder', reason: 'requested-by-customer' };
+const confirm: OrderCommand = { type: 'confirm', data: {} };
+const cancel: OrderCommand = { type: 'CancelOrder', data: { orderId: 'o1' } };
 
 function codeOf(act: () => unknown): string | undefined {
   try {
@@ -52,7 +65,6 @@ test.each([
   ['product-repeated', place(line('p1'), line('p2'), line('p1'))],
   ['currency-mixed', place(line('p1'), line('p2', 1, 500, 'USD'))],
   ['order-too-large', place(line('p1', 10_000, 100_000_000_000), line('p2', 1, 1))],
-  ['order-unknown', confirm],
   ['order-unknown', cancel],
 ])('%s is refused on an absent order', (code, command) => {
   expect(codeOf(() => order.decide(command, order.initial))).toBe(code);
@@ -67,7 +79,9 @@ test('a placed order is confirmed or cancelled, once', () => {
   expect(order.decide(confirm, after(place(line('p1', 2))))).toEqual([
     { type: 'OrderConfirmed', data: { orderId: 'o1', customerId: 'c1', total: { amount: 1000, currency: 'EUR' } } },
   ]);
-  expect(order.decide({ ...cancel, detail: 'changed my mind' }, after(place(line('p1'))))).toEqual([
+  expect(
+    order.decide({ ...cancel, data: { orderId: 'o1', detail: 'changed my mind' } }, after(place(line('p1')))),
+  ).toEqual([
     {
       type: 'OrderCancelled',
       data: { orderId: 'o1', customerId: 'c1', reason: 'requested-by-customer', detail: 'changed my mind' },
@@ -79,7 +93,7 @@ test('a placed order is confirmed or cancelled, once', () => {
 
 test('a confirmed order is not cancelled, a cancelled one not confirmed, and neither is placed again', () => {
   expect(codeOf(() => order.decide(cancel, after(place(line('p1')), confirm)))).toBe('order-already-confirmed');
-  expect(codeOf(() => order.decide(confirm, after(place(line('p1')), cancel)))).toBe('order-already-cancelled');
+  expect(order.decide(confirm, after(place(line('p1')), cancel))).toEqual([]);
   for (const last of [[], [confirm], [cancel]])
     expect(codeOf(() => order.decide(place(line('p1')), after(place(line('p1')), ...last)))).toBe('order-exists');
 });
@@ -124,5 +138,9 @@ test('evolve ignores events that do not follow', () => {
   const done = after(place(line('p1')), confirm);
   const [cancelled] = order.decide(cancel, after(place(line('p1'))));
   expect(order.evolve(done, cancelled!)).toBe(done);
-  expect(order.evolve(order.initial, cancelled!)).toBe(order.initial);
+});
+
+test('the id of an order that a recovery has cancelled without its placement stays taken', () => {
+  const lost = fold(order, [orders.OrderCancelled({ orderId: 'o1', customerId: 'c1', reason: 'step-timed-out' })]);
+  expect([lost.status, codeOf(() => order.decide(place(line('p1')), lost))]).toEqual(['absent', 'order-exists']);
 });

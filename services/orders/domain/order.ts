@@ -1,80 +1,82 @@
-import { Refusal, type Decider } from '@tradewind/messages/decider.ts';
 import { describeLimit } from '@tradewind/contracts/amounts.ts';
-import type { EventOf, OrderEvent } from '@tradewind/contracts/catalogue.ts';
-import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
-
-/** Why an order will not be fulfilled. */
-export type CancelReason = EventOf<'OrderCancelled'>['data']['reason'];
-
-type NewOrderData = Omit<EventOf<'OrderPlaced'>['data'], 'total'>;
-
-export type OrderCommand =
-  | { type: 'PlaceOrder'; data: NewOrderData; largestTotal?: number }
-  | { type: 'ConfirmOrder' }
-  | { type: 'CancelOrder'; reason: CancelReason; detail?: string };
-
-interface OrderSummary {
-  orderId: string;
-  customerId: string;
-  total: Money;
-}
-
-export type Order =
-  | { status: 'absent' }
-  | (OrderSummary & { status: 'placed' })
-  | (OrderSummary & { status: 'confirmed' })
-  | (OrderSummary & { status: 'cancelled'; reason: CancelReason });
+import { orderId } from '@tradewind/contracts/ids.ts';
+import { orders } from '@tradewind/contracts/orders.ts';
+import { aggregate, Refusal, withLocalCommands, z, type DataOf } from 'tradewind';
+import { toReleasedReason, type CancelReason } from './cancel-reason.ts';
 
 export const MAX_LINES = 15;
 
-/**
- * Decides an order command.
- * @throws Refusal `order-exists` · `order-unknown` · `order-already-confirmed` · `order-already-cancelled` ·
- * `lines-out-of-range` · `product-repeated` · `currency-mixed` · `order-too-large`
- */
-function decide(command: OrderCommand, order: Order): OrderEvent[] {
-  if (command.type === 'PlaceOrder')
-    return order.status === 'absent'
-      ? [placed(command.data, command.largestTotal)]
-      : refuse('order-exists', `Order ${order.orderId} has been placed.`);
-  switch (order.status) {
-    case 'absent':
-      return refuse('order-unknown', 'There is no such order.');
-    case 'placed':
-      return [command.type === 'ConfirmOrder' ? confirmed(order) : cancelled(order, command)];
-    case 'confirmed':
-      return command.type === 'ConfirmOrder'
-        ? []
-        : refuse('order-already-confirmed', `Order ${order.orderId} is confirmed.`);
-    case 'cancelled':
-      return command.type === 'CancelOrder'
-        ? []
-        : refuse('order-already-cancelled', `Order ${order.orderId} is cancelled.`);
-  }
-}
+const placed = orders.OrderPlaced.definition.schema;
 
-function evolve(order: Order, event: OrderEvent): Order {
-  switch (event.type) {
-    case 'OrderPlaced': {
-      const { orderId, customerId, total } = event.data;
-      return order.status === 'absent' ? { status: 'placed', orderId, customerId, total } : order;
-    }
-    case 'OrderConfirmed':
-      return order.status === 'placed' ? { ...order, status: 'confirmed' } : order;
-    case 'OrderCancelled':
-      return order.status === 'placed' ? { ...order, status: 'cancelled', reason: event.data.reason } : order;
-  }
-}
+/** The contract, with the commands that only this service's routes send. */
+export const ordering = withLocalCommands(orders, {
+  PlaceOrder: placed.omit({ total: true }).extend({ largestTotal: z.int() }),
+  CancelOrder: z.object({ orderId, detail: z.string().optional() }),
+});
 
-/** The decider of an order, which is placed once, and then confirmed or cancelled, never both. */
-export const order: Decider<OrderCommand, OrderEvent, Order> = { decide, evolve, initial: { status: 'absent' } };
+type Placed = DataOf<typeof orders.OrderPlaced>;
+
+export type Order =
+  | { status: 'absent'; customerId: undefined; isTaken?: true }
+  | (Placed & { status: 'placed' | 'confirmed' })
+  | (Placed & { status: 'cancelled'; reason: CancelReason });
+
+/** An order is placed once, and then confirmed or cancelled, never both. Its saga ends it by `conclude`. */
+export const order = aggregate(ordering, 'order', {
+  id: 'orderId',
+  initial: { status: 'absent', customerId: undefined } as Order,
+
+  decide: {
+    PlaceOrder(command, state) {
+      const event = toPlaced(command);
+      return state.status === 'absent' && !state.isTaken
+        ? event
+        : refuse('order-exists', `Order ${command.orderId} has been placed.`);
+    },
+
+    CancelOrder(command, { status, customerId }) {
+      switch (status) {
+        case 'absent':
+          return refuse('order-unknown', 'There is no such order.');
+        case 'placed':
+          return orders.OrderCancelled({ ...command, customerId, reason: 'requested-by-customer' });
+        case 'confirmed':
+          return refuse('order-already-confirmed', `Order ${command.orderId} is confirmed.`);
+        case 'cancelled':
+          return [];
+      }
+    },
+  },
+
+  evolve: {
+    OrderPlaced: (state, data) => (state.status === 'absent' ? { ...data, status: 'placed' } : state),
+    OrderConfirmed: (state) => (state.status === 'placed' ? { ...state, status: 'confirmed' } : state),
+    OrderCancelled(state, { reason }) {
+      // A recovery cancels an order that a restore has lost. Its id stays taken.
+      if (state.status === 'absent') return { ...state, isTaken: true };
+      return state.status === 'placed' ? { ...state, status: 'cancelled', reason } : state;
+    },
+  },
+});
+
+/** Returns the event by which its saga's outcome ends an order; none if the order has ended before. */
+export function conclude(
+  state: Order,
+  conclusion: { outcome: 'confirmed' } | { outcome: 'cancelled'; reason: string; detail?: string },
+) {
+  if (state.status !== 'placed') return [];
+  const { orderId, customerId, total } = state;
+  return conclusion.outcome === 'confirmed'
+    ? [orders.OrderConfirmed({ orderId, customerId, total })]
+    : [orders.OrderCancelled({ orderId, customerId, ...toReleasedReason(conclusion) })];
+}
 
 /** Returns the total price of an order's lines, in minor units. */
-export function totalOf(lines: NewOrderData['lines']): number {
+export function totalOf(lines: Placed['lines']): number {
   return lines.reduce((sum, line) => sum + line.quantity * line.unitPrice.amount, 0);
 }
 
-function placed(data: NewOrderData, largestTotal = MAX_AMOUNT): OrderEvent {
+function toPlaced({ largestTotal, ...data }: DataOf<typeof ordering.PlaceOrder>) {
   const { lines } = data;
   const [first] = lines;
   if (!first || lines.length > MAX_LINES)
@@ -91,18 +93,7 @@ function placed(data: NewOrderData, largestTotal = MAX_AMOUNT): OrderEvent {
   const amount = totalOf(lines);
   if (amount > largestTotal)
     return refuse('order-too-large', `The total must be at most ${describeLimit(largestTotal, currency)}.`);
-  return { type: 'OrderPlaced', data: { ...data, total: { amount, currency } } };
-}
-
-function confirmed({ orderId, customerId, total }: OrderSummary): OrderEvent {
-  return { type: 'OrderConfirmed', data: { orderId, customerId, total } };
-}
-
-function cancelled(
-  { orderId, customerId }: OrderSummary,
-  { reason, detail }: { reason: CancelReason; detail?: string },
-): OrderEvent {
-  return { type: 'OrderCancelled', data: { orderId, customerId, reason, ...(detail !== undefined && { detail }) } };
+  return orders.OrderPlaced({ ...data, total: { amount, currency } });
 }
 
 function refuse(code: string, detail: string): never {

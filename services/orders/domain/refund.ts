@@ -1,88 +1,63 @@
-import type { EventOf, OrderEvent, RefundEvent } from '@tradewind/contracts/catalogue.ts';
-import { toRefundId } from '@tradewind/contracts/ids.ts';
+import { productId, quantity, toRefundId } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
-import { Refusal } from '@tradewind/messages/decider.ts';
+import { aggregate, Refusal, withLocalCommands, z, type DataOf } from 'tradewind';
 import { totalOf } from './order.ts';
 
-type Placed = EventOf<'OrderPlaced'>['data'];
-type Line = Placed['lines'][number];
-type Units = Omit<Line, 'unitPrice'>;
+const requested = orders.RefundRequested.definition.schema;
 
-export type Refund = EventOf<'RefundRequested'>['data'] &
-  ({ status: 'pending' | 'refunded' } | { status: 'rejected'; detail: string });
+export const units = z.strictObject({ productId, quantity });
 
-/** An order with its refunds, oldest first. */
-export interface RefundedOrder {
-  placed: Placed;
-  status: 'placed' | 'confirmed' | 'cancelled';
-  refunds: Refund[];
-}
+/** The contract, with the command that refunds units of a confirmed order. */
+export const refunding = withLocalCommands(orders, {
+  RequestRefund: requested.pick({ orderId: true, customerId: true, restock: true, reason: true, by: true }).extend({
+    /** The lines of the order. */
+    ordered: requested.shape.lines,
+    /** The units to refund. Without them, all that is left is refunded. */
+    lines: z.array(units).optional(),
+  }),
+});
 
-export interface RefundRequest extends Pick<Refund, 'restock' | 'reason' | 'by'> {
-  /** The units to refund. Without them, all that is left is refunded. */
-  lines?: Units[] | undefined;
-}
+type Requested = DataOf<typeof orders.RefundRequested>;
+type Line = Requested['lines'][number];
+type Units = z.output<typeof units>;
+type Outcome = { status: 'pending' | 'refunded' } | { status: 'rejected'; detail: string };
+export type Refund = Requested & Outcome;
 
-/** Folds the stream of an order, and then that of its refunds. */
-export function evolveRefunds(
-  order: RefundedOrder | undefined,
-  event: OrderEvent | RefundEvent,
-): RefundedOrder | undefined {
-  if (event.type === 'OrderPlaced') return { placed: event.data, status: 'placed', refunds: [] };
-  if (!order) return undefined;
-  switch (event.type) {
-    case 'OrderConfirmed':
-      return { ...order, status: 'confirmed' };
-    case 'OrderCancelled':
-      return { ...order, status: 'cancelled' };
-    case 'RefundRequested':
-      return { ...order, refunds: [...order.refunds, { ...event.data, status: 'pending' }] };
-    default:
-      return { ...order, refunds: order.refunds.map((each) => settle(each, event)) };
-  }
-}
+/** All refunds of one order, oldest first. They are one aggregate, so no two of them can claim the same units. */
+export const refunds = aggregate(refunding, 'refunds', {
+  id: 'orderId',
+  initial: { items: [] as Refund[] },
 
-function settle(refund: Refund, { type, data }: EventOf<'OrderRefunded' | 'RefundRejected'>): Refund {
-  if (refund.refundId !== data.refundId) return refund;
-  return type === 'OrderRefunded'
-    ? { ...refund, status: 'refunded' }
-    : { ...refund, status: 'rejected', detail: data.detail };
-}
+  decide: {
+    // Units are refunded at the prices that the order has paid.
+    RequestRefund({ ordered, lines: wanted, ...request }, { items }) {
+      const left = refundableLines(ordered, items);
+      const [first] = left;
+      if (!first) throw new Refusal('refund-too-large', `Nothing of order ${request.orderId} is left to refund.`);
+      const lines = wanted ? wanted.map((each) => priceLine(each, wanted, left)) : left;
+      const amount = { ...first.unitPrice, amount: totalOf(lines) };
+      const refundId = toRefundId(request.orderId, items.length + 1);
+      return orders.RefundRequested({ ...request, refundId, lines, amount });
+    },
+  },
 
-/**
- * Returns the units of a confirmed order that no refund has claimed. A pending refund keeps its claim, and a rejected
- * one has none.
- */
-export function refundableLines({ placed, status, refunds }: RefundedOrder): Line[] {
-  if (status !== 'confirmed') return [];
-  const claimed = refunds.flatMap((each) => (each.status === 'rejected' ? [] : each.lines));
-  return placed.lines
+  evolve: {
+    RefundRequested: ({ items }, refund) => ({ items: [...items, { ...refund, status: 'pending' }] }),
+    OrderRefunded: ({ items }, { refundId }) => settle(items, refundId, { status: 'refunded' }),
+    RefundRejected: ({ items }, { refundId, detail }) => settle(items, refundId, { status: 'rejected', detail }),
+  },
+});
+
+/** Returns the units that no refund has claimed. A pending refund keeps its claim, and a rejected one has none. */
+export function refundableLines(ordered: Line[], items: Refund[]): Line[] {
+  const claimed = items.flatMap((each) => (each.status === 'rejected' ? [] : each.lines));
+  return ordered
     .map((line) => ({ ...line, quantity: line.quantity - unitsOf(line.productId, claimed) }))
     .filter(({ quantity }) => quantity > 0);
 }
 
-/**
- * Refunds units at the prices that the order has paid.
- * @throws Refusal `order-not-settled` · `order-not-refundable` · `product-repeated` · `refund-too-large`
- */
-export function requestRefund(
-  { lines: wanted, ...request }: RefundRequest,
-  order: RefundedOrder,
-): EventOf<'RefundRequested'> {
-  const { orderId, customerId, total } = order.placed;
-  if (order.status === 'placed')
-    throw new Refusal('order-not-settled', `Order ${orderId} is not confirmed yet: cancel it instead.`);
-  if (order.status === 'cancelled')
-    throw new Refusal(
-      'order-not-refundable',
-      `Order ${orderId} is cancelled, so whatever it has paid goes back anyway.`,
-    );
-  const left = refundableLines(order);
-  if (left.length === 0) throw new Refusal('refund-too-large', `Nothing of order ${orderId} is left to refund.`);
-  const lines = wanted ? wanted.map((units) => priceLine(units, wanted, left)) : left;
-  const amount = { ...total, amount: totalOf(lines) };
-  const refundId = toRefundId(orderId, order.refunds.length + 1);
-  return orders.RefundRequested({ ...request, refundId, orderId, customerId, lines, amount });
+function settle(items: Refund[], refundId: string, outcome: Outcome) {
+  return { items: items.map((each) => (each.refundId === refundId ? { ...each, ...outcome } : each)) };
 }
 
 function priceLine({ productId, quantity }: Units, wanted: Units[], left: Line[]): Line {
@@ -92,18 +67,6 @@ function priceLine({ productId, quantity }: Units, wanted: Units[], left: Line[]
   if (line && quantity <= line.quantity) return { ...line, quantity };
   const all = left.map((each) => `${each.quantity} of ${each.productId}`).join(', ');
   throw new Refusal('refund-too-large', `${quantity} of ${productId} cannot be refunded. Left to refund: ${all}.`);
-}
-
-/** Ends a pending refund. @param rejection why the refund was rejected; undefined if it was paid. */
-export function concludeRefund(
-  refundId: string,
-  rejection: string | undefined,
-  order: RefundedOrder | undefined,
-): RefundEvent[] {
-  const refund = order?.refunds.find((each) => each.refundId === refundId);
-  if (refund?.status !== 'pending') return [];
-  const data = { refundId, orderId: refund.orderId, customerId: refund.customerId, amount: refund.amount };
-  return [rejection === undefined ? orders.OrderRefunded(data) : orders.RefundRejected({ ...data, detail: rejection })];
 }
 
 function unitsOf(productId: string, lines: Units[]): number {

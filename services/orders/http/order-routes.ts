@@ -1,204 +1,144 @@
-import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
-import type { Clock } from '@tradewind/chassis/clock.ts';
-import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
-import { Problem } from '@tradewind/chassis/http/problem.ts';
-import {
-  defineRoute,
-  type Caller,
-  type RouteRequest,
-  type RouteResponse,
-  type Route,
-} from '@tradewind/chassis/http/route.ts';
-import type { Random } from '@tradewind/chassis/random.ts';
-import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
-import type { StoredResponse, EventStore } from '@tradewind/event-store/port.ts';
 import { customerId, orderId, productId, quantity } from '@tradewind/contracts/ids.ts';
-import { requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
-import { z } from 'zod';
-import { MAX_LINES } from '../domain/order.ts';
-import type { LoadedOrder, Orders } from '../orders.ts';
-import { assertMayChooseId, orderIdDescriptions, type CustomerOrderIds } from './order-ids.ts';
-import type { PriceCache } from './price-cache.ts';
-import { toCause, orderHeaders, toOrderResponse, orderAcceptedSchema, type OrderLocation } from './views.ts';
+import { assertAmountAllowed, largestAmount, switches } from '@tradewind/contracts/switches.ts';
+import { money, Problem, Refusal, route, z } from 'tradewind';
+import { BY_THE_SHOP } from '../domain/cancel-reason.ts';
+import { MAX_LINES, order, ordering, type Order } from '../domain/order.ts';
+import { ordersSettings } from '../settings.ts';
+import { prices } from './prices.ts';
+import { refusalsOf } from './problems.ts';
 
-interface Parts {
-  orders: Orders;
-  prices: PriceCache;
-  store: EventStore;
-  clock: Clock;
-  random: Random;
-  customerOrderIds: CustomerOrderIds;
-  orderLocation: OrderLocation;
-  switched: Switches;
-}
+const newLine = z
+  .strictObject({
+    productId,
+    quantity,
+    unitPrice: money.optional().meta({
+      description:
+        "Default: the product's current price. Only an operator may name another price, such as that of a past order.",
+    }),
+  })
+  .meta({ id: 'NewOrderLine' });
 
-const newOrderLineSchema = (switched: Switches) =>
-  z
+const newOrder = z
+  .strictObject({
+    orderId: orderId.optional().meta({
+      description:
+        "Left out, one is made. An operator's, as of an import, may be any id. A customer's own must be a random UUID (version 4 or 7), unless the platform runs with `CUSTOMER_ORDER_IDS=any`. An id that is taken gives 409 `order-exists`.",
+    }),
+    customerId: customerId
+      .optional()
+      .meta({ description: 'The customer who orders. A customer may leave it out, and an operator must give it.' }),
+    paymentMethod: z
+      .string()
+      .regex(/^[A-Za-z0-9][A-Za-z0-9_.:-]{0,63}$/)
+      .meta({ description: 'Such as `card-visa`.' }),
+    lines: z.array(newLine).min(1).max(MAX_LINES),
+  })
+  .meta({ id: 'NewOrder' });
+
+const accepted = {
+  body: z
     .strictObject({
-      productId,
-      quantity,
-      unitPrice: requestMoney(switched).optional().meta({
-        description:
-          "Default: the product's current price. Only an operator may name another price, such as that of a past order.",
-      }),
+      orderId,
+      status: z.enum(['placed', 'confirmed', 'cancelled']),
+      version: z
+        .int()
+        .min(1)
+        .meta({ description: "Events in the order's stream: pass it as `minVersion` to read your own write." }),
+      total: money,
     })
-    .meta({ id: 'NewOrderLine' });
+    .meta({ id: 'OrderAccepted' }),
+  headers: {
+    location: 'Where the order is. A GET there shows this change at once.',
+    etag: 'Names the version of the order: send it as `If-Match` to change only that, or as `minVersion` to read it.',
+  },
+};
 
-const newOrderSchema = ({ customerOrderIds: rule, switched }: Parts) =>
-  z
-    .strictObject({
-      orderId: orderId.optional().meta({ description: orderIdDescriptions[rule] }),
-      customerId: customerId
-        .optional()
-        .meta({ description: 'The customer who orders. A customer may leave it out, and an operator must give it.' }),
-      paymentMethod: z
-        .string()
-        .regex(/^[A-Za-z0-9][A-Za-z0-9_.:-]{0,63}$/)
-        .meta({ description: 'Such as `card-visa`.' }),
-      lines: z.array(newOrderLineSchema(switched)).min(1).max(MAX_LINES),
-    })
-    .meta({ id: 'NewOrder' });
+const randomUuid = z.union([z.uuidv4(), z.uuidv7()]).optional();
 
-type NewOrder = z.infer<ReturnType<typeof newOrderSchema>>;
+export const place = route('POST', '/orders', {
+  operationId: 'placeOrder',
+  summary: 'Place an order, at the current prices.',
+  priority: 2,
+  roles: ['customer', 'operator'],
+  // All customers share one space of ids, so another customer's id gets `order-exists`.
+  shared: true,
+  key: 'required',
+  uses: [order, prices, switches, ordersSettings],
+  body: newOrder,
+  answers: { 202: { ...accepted, description: 'Placed; credit, stock and payment are being secured.' } },
+  refusals: refusalsOf(
+    'customer-missing',
+    'order-product-unknown',
+    'product-repeated',
+    'currency-mixed',
+    'order-too-large',
+    'order-exists',
+  ),
+  async write(request, { use, newId }) {
+    const { body, caller } = request;
+    const named = Object.fromEntries(body.lines.map((line, at) => [`/body/lines/${at}/unitPrice`, line.unitPrice]));
+    assertAmountAllowed(use(switches), named);
+    const isCustomer = caller.roles.includes('customer');
+    if (isCustomer) checkCustomersOrder(body, caller.id, use(ordersSettings).CUSTOMER_ORDER_IDS);
+    const customerId = isCustomer ? caller.id : body.customerId;
+    if (customerId === undefined) throw new Refusal('customer-missing', 'Say in `customerId` for which customer.');
+    const current = await use(prices).find(
+      body.lines.map((line) => line.productId),
+      request,
+    );
+    const lines = body.lines.flatMap(({ productId, quantity, unitPrice = current.get(productId) }) =>
+      unitPrice ? { productId, quantity, unitPrice } : [],
+    );
+    const largestTotal = largestAmount(use(switches));
+    return ordering.PlaceOrder({ ...body, orderId: body.orderId ?? newId(), customerId, lines, largestTotal });
+  },
+  answer: (written, _, { use }) => ({ status: 202, ...show(written, use(ordersSettings).ORDER_LOCATION) }),
+});
 
-export function orderRoutes(parts: Parts): Route[] {
-  const answers = new IdempotentResponses(parts.store);
-  return [place(parts, answers), cancel(parts, answers)];
+export const cancel = route('POST', '/orders/{orderId}/cancel', {
+  operationId: 'cancelOrder',
+  summary: 'Cancel an order before it is confirmed.',
+  priority: 2,
+  roles: ['customer', 'operator'],
+  owner: 'customerId',
+  key: 'required',
+  uses: [order, ordersSettings],
+  params: z.strictObject({ orderId }),
+  answers: {
+    200: { ...accepted, description: 'It was cancelled before.' },
+    202: { ...accepted, description: 'Cancelled; what was secured for it is being given back.' },
+  },
+  refusals: refusalsOf('order-unknown', 'order-already-confirmed'),
+  async write({ params, caller }, { use }) {
+    if (!caller.roles.includes('customer')) return ordering.CancelOrder({ ...params, detail: BY_THE_SHOP });
+    if (!(await use(order).load(params.orderId))) throw new Refusal('order-unknown', 'There is no such order.');
+    return ordering.CancelOrder(params);
+  },
+  answer: (written, _, { use }) => ({
+    status: written.events.length > 0 ? 202 : 200,
+    ...show(written, use(ordersSettings).ORDER_LOCATION),
+  }),
+});
+
+/** Customers order for themselves, at the current prices, and under ids that nobody else can guess. */
+function checkCustomersOrder(body: z.output<typeof newOrder>, own: string | undefined, ids: 'uuid' | 'any'): void {
+  if ((body.customerId ?? own) !== own) throw new Problem('forbidden', 'A customer may order for themselves only.');
+  const priced = body.lines.findIndex(({ unitPrice }) => unitPrice !== undefined);
+  if (priced !== -1) refuseField(`/body/lines/${priced}/unitPrice`, 'Only an operator may name a price; leave it out.');
+  if (ids === 'uuid' && !randomUuid.safeParse(body.orderId).success)
+    refuseField(
+      '/body/orderId',
+      "A customer's own order id must be a random UUID (version 4 or 7); leave it out, and one is made. The platform's operator can allow other ids with CUSTOMER_ORDER_IDS=any.",
+    );
 }
 
-function place(parts: Parts, answers: IdempotentResponses): Route {
-  return defineRoute({
-    method: 'POST',
-    path: '/orders',
-    operationId: 'placeOrder',
-    priority: 2,
-    summary: 'Place an order, at the current prices.',
-    tag: 'Orders',
-    audience: 'public',
-    roles: ['customer', 'operator'],
-    idempotent: true,
-    body: newOrderSchema(parts),
-    responses: {
-      202: {
-        description: 'Placed; credit, stock and payment are being secured.',
-        schema: orderAcceptedSchema,
-        headers: orderHeaders,
-      },
-    },
-    problems: [
-      'customer-missing',
-      'order-product-unknown',
-      'product-repeated',
-      'currency-mixed',
-      'order-too-large',
-      'order-exists',
-    ],
-    handle: (request) => {
-      const customer = resolveCustomerId(request.caller, request.body);
-      assertMayPrice(request.caller, request.body);
-      return answers.respondOnce(
-        requireIdempotencyKey(request),
-        parts.clock.now(),
-        (keep) => placeOrder(parts, request, customer, keep),
-        remakeResponse(parts),
-      );
-    },
-  });
+function refuseField(pointer: string, detail: string): never {
+  throw new Problem('request-invalid', 'The request does not fit the schema.', { errors: [{ pointer, detail }] });
 }
 
-async function placeOrder(
-  { orders, prices, random, customerOrderIds, orderLocation }: Parts,
-  request: RouteRequest<unknown, unknown, NewOrder>,
-  customerId: string,
-  keep: (response: RouteResponse) => StoredResponse,
-): Promise<RouteResponse> {
-  const { body } = request;
-  assertMayChooseId(customerOrderIds, request.caller, body.orderId);
-  const orderId = body.orderId ?? random.id();
-  const priced = await prices.find(
-    body.lines.map((line) => line.productId),
-    request,
-  );
-  const lines = body.lines.flatMap((line) => {
-    const unitPrice = line.unitPrice ?? priced.get(line.productId);
-    return unitPrice ? [{ ...line, unitPrice }] : [];
-  });
-  const answer = (after: LoadedOrder) => toOrderResponse(202, orderId, after, orderLocation);
-  const after = await orders.place(
-    { orderId, customerId, paymentMethod: body.paymentMethod, lines },
-    toCause(request),
-    (made) => keep(answer(made)),
-  );
-  return answer(after);
-}
-
-/** Rebuilds the response to a placement or a cancellation for a recovery, from the order as that request left it. */
-function remakeResponse({ orders, orderLocation }: Parts): RemakeResponse {
-  return async ({ events: [{ partitionkey: orderId }], version }) =>
-    toOrderResponse(202, orderId, await orders.loadAt(orderId, version), orderLocation);
-}
-
-function cancel(parts: Parts, answers: IdempotentResponses): Route {
-  const { orders, clock, orderLocation } = parts;
-  return defineRoute({
-    method: 'POST',
-    path: '/orders/{orderId}/cancel',
-    operationId: 'cancelOrder',
-    priority: 2,
-    summary: 'Cancel an order before it is confirmed.',
-    tag: 'Orders',
-    audience: 'public',
-    roles: ['customer', 'operator'],
-    idempotent: true,
-    conditional: true,
-    params: z.strictObject({ orderId }),
-    responses: {
-      200: { description: 'It was cancelled before.', schema: orderAcceptedSchema, headers: orderHeaders },
-      202: {
-        description: 'Cancelled; what was secured for it is being given back.',
-        schema: orderAcceptedSchema,
-        headers: orderHeaders,
-      },
-    },
-    problems: ['order-unknown', 'order-already-confirmed'],
-    async handle(request) {
-      const {
-        params: { orderId },
-        caller,
-        checkVersion,
-      } = request;
-      const owner = caller.role === 'customer' ? caller.customerId : undefined;
-      const work = async (keep: (response: RouteResponse) => StoredResponse) => {
-        const answer = (after: LoadedOrder, changed: boolean) =>
-          toOrderResponse(changed ? 202 : 200, orderId, after, orderLocation);
-        const { after, changed } = await orders.cancel(
-          orderId,
-          { owner, checkVersion },
-          toCause(request),
-          (after, changed) => keep(answer(after, changed)),
-        );
-        return answer(after, changed);
-      };
-      return answers.respondOnce(requireIdempotencyKey(request), clock.now(), work, remakeResponse(parts));
-    },
-  });
-}
-
-/** Returns the order's customer. Customers order for themselves, and an operator names the customer. */
-function resolveCustomerId(caller: Caller, { customerId }: NewOrder): string {
-  if (caller.role === 'customer') {
-    if (customerId !== undefined && customerId !== caller.customerId)
-      throw new Problem('forbidden', 'A customer may order for themselves only.');
-    return caller.customerId;
-  }
-  if (customerId === undefined) throw new Problem('customer-missing', 'Say in `customerId` for which customer.');
-  return customerId;
-}
-
-function assertMayPrice({ role }: Caller, { lines }: NewOrder): void {
-  const priced = lines.findIndex(({ unitPrice }) => unitPrice !== undefined);
-  if (role === 'customer' && priced !== -1)
-    throw requestInvalid([
-      { pointer: `/body/lines/${priced}/unitPrice`, detail: 'Only an operator may name a price; leave it out.' },
-    ]);
+/** Makes the answer to a change of an order, with the `Location` at which to read it. */
+function show({ id, version, state }: { id: string; version: number; state: Order }, form: 'plain' | 'versioned') {
+  if (state.status === 'absent') throw new Error(`order ${id} is absent after its change`);
+  const location = form === 'versioned' ? `/orders/${id}?minVersion=${version}` : `/orders/${id}`;
+  return { version, headers: { location }, body: { orderId: id, status: state.status, version, total: state.total } };
 }

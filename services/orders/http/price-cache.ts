@@ -1,10 +1,8 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpClient, HttpResponse } from '@tradewind/chassis/http/client.ts';
-import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { productId } from '@tradewind/contracts/ids.ts';
-import { money, type Money } from '@tradewind/messages/money.ts';
-import { z } from 'zod';
+import { money, Problem, z, type Money } from 'tradewind';
 
 interface PriceCacheSettings {
   /** How long a cached price is used. */
@@ -15,7 +13,7 @@ interface PriceCacheSettings {
 
 interface PriceRequestContext {
   deadline: number;
-  traceparent?: string;
+  traceparent?: string | undefined;
 }
 
 const MAX_CACHED_PRICES = 10_000;

@@ -1,6 +1,5 @@
-import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
-
-export const problems: ProblemKinds = {
+/** The status and the texts of each refusal. */
+export const problems = {
   'order-unknown': {
     status: 404,
     title: 'No such order',
@@ -72,3 +71,8 @@ export const problems: ProblemKinds = {
     help: 'Only a saga whose compensation failed permanently can be resumed; GET /sagas lists them.',
   },
 };
+
+/** Picks the `refusals` of one route. */
+export function refusalsOf(...codes: (keyof typeof problems)[]) {
+  return Object.fromEntries(codes.map((code) => [code, problems[code]]));
+}

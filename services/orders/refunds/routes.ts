@@ -1,37 +1,22 @@
-import { formatCaller } from '@tradewind/chassis/http/caller.ts';
-import { textLine } from '@tradewind/chassis/http/fields.ts';
-import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
-import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { defineRoute, type Route, type RouteResponse } from '@tradewind/chassis/http/route.ts';
-import { decodeEvent } from '@tradewind/contracts/codec.ts';
-import { orderId, productId, quantity } from '@tradewind/contracts/ids.ts';
+import { orderId } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { STAFF } from '@tradewind/contracts/staff.ts';
 import { assertCorrectionsOn, switches, switchProblems } from '@tradewind/contracts/switches.ts';
-import type { PartContext } from '@tradewind/declaration/part.ts';
-import { part } from '@tradewind/declaration/parts/custom.ts';
-import { keepRefusal } from '@tradewind/declaration/routes/keep-refusal.ts';
-import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
-import type { StoredResponse } from '@tradewind/event-store/port.ts';
-import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
-import { Refusal } from '@tradewind/messages/decider.ts';
-import { money } from '@tradewind/messages/money.ts';
-import { z } from 'zod';
-import { MAX_LINES } from '../domain/order.ts';
-import { refundableLines, requestRefund } from '../domain/refund.ts';
-import { problems } from '../http/problems.ts';
-import { toCause } from '../http/views.ts';
-import { MessageFactory } from '../messaging/message-factory.ts';
+import { money, part, Refusal, route, textLine, z } from 'tradewind';
+import { MAX_LINES, order, type Order } from '../domain/order.ts';
+import { refundableLines, refunding, refunds, units } from '../domain/refund.ts';
+import { problems, refusalsOf } from '../http/problems.ts';
 import { orderSaga } from '../saga/saga.ts';
-import { loadRefunds } from './load.ts';
 
 /** How long a refund waits for the last steps of an order that was confirmed a moment ago. */
 const SETTLING = { polls: 20, everyMs: 100 };
 
+const params = z.strictObject({ orderId });
+
 const newRefundSchema = z
   .strictObject({
     lines: z
-      .array(z.strictObject({ productId, quantity }))
+      .array(units)
       .min(1)
       .max(MAX_LINES)
       .optional()
@@ -60,118 +45,81 @@ const refundsSchema = z
   })
   .meta({ id: 'OrderRefunds' });
 
-const common = {
-  path: '/orders/{orderId}/refunds',
-  tag: 'Orders',
-  audience: 'public',
-  params: z.strictObject({ orderId }),
-} as const;
-
-export const refundRoutes = part({
-  uses: [switches, orderSaga],
-  create: (context) => ({ routes: [refund(context), list(context)], problems: switchProblems }),
+/** Waits until an order's own saga has used the credit and sold the stock, since a refund can return them only then. */
+const settling = part({
+  uses: [orderSaga],
+  create: ({ use, runtime }) => ({
+    async value(id: string) {
+      for (let poll = 0; (await use(orderSaga).load(id)).status !== 'ended'; poll += 1) {
+        if (poll === SETTLING.polls)
+          throw new Refusal(
+            'order-not-settled',
+            `The saga of order ${id} has not ended yet: ask again later, with a new key.`,
+          );
+        await runtime.clock.sleep(SETTLING.everyMs);
+      }
+    },
+  }),
 });
 
-function refund(context: PartContext): Route {
-  const { store, runtime, use } = context;
-  const answers = new IdempotentResponses(store);
-  return defineRoute({
-    ...common,
-    method: 'POST',
-    operationId: 'refundOrder',
-    summary: 'Refund a confirmed order, wholly or some units. Needs `CORRECTIONS=true`.',
-    roles: ['operator'],
-    idempotent: true,
-    body: newRefundSchema.optional(),
-    responses: { 202: { description: 'Accepted; the provider is being asked to pay it.', schema: refundSchema } },
-    problems: [
-      'order-unknown',
-      'order-not-settled',
-      'order-not-refundable',
-      'product-repeated',
-      'refund-too-large',
-      'corrections-off',
-    ],
-    handle(request) {
-      const { orderId } = request.params;
-      const wanted = {
-        ...request.body,
-        restock: request.body?.restock ?? true,
-        by: formatCaller(request.caller),
-      };
-      const work = async (keep: (response: RouteResponse) => StoredResponse) => {
-        assertCorrectionsOn(use(switches), 'A refund');
-        const response = await retryOnConflict(runtime, async () => {
-          const { order, ...place } = await loadRefunds(store, orderId);
-          if (!order) throw unknown(orderId);
-          const event = requestRefund(wanted, order);
-          await waitUntilSettled(context, orderId);
-          const accepted = toAccepted(event);
-          const events = new MessageFactory(runtime, orderId, toCause(request)).events([event]);
-          await store.append([{ ...place, events }], { response: keep(accepted) });
-          return accepted;
-        }).catch((error: unknown) =>
-          keepRefusal(error, {
-            store,
-            keep,
-            problems,
-            requestId: request.requestId,
-            codes: ['order-not-settled', 'refund-too-large'],
-          }),
-        );
-        if (response === 'already-handled') throw new Error('a request has no inbox row');
-        return response;
-      };
-      return answers.respondOnce(requireIdempotencyKey(request), runtime.clock.now(), work, ({ events: [event] }) =>
-        toAccepted(decodeEvent<'RefundRequested'>(event)),
-      );
-    },
-  });
-}
-
-function toAccepted({ data }: { data: object }): RouteResponse {
-  return { status: 202, body: { ...data, status: 'pending' } };
-}
-
-/**
- * Waits until the order's own saga has used the credit and sold the stock, since a refund can return them only then.
- * @throws Refusal `order-not-settled`
- */
-async function waitUntilSettled({ use, runtime }: PartContext, orderId: string): Promise<void> {
-  for (let poll = 0; (await use(orderSaga).load(orderId)).status !== 'ended'; poll += 1) {
-    if (poll === SETTLING.polls)
+export const refund = route('POST', '/orders/{orderId}/refunds', {
+  operationId: 'refundOrder',
+  summary: 'Refund a confirmed order, wholly or some units. Needs `CORRECTIONS=true`.',
+  key: 'required',
+  uses: [order, refunds, settling, switches],
+  params,
+  body: newRefundSchema.optional(),
+  answers: { 202: { description: 'Accepted; the provider is being asked to pay it.', body: refundSchema } },
+  refusals: {
+    ...refusalsOf('order-unknown', 'order-not-refundable', 'product-repeated'),
+    ...switchProblems,
+    // These two depend on the moment. A stalled attempt under the same key must not pay after its client was refused.
+    'order-not-settled': { ...problems['order-not-settled'], kept: true },
+    'refund-too-large': { ...problems['refund-too-large'], kept: true },
+  },
+  async write({ params: { orderId }, body = {}, caller }, { use }) {
+    assertCorrectionsOn(use(switches), 'A refund');
+    const { status, customerId, lines: ordered } = checkKnown(orderId, await use(order).load(orderId));
+    if (status === 'placed')
+      throw new Refusal('order-not-settled', `Order ${orderId} is not confirmed yet: cancel it instead.`);
+    if (status === 'cancelled')
       throw new Refusal(
-        'order-not-settled',
-        `The saga of order ${orderId} has not ended yet: ask again later, with a new key.`,
+        'order-not-refundable',
+        `Order ${orderId} is cancelled, so whatever it has paid goes back anyway.`,
       );
-    await runtime.clock.sleep(SETTLING.everyMs);
-  }
-}
+    await use(settling)(orderId);
+    const by = `${caller.roles[0]}:${caller.id}`;
+    return refunding.RequestRefund({ ...body, restock: body.restock ?? true, orderId, customerId, ordered, by });
+  },
+  answer({ state: { items } }) {
+    const [added] = items.slice(-1);
+    if (!added) throw new Error('a refund is missing after its request');
+    return { status: 202, body: added };
+  },
+});
 
-function list({ store }: PartContext): Route {
-  return defineRoute({
-    ...common,
-    method: 'GET',
-    operationId: 'listRefunds',
-    summary: 'The refunds of an order, and what is left to refund.',
-    roles: ['customer', 'operator'],
-    responses: { 200: { description: 'All of them.', schema: refundsSchema } },
-    problems: ['order-unknown'],
-    async handle({ params: { orderId }, caller }) {
-      const { order } = await loadRefunds(store, orderId);
-      if (!order || (caller.role === 'customer' && caller.customerId !== order.placed.customerId))
-        throw unknown(orderId);
-      const amount = order.refunds.reduce(
-        (sum, each) => (each.status === 'refunded' ? sum + each.amount.amount : sum),
-        0,
-      );
-      const refunded = { ...order.placed.total, amount };
-      const items = caller.role === 'customer' ? order.refunds.map((each) => ({ ...each, by: STAFF })) : order.refunds;
-      return { status: 200, body: { orderId, items, refunded, refundable: refundableLines(order) } };
-    },
-  });
-}
+export const listRefunds = route('GET', '/orders/{orderId}/refunds', {
+  operationId: 'listRefunds',
+  summary: 'The refunds of an order, and what is left to refund.',
+  roles: ['customer', 'operator'],
+  owner: 'customerId',
+  // The route reads the refunds only of an order that the caller may see.
+  shared: [refunds],
+  uses: [order, refunds],
+  params,
+  answers: { 200: { description: 'All of them.', body: refundsSchema } },
+  refusals: refusalsOf('order-unknown'),
+  async read({ params: { orderId }, caller }, { use }) {
+    const { status, lines, total } = checkKnown(orderId, await use(order).load(orderId));
+    const all = (await use(refunds).load(orderId))?.state.items ?? [];
+    const amount = all.reduce((sum, each) => (each.status === 'refunded' ? sum + each.amount.amount : sum), 0);
+    const items = caller.roles.includes('customer') ? all.map((each) => ({ ...each, by: STAFF })) : all;
+    const refundable = status === 'confirmed' ? refundableLines(lines, all) : [];
+    return { status: 200, body: { orderId, items, refunded: { ...total, amount }, refundable } };
+  },
+});
 
-function unknown(orderId: string): Problem {
-  return new Problem('order-unknown', `There is no order ${orderId}.`);
+function checkKnown(id: string, found: { state: Order } | undefined) {
+  if (!found || found.state.status === 'absent') throw new Refusal('order-unknown', `There is no order ${id}.`);
+  return found.state;
 }

@@ -1,9 +1,10 @@
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { compensationStep, everyStep } from '@tradewind/contracts/saga-events.ts';
-import type { DataOf, EventIn } from '@tradewind/messages/contract.ts';
+import type { EventIn } from '@tradewind/messages/contract.ts';
 import type { SagaFormat } from '@tradewind/sagas/definition.ts';
 import { engine, firstInput, type Plan, type SagaEvent } from '@tradewind/sagas/domain/events.ts';
+import type { DataOf } from 'tradewind';
 import { toReleasedReason } from '../domain/cancel-reason.ts';
 
 type Terms = DataOf<typeof orders.SagaStarted>;

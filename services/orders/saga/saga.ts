@@ -2,8 +2,7 @@ import { customers } from '@tradewind/contracts/customers.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { payments } from '@tradewind/contracts/payments.ts';
-import type { DataOf } from '@tradewind/messages/contract.ts';
-import { saga } from '@tradewind/sagas/saga.ts';
+import { saga, type DataOf } from 'tradewind';
 import { releasedFormat } from './released-format.ts';
 import { orderAsSubject } from './subject.ts';
 

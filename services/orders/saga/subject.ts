@@ -1,42 +1,60 @@
-import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
-import { notifications } from '@tradewind/contracts/notifications.ts';
-import { part } from '@tradewind/declaration/parts/custom.ts';
+import { splitRefundId } from '@tradewind/contracts/ids.ts';
+import { orders } from '@tradewind/contracts/orders.ts';
+import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
 import type { LoadedSubject, SagaSubject } from '@tradewind/sagas/definition.ts';
+import { part, type PartContext } from 'tradewind';
 import { toReleasedReason } from '../domain/cancel-reason.ts';
-import { order, type Order, type OrderCommand } from '../domain/order.ts';
-import { MessageFactory } from '../messaging/message-factory.ts';
-import { allOrders, type LoadedOrder } from '../orders.ts';
+import { conclude, order, type Order } from '../domain/order.ts';
+import { refunds } from '../domain/refund.ts';
 
-/** Confirms or cancels an order in the commit that decides its saga, and notifies its customer. */
+type Conclusion = Parameters<LoadedSubject['conclude']>[0];
+
+/** Confirms or cancels an order in the commit that decides its saga. */
 export const orderAsSubject = part<SagaSubject>({
-  uses: [allOrders],
-  sends: [notifications.NotifyCustomer],
-  create({ use, runtime }) {
-    const orders = use(allOrders);
-    const load = async (orderId: string, fresh: boolean): Promise<LoadedSubject> => {
-      const loaded = await orders.load(orderId, fresh);
-      return {
-        cancelledFor: cancelledFor(loaded.state),
-        conclude(conclusion, cause, lostTerms) {
-          const command: OrderCommand =
-            conclusion.outcome === 'confirmed'
-              ? { type: 'ConfirmOrder' }
-              : { type: 'CancelOrder', ...toReleasedReason(conclusion) };
-          const events =
-            loaded.state.status === 'placed'
-              ? order.decide(command, loaded.state)
-              : cancelLost(loaded, command, lostTerms);
-          const messages = new MessageFactory(runtime, orderId, cause);
-          return {
-            write: { stream: loaded.stream, expected: loaded.version, events: messages.events(events) },
-            tasks: messages.notifications(events),
-            committed: () => orders.cacheAppended(loaded, events),
-          };
-        },
-      };
-    };
-    return { value: { load } };
-  },
+  uses: [order],
+  create: (context) => ({
+    value: {
+      async load(orderId, fresh) {
+        const cached = await context.use(order).load(orderId, { fresh });
+        const loaded = cached.version === 0 && !fresh ? await context.use(order).load(orderId) : cached;
+        return {
+          cancelledFor: cancelledFor(loaded.state),
+          conclude(conclusion, lineage, lostTerms) {
+            const events =
+              loaded.version === 0 ? cancelLost(conclusion, lostTerms) : conclude(loaded.state, conclusion);
+            return toCommit(context, { ...loaded, orderId }, events, lineage);
+          },
+        };
+      },
+    },
+  }),
+});
+
+/** Ends a pending refund in the commit that decides its saga. */
+export const refundAsSubject = part<SagaSubject>({
+  uses: [refunds],
+  create: (context) => ({
+    value: {
+      async load(refundId) {
+        const { orderId } = splitRefundId(refundId);
+        const loaded = await context.use(refunds).load(orderId);
+        const pending = loaded.state.items.filter((each) => each.refundId === refundId && each.status === 'pending');
+        return {
+          conclude(conclusion, lineage) {
+            const events = pending.map(({ customerId, amount }) => {
+              const data = { refundId, orderId, customerId, amount };
+              return conclusion.outcome === 'confirmed'
+                ? orders.OrderRefunded(data)
+                : orders.RefundRejected({ ...data, detail: conclusion.detail ?? conclusion.reason });
+            });
+            return toCommit(context, { ...loaded, orderId }, events, lineage);
+          },
+        };
+      },
+    },
+  }),
 });
 
 /**
@@ -52,9 +70,18 @@ function cancelledFor(state: Order): string | undefined {
  * Cancels an order that a restore has lost together with its saga. The customer may have had a 202, and so is notified.
  * The event also prevents a new order with the same id, whose saga would already have ended.
  */
-function cancelLost({ version }: LoadedOrder, command: OrderCommand, lostTerms: unknown): OrderEvent[] {
+function cancelLost(conclusion: Conclusion, lostTerms: unknown): Named[] {
   const { orderId, customerId } = (lostTerms ?? {}) as { orderId?: string; customerId?: string };
-  if (version > 0 || command.type !== 'CancelOrder' || !orderId || !customerId) return [];
-  const { reason, detail } = command;
-  return [{ type: 'OrderCancelled', data: { orderId, customerId, reason, ...(detail !== undefined && { detail }) } }];
+  if (conclusion.outcome === 'confirmed' || !orderId || !customerId) return [];
+  return [orders.OrderCancelled({ orderId, customerId, ...toReleasedReason(conclusion) })];
+}
+
+function toCommit(
+  context: PartContext,
+  { orderId, stream, version }: { orderId: string; stream: string; version: number },
+  events: Named[],
+  lineage: Lineage,
+) {
+  const writer = new EventWriter(context, orderId, { ...lineage, correlationid: orderId });
+  return { write: { stream, expected: version, events: writer.events(events) }, tasks: [], committed: () => undefined };
 }

@@ -1,7 +1,7 @@
 import type { Decider } from '@tradewind/messages/decider.ts';
 import type { CommandOf, EventOf, PaymentEvent } from '@tradewind/contracts/catalogue.ts';
 import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
-import type { Money } from '@tradewind/messages/money.ts';
+import type { Money } from 'tradewind';
 
 /** The provider's answer to a charge. `closed`: a refund came first, so this key is never charged. */
 export type ChargeResult = { status: 'taken'; reference: string } | { status: 'declined' } | { status: 'closed' };

@@ -1,8 +1,6 @@
-import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import type { Route } from '@tradewind/chassis/http/route.ts';
 import { orderId } from '@tradewind/contracts/ids.ts';
-import { money } from '@tradewind/messages/money.ts';
-import { z } from 'zod';
+import { defineRoute, money, Problem, z } from 'tradewind';
 import { PROVIDER, type LoadedPayment, type Payments } from '../payments.ts';
 import { callbackSchema, type ProviderAdapter } from '../provider/port.ts';
 

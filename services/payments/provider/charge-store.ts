@@ -1,4 +1,4 @@
-import type { Money } from '@tradewind/messages/money.ts';
+import type { Money } from 'tradewind';
 import type { PartRefundOutcome } from './port.ts';
 
 /** The simulated provider's own durable records, by idempotency key. The ledger reads them. */

@@ -1,8 +1,6 @@
-import { textLine } from '@tradewind/chassis/http/fields.ts';
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
 import { orderId } from '@tradewind/contracts/ids.ts';
-import { money, type Money } from '@tradewind/messages/money.ts';
-import { z } from 'zod';
+import { money, textLine, z, type Money } from 'tradewind';
 
 /** The port to the payment provider, which moves the money and keeps its own durable records by idempotency key. */
 export interface PaymentProvider {

@@ -1,4 +1,4 @@
-import type { Money } from '@tradewind/messages/money.ts';
+import type { Money } from 'tradewind';
 import {
   orderStatuses,
   sagaStates,

@@ -1,6 +1,7 @@
-import { availableCredit as creditOf, customer } from '@tradewind/customers/domain/customer.ts';
+import { availableCredit as creditOf, customer, type Customer } from '@tradewind/customers/domain/customer.ts';
+import { foldOf } from '@tradewind/declaration/state/fold.ts';
 import { decodeEvent } from '@tradewind/contracts/codec.ts';
-import type { EventOf } from '@tradewind/contracts/catalogue.ts';
+import type { CustomerEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { evolveProduct, movementsOf } from '@tradewind/inventory/domain/movements.ts';
 import { availableUnits as stockOf, type Product, type ProductEvent } from '@tradewind/inventory/domain/product.ts';
@@ -20,10 +21,12 @@ export function* checkRejections(simulation: Simulation): Iterable<Breach> {
 }
 
 function* checkCreditRejections({ durable }: Simulation): Iterable<Breach> {
+  const { initial, evolve } = foldOf(customer.rules);
   for (const [subject, events] of durable.of('customers').store.streams) {
-    let state = customer.initial;
+    if (!subject.startsWith(streamName.customer(''))) continue;
+    let state = initial as Customer;
     for (const envelope of events) {
-      const event = decodeEvent<Parameters<typeof customer.evolve>[1]['type']>(envelope);
+      const event = decodeEvent<CustomerEvent['type']>(envelope);
       if (
         event.type === 'CreditRejected' &&
         event.data.reason === 'credit-insufficient' &&
@@ -35,7 +38,7 @@ function* checkCreditRejections({ durable }: Simulation): Iterable<Breach> {
           subject: event.data.orderId,
           detail: `${subject} had ${creditOf(state)} left, and ${event.data.amount.amount} was asked for`,
         };
-      state = customer.evolve(state, event);
+      state = evolve(state, event) as Customer;
     }
   }
 }
