@@ -28,6 +28,7 @@ export const register = route('POST', '/customers', {
   operationId: 'registerCustomer',
   summary: 'Register a customer with a credit limit.',
   key: 'required',
+  conditional: false,
   uses: [customer, switches],
   body: z
     .strictObject({
@@ -76,6 +77,7 @@ export const get = route('GET', '/customers/{customerId}', {
 export const changeLimit = route('PUT', '/customers/{customerId}/credit-limit', {
   operationId: 'changeCreditLimit',
   summary: 'Set the credit limit; never below what is reserved and used.',
+  key: 'none',
   uses: [customer, switches],
   params,
   body: z.strictObject({ creditLimit: money }).meta({ id: 'CreditLimitChange' }),

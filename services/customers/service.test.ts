@@ -261,3 +261,20 @@ test.each([
   });
   expect(await platform.ports.store.listStreams('', '', 10)).toEqual([]);
 });
+
+test('a key or a precondition that the first releases ignored is still ignored', async () => {
+  const body = { customerId: 'ada', name: 'Ada', creditLimit: eur(100) };
+  const set = (amount: number) =>
+    platform.request('PUT', '/customers/ada/credit-limit', { key: 'same', body: { creditLimit: eur(amount) } });
+  const created = await platform.request('POST', '/customers', { key: 'k', body, headers: { 'if-match': '*' } });
+  expect([created, await set(200), await set(300)].map(({ status }) => status)).toEqual([201, 200, 200]);
+  expect(await ada()).toMatchObject({ creditLimit: eur(300) });
+});
+
+test('the answer to a registration after a rejected order is stored whole, as earlier releases read it', async () => {
+  await platform.send(credit('ReserveCredit', 'one', 30));
+  await platform.waitUntilSettled();
+  await register(100);
+  const stored = await platform.ports.store.findResponse('operator:olga registerCustomer', 'k1');
+  expect(stored).toMatchObject({ status: 201, body: { customerId: 'ada' } });
+});

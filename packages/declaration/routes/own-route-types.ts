@@ -148,8 +148,10 @@ export interface OwnRouteOptions extends Omit<RouteOptions, 'shared'> {
   priority?: number;
   /** Further request headers that the gateway passes on. */
   headers?: readonly string[];
-  /** Whether a write needs the header `Idempotency-Key`. Default: `optional`. */
-  key?: 'optional' | 'required';
+  /** Whether a write needs the header `Idempotency-Key`. With `none`, the header is ignored. Default: `optional`. */
+  key?: 'optional' | 'required' | 'none';
+  /** `false` says that the route's resource is not its aggregate, so `If-Match` is not compared with that one's version. */
+  conditional?: boolean;
   /** The status for the code of each `Refusal`, and for general problems such as `request-invalid`. Default: 409 for a `Refusal`. */
   refusals?: Record<string, RefusalSpec>;
 }

@@ -38,6 +38,7 @@ const OPTIONS: KnownOptions<Omit<OwnRoute, 'method' | 'path'>> = {
   owner: 'guard',
   shared: 'plain',
   key: 'guard',
+  conditional: 'plain',
   uses: 'plain',
   params: 'guard',
   query: 'guard',
@@ -134,7 +135,7 @@ function findFault({ method, uses, write, answer, read, key = 'optional' }: OwnR
     [Boolean(write) !== Boolean(answer), 'needs "write" and "answer" together'],
     [given.length === 0, 'needs the function "read", or "write" and "answer"'],
     [method === 'GET' && Boolean(write), 'must not write, since any client or proxy may repeat a GET'],
-    [!['optional', 'required'].includes(key), 'has a "key" that is neither optional nor required'],
+    [!['optional', 'required', 'none'].includes(key), 'has a "key" that is neither optional, required nor none'],
     [key === 'required' && !write, 'requires a key, but has no "write"'],
   ];
   return faults.find(([isWrong]) => isWrong)?.[1];

@@ -21,8 +21,11 @@ interface RequestedCommand {
   lineage: Lineage;
   /** Throws unless the request may act on this state. It goes before a refusal, which could reveal the state. */
   check(before: State): void;
-  /** Makes the response, and what is stored of it with the events. */
-  respond(decided: { before: State; after: State; events: Named[] }): {
+  /**
+   * Makes the response, and what is stored of it with the events.
+   * @param decided `hasNoPeople` is set if the state before is known to have no sealed person.
+   */
+  respond(decided: { before: State; after: State; events: Named[]; hasNoPeople: boolean }): {
     response: RouteResponse;
     stored: StoredResponse | undefined;
   };
@@ -34,14 +37,19 @@ export async function commitCommand(
   { aggregate, command, lineage, check, respond }: RequestedCommand,
 ): Promise<RouteResponse> {
   const executor = context.use(aggregate);
+  const { id, leavesSealed = false } = aggregate.rules;
+  // This fetches the state's keys before the aggregate's turn, in which its other commands would wait for them too.
+  if (leavesSealed) await executor.load(String(asRecord(command.data)[id]), { fresh: false });
   const attempt = async (): Promise<RouteResponse> => {
     const { before, after, write, levels, events, refusal, committed } = await executor.execute(command, {
       lineage,
       fresh: true,
     });
-    if (before) check(await executor.open(before));
+    const opened = before && (await executor.open(before));
+    if (opened) check(opened);
     if (refusal || !write || !before || !after) throw refusal ?? new Error('a command that is not refused has a write');
-    const { response, stored } = respond({ before, after: await executor.open(after), events });
+    const hasNoPeople = before.version === 0 || (leavesSealed && opened?.state === before.state);
+    const { response, stored } = respond({ before, after: await executor.open(after), events, hasNoPeople });
     const effects = { ...(stored && { response: stored }), ...(levels && { levels }) };
     await commitStep(context, { store: context.store, writes: [write], effects, committed });
     return response;

@@ -53,11 +53,16 @@ function withoutAbsent<Fields extends object>(fields: Fields): Partial<Fields> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as Partial<Fields>;
 }
 
-function writeFieldsOf({ write, key, uses }: OwnRoute): Pick<Route, 'idempotent' | 'keyOptional' | 'conditional'> {
+function writeFieldsOf({
+  write,
+  key,
+  uses,
+  conditional = true,
+}: OwnRoute): Pick<Route, 'idempotent' | 'keyOptional' | 'conditional'> {
   if (!write) return {};
   return {
-    ...(key === 'required' ? { idempotent: true } : { keyOptional: true }),
-    conditional: uses.some(isAggregate),
+    ...(key === 'required' ? { idempotent: true } : key !== 'none' && { keyOptional: true }),
+    conditional: conditional && uses.some(isAggregate),
   };
 }
 

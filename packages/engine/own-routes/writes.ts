@@ -102,7 +102,8 @@ export class RouteWrites {
     call: Call,
   ): Promise<RouteResponse> {
     const { request, asked, keep } = call;
-    const { caller, checkVersion, headers } = request;
+    const { caller, headers } = request;
+    const checkVersion = this.#own.conditional === false ? undefined : request.checkVersion;
     const guard = { owner: ownerOf(this.#own, aggregate) };
     if (hasOwner && !isOwnedBy(caller, guard, command.data)) throw actsForAnother();
     return commitCommand(this.#context, {
@@ -113,14 +114,14 @@ export class RouteWrites {
         checkOwned(aggregate, { caller, guard, id }, before);
         checkVersion?.(before.version);
       },
-      respond: ({ before, after, events }) => {
-        if (before.version === 0 && headers['if-match'] !== undefined) throw hasNoVersion();
+      respond: ({ before, after, events, hasNoPeople }) => {
+        if (checkVersion && before.version === 0 && headers['if-match'] !== undefined) throw hasNoVersion();
         const owned = { ...asRecord(after.state), [aggregate.rules.id]: unscopedId(id) };
         if (before.version === 0 && events.length > 0 && !isOwnedBy(caller, guard, owned)) throw actsForAnother();
         const written = { ...this.#toWritten(after), version: after.version, state: isolate(after.state), events };
         const response = this.#answer(written, asked);
         // Only the people in a commit's own events seal its response, and an older state may show others.
-        const mayLeak = this.#context.personal !== undefined && before.version > 0;
+        const mayLeak = this.#context.personal !== undefined && !hasNoPeople;
         const reference = { status: 200, headers: { [REFERS]: String(events.length) }, body: { after: written.after } };
         return { response, stored: keep?.(mayLeak ? reference : response) };
       },

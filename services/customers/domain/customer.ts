@@ -11,7 +11,7 @@ export const accounts = withLocalCommands(customers, {
 /**
  * Credit of one customer: limit = available + reserved + used, in minor units of one currency. `reserved` has open
  * orders only. `barred` has the orders whose release arrived before their reservation, which is then refused. The runtime does
- * that by itself if a release names its reservation, but those of releases up to 0.2.0 do not.
+ * that for an ordinary saga, but the order saga keeps its first messages, whose releases do not name their reservations.
  */
 export type Customer = { barred: string[] } & ({ status: 'absent' } | Account);
 
@@ -34,6 +34,7 @@ export const customer = aggregate(accounts, 'customer', {
   id: 'customerId',
   initial: { status: 'absent', barred: [] } as Customer,
   snapshots: '1',
+  // Releases up to 0.7.0 had a hand-written handler here. A new aggregate needs no such line.
   replaces: 'handler',
   // An order must not wait for the key of its customer's name.
   leavesSealed: true,

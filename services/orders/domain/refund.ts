@@ -29,13 +29,8 @@ export const refunds = aggregate(refunding, 'refunds', {
   initial: { items: [] as Refund[] },
 
   decide: {
-    // Units are refunded at the prices that the order has paid.
-    RequestRefund({ ordered, lines: wanted, ...request }, { items }) {
-      const left = refundableLines(ordered, items);
-      const [first] = left;
-      if (!first) throw new Refusal('refund-too-large', `Nothing of order ${request.orderId} is left to refund.`);
-      const lines = wanted ? wanted.map((each) => priceLine(each, wanted, left)) : left;
-      const amount = { ...first.unitPrice, amount: totalOf(lines) };
+    RequestRefund({ ordered, ...request }, { items }) {
+      const { lines, amount } = linesToRefund({ ...request, ordered }, items);
       const refundId = toRefundId(request.orderId, items.length + 1);
       return orders.RefundRequested({ ...request, refundId, lines, amount });
     },
@@ -54,6 +49,21 @@ export function refundableLines(ordered: Line[], items: Refund[]): Line[] {
   return ordered
     .map((line) => ({ ...line, quantity: line.quantity - unitsOf(line.productId, claimed) }))
     .filter(({ quantity }) => quantity > 0);
+}
+
+/**
+ * Prices the wanted units, or all that are left, as the order has paid them.
+ * @throws Refusal `product-repeated` · `refund-too-large`
+ */
+export function linesToRefund(
+  { orderId, ordered, lines: wanted }: { orderId: string; ordered: Line[]; lines?: Units[] | undefined },
+  items: Refund[],
+) {
+  const left = refundableLines(ordered, items);
+  const [first] = left;
+  if (!first) throw new Refusal('refund-too-large', `Nothing of order ${orderId} is left to refund.`);
+  const lines = wanted ? wanted.map((each) => priceLine(each, wanted, left)) : left;
+  return { lines, amount: { ...first.unitPrice, amount: totalOf(lines) } };
 }
 
 function settle(items: Refund[], refundId: string, outcome: Outcome) {

@@ -63,6 +63,7 @@ export const place = route('POST', '/orders', {
   // All customers share one space of ids, so another customer's id gets `order-exists`.
   shared: true,
   key: 'required',
+  conditional: false,
   uses: [order, prices, switches, ordersSettings],
   body: newOrder,
   answers: { 202: { ...accepted, description: 'Placed; credit, stock and payment are being secured.' } },

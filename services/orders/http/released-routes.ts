@@ -9,7 +9,7 @@ import { problems } from './problems.ts';
 
 const params = z.strictObject({ orderId });
 
-/** The routes that only the shop's first releases need. A new service gets those of its sagas and events from the runtime. */
+/** The routes for the order saga and an order's events, as first released. A new service gets such routes from the runtime. */
 export const releasedRoutes = part({
   uses: [orderSaga],
   create: (context) => ({

@@ -4,7 +4,7 @@ import { STAFF } from '@tradewind/contracts/staff.ts';
 import { assertCorrectionsOn, switches, switchProblems } from '@tradewind/contracts/switches.ts';
 import { money, part, Refusal, route, textLine, z } from 'tradewind';
 import { MAX_LINES, order, type Order } from '../domain/order.ts';
-import { refundableLines, refunding, refunds, units } from '../domain/refund.ts';
+import { linesToRefund, refundableLines, refunding, refunds, units } from '../domain/refund.ts';
 import { problems, refusalsOf } from '../http/problems.ts';
 import { orderSaga } from '../saga/saga.ts';
 
@@ -66,6 +66,7 @@ export const refund = route('POST', '/orders/{orderId}/refunds', {
   operationId: 'refundOrder',
   summary: 'Refund a confirmed order, wholly or some units. Needs `CORRECTIONS=true`.',
   key: 'required',
+  conditional: false,
   uses: [order, refunds, settling, switches],
   params,
   body: newRefundSchema.optional(),
@@ -87,6 +88,8 @@ export const refund = route('POST', '/orders/{orderId}/refunds', {
         'order-not-refundable',
         `Order ${orderId} is cancelled, so whatever it has paid goes back anyway.`,
       );
+    // A request that cannot succeed is refused without the wait. The aggregate checks it again.
+    linesToRefund({ orderId, ordered, lines: body.lines }, (await use(refunds).load(orderId))?.state.items ?? []);
     await use(settling)(orderId);
     const by = `${caller.roles[0]}:${caller.id}`;
     return refunding.RequestRefund({ ...body, restock: body.restock ?? true, orderId, customerId, ordered, by });
