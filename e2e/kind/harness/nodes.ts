@@ -68,6 +68,11 @@ export async function untilNodeReady(cluster: Cluster, name: string, withinMs: n
   throw new Error(`${name} and its pods are not ready after ${withinMs / 1_000} s`);
 }
 
+function busyFor(ms: number): string {
+  const loop = `for (const end = Date.now() + ${ms}; Date.now() < end; );`;
+  return `for (const _ of os.cpus()) new worker_threads.Worker('${loop}', { eval: true });`;
+}
+
 /** Faults for kind's nodes. Each is a container: killed, it is a machine without power; paused, one that hangs. */
 export const nodes = {
   /**
@@ -81,7 +86,16 @@ export const nodes = {
   start: (name: string) => docker('start', name),
   pause: (name: string) => docker('pause', name),
   unpause: (name: string) => docker('unpause', name),
-  /** Limits each node to a share of one core. Without a share, it lifts the limit. */
-  limitCpu: (names: string[], share?: number) =>
-    docker('update', `--cpu-quota=${share === undefined ? -1 : share * 100_000}`, ...names),
+  /** Takes about three quarters of the CPU from four nodes for a time, by a container that keeps every core busy. */
+  starve: (ms: number) =>
+    docker(
+      'run',
+      '--rm',
+      '--network=none',
+      '--cpu-shares=12288',
+      'node:24-bookworm-slim',
+      'node',
+      '--eval',
+      busyFor(ms),
+    ),
 };

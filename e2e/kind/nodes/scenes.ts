@@ -21,7 +21,7 @@ const STARVED = { isPlanned: false, pauseMs: Infinity };
 const RESUMES_WITHIN_MS = 5_000;
 /** A node that is killed stays away at least this long, so that Kubernetes takes it for lost. */
 const DOWN_MS = 60_000;
-const STARVING = { share: 0.1, forMs: 120_000 };
+const STARVING_MS = 120_000;
 const SERVICES = ['gateway', 'rooms', 'bookings'].map((name) => `deployment/${name}`);
 
 export const scenes: Record<string, (stage: Stage) => Promise<unknown>> = {
@@ -52,12 +52,9 @@ export const scenes: Record<string, (stage: Stage) => Promise<unknown>> = {
 
   /** The system may be slow here, but must cancel nothing, and recover by itself. */
   starved: (stage) =>
-    play(stage, 'the workers starve while all services are rolled', STARVED, async (untilServed) => {
-      const workers = await workersOf(stage.cluster);
-      await nodes.limitCpu(workers, STARVING.share);
-      await kubectl(stage.cluster, ['rollout', 'restart', ...SERVICES])
-        .then(() => sleep(STARVING.forMs))
-        .finally(() => nodes.limitCpu(workers));
+    play(stage, 'the nodes starve while all services are rolled', STARVED, async (untilServed) => {
+      await kubectl(stage.cluster, ['rollout', 'restart', ...SERVICES]);
+      await nodes.starve(STARVING_MS);
       await untilServed();
       await untilWhole(stage.cluster);
     }),
