@@ -8,8 +8,8 @@ import { expectLedgerToHold } from '../harness/endings.ts';
 import { keyed, RoutesBed } from '../engine/routes/bed.ts';
 import declaration from '../engine/routes/inn.ts';
 
-/** `unanswered` commits, and then loses the answer. `slow` answers pings, but no other call. */
-type Outage = 'refused' | 'silent' | 'unanswered' | 'slow';
+/** `unanswered` commits, and then loses the answer. `slow` answers pings, but no other call. `promoted` is `silent` until its last 10 s, and then `slow`. */
+type Outage = 'refused' | 'silent' | 'unanswered' | 'slow' | 'promoted';
 
 let bed: RoutesBed;
 let outage: { kind: Outage; until: number };
@@ -30,7 +30,7 @@ function faulty<Store extends EventStore>(store: Store): Store {
     async (...all: unknown[]) => {
       const call = () => (store[name] as (...given: unknown[]) => Promise<never>)(...all);
       const leftMs = outage.until - bed.clock.now();
-      const { kind } = outage;
+      const kind = outage.kind === 'promoted' && leftMs <= 10_000 ? 'slow' : outage.kind;
       if (leftMs <= 0 || (kind === 'slow' && name === 'ping') || (kind === 'unanswered' && name === 'load'))
         return call();
       if (kind === 'unanswered') await call();
@@ -64,6 +64,11 @@ test.each([
   const before = bed.happened('inn').length;
   expect(await create(101)).toEqual({ status: 201, seconds });
   expect(bed.happened('inn')).toHaveLength(2 * before);
+});
+
+test('a write that hangs from a failover on is repeated, although its service is ready again at its deadline', async () => {
+  await open('promoted', 15);
+  expect((await create(101)).status).toBe(201);
 });
 
 test('reads wait too, and those who come later are not sent before the database is back', async () => {

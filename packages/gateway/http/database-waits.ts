@@ -29,6 +29,9 @@ type Outage = 'certain' | 'suspected' | 'aftermath' | 'none';
 /** A request that fails although its service says that it is ready is repeated less and less often. */
 const PAUSE = { stepMs: 250, maxMs: 2_000 };
 
+/** The service of a request that takes this long is asked whether it has its database. */
+const SLOW_MS = 2_000;
+
 const OUTAGES: Record<string, Outage> = {
   'store-unavailable': 'certain',
   'service-unavailable': 'suspected',
@@ -76,7 +79,10 @@ export class DatabaseWaits {
     const { clock, withinMs, timeoutMs } = this.#options;
     const { watch, shares } = this.#of(request.service);
     const end = clock.elapsed() + withinMs;
+    // By this request's deadline, a new primary may look healthy while its commits still wait for a standby.
+    const cancelLook = clock.after(SLOW_MS, () => void watch.look());
     let result = watch.isAway ? undefined : await settle(send(request));
+    cancelLook();
     if (result && !this.#isWorthWaiting(result, watch)) return unwrap(result);
     const leave = shares.enter(party);
     if (!leave) return result ? unwrap(result) : send(request);
