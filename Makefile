@@ -207,7 +207,7 @@ e2e-restore: ## under load, restore each database and then all from backups, los
 e2e-move: ## make 20,000 bookings in the hotel from the tarball under `serve`, and move it to compose under load: docs/operate/move.md (needs Docker; BOOKINGS=n LOAD=n)
 e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed LOAD=n E2E_KEEP=1)
 e2e-cloudnative-pg: ## move the hotel to CloudNativePG on kind, then fail over, drop tables and lose all volumes under load: e2e/kind/cloudnative-pg/README.md (needs an S3 server; ONLY=tables-dropped LOAD=n E2E_KEEP=1)
-e2e-nodes: ## drain and kill each worker of kind under the hotel, with clients that send once: e2e/kind/nodes/README.md (SERVERS=database|brokers ONLY=drained LOAD=n E2E_KEEP=1)
+e2e-nodes: ## drain and kill each worker of kind under the hotel, with clients that send once: e2e/kind/nodes/README.md (SERVERS=database|brokers BACKUPS=none ONLY=drained LOAD=n E2E_KEEP=1)
 e2e-failover: ## fail over from PostgreSQL's primary under load, to a synchronous standby in eight ways, and to a lagging one: docs/operate/backups.md (ONLY=list-silent LOAD=n)
 $(addprefix e2e-,serve live shares waits page tickets unique office releases restore move own-system cloudnative-pg nodes failover):
 	@./scripts/install complete

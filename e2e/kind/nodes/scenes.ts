@@ -140,7 +140,8 @@ async function untilWhole(cluster: Cluster): Promise<void> {
       items.every(isReady) && clusters.every(({ phase, ready, spec }) => phase === HEALTHY && ready === spec.instances)
     );
   };
-  await waitUntil('every pod is ready', isWhole, PATIENTLY);
+  // A starved API server may not answer for a while.
+  await waitUntil('every pod is ready', () => isWhole().catch(() => false), PATIENTLY);
 }
 
 async function readInstances(cluster: Cluster): Promise<Pod[]> {

@@ -4336,8 +4336,10 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     priority?: number;
     /** Further request headers that the gateway passes on. */
     headers?: readonly string[];
-    /** Whether a write needs the header `Idempotency-Key`. Default: `optional`. */
-    key?: 'optional' | 'required';
+    /** Whether a write needs the header `Idempotency-Key`. With `none`, the header is ignored. Default: `optional`. */
+    key?: 'optional' | 'required' | 'none';
+    /** `false` says that the route's resource is not its aggregate, so `If-Match` is not compared with that one's version. */
+    conditional?: boolean;
     /** The status for the code of each `Refusal`, and for general problems such as `request-invalid`. Default: 409 for a `Refusal`. */
     refusals?: Record<string, RefusalSpec>;
   }
