@@ -46,7 +46,8 @@ Kafka, RabbitMQ and PostgreSQL run in a container each, and each service is a pr
 booking here, and every fourth asks for the room of the one before. The installed command checks the ledger.`,
   kind: `## kind
 
-A cluster with two pods a service, three brokers of Kafka, three nodes of RabbitMQ and one PostgreSQL.
+The shop, in a cluster with two pods a service, three brokers of Kafka, three nodes of RabbitMQ and one PostgreSQL.
+[runs.md](runs.md#nodes) has drains, kills and rollouts of a smaller system, whose clients send each request once.
 
 - Clients wait 1 s for a connection and 3 s for an answer. Half of them keep their connections.
 - The kubelet restarts a hung pod after about 70 s, and Kubernetes sends requests to a dead node for about 43 s. Callers

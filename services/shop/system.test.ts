@@ -59,7 +59,12 @@ const addedRoutes: PublicRoute[] = [
     { method: 'GET', path: `/dead-letters/${service}/archive`, service },
     { method: 'POST', path: `/dead-letters/${service}/archive`, service },
   ]),
-  ...['customers', 'inventory', 'payments'].flatMap((service): PublicRoute[] => [
+  ...['customers.customer', 'orders.order', 'orders.refunds'].map((name): PublicRoute => ({
+    method: 'GET',
+    path: `/aggregates/${name}/{id}`,
+    service: name.split('.')[0]!,
+  })),
+  ...['inventory', 'payments'].flatMap((service): PublicRoute[] => [
     { method: 'GET', path: `/worker-states/${service}`, service },
     { method: 'POST', path: `/worker-states/${service}/pause`, service },
     { method: 'POST', path: `/worker-states/${service}/resume`, service },
@@ -108,8 +113,9 @@ const manifest = manifestOf(shop);
 const released = shop.services.filter(({ name }) => name in releasedRights);
 
 test('the released services have the released public routes, and besides them only the log, corrections and personal data', () => {
+  // `ownShape` matters only to a system with the option `errors`, which the shop has not.
   const byOperation = (routes: PublicRoute[]) =>
-    Object.fromEntries(routes.map((each) => [`${each.method} ${each.path}`, each]));
+    Object.fromEntries(routes.map(({ ownShape: _, ...each }) => [`${each.method} ${each.path}`, each]));
   const routes = manifest.routes.filter(({ service, path }) => service in releasedRights && path !== `/log/${service}`);
   expect(byOperation(routes)).toEqual(byOperation([...releasedRoutes, ...addedRoutes]));
 });

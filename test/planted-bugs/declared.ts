@@ -103,7 +103,7 @@ export const declaredBugs: Mutant[] = [
   inExecutor(
     'route-reads-the-cache',
     'a `GET` shows an aggregate as this process last saw it',
-    'this.#states.loadOne(this.#streamOf(scoped), true)',
+    'this.#states.loadOne(this.#streamOf(scoped), fresh)',
     'this.#states.loadOne(this.#streamOf(scoped))',
   ),
   inFile('views/reading/routes.ts')(

@@ -11,8 +11,8 @@ export const participantBugs: Mutant[] = [
     patches: [
       {
         file: 'services/customers/domain/customer.ts',
-        find: ': { ...state, barred: [...state.barred, event.data.orderId] };',
-        replace: ': state;',
+        find: ': { ...state, barred: [...state.barred, credit.orderId] },',
+        replace: ': state,',
       },
     ],
   },

@@ -39,7 +39,7 @@ test.each(services)('the bundle of %s has every workspace that its code needs, a
       .split(/^FROM /m)
       .find((stage) => /^\S+ AS bundled$/m.test(stage)) ?? '';
   const copied = [...bundling.matchAll(/^COPY --from=code \/app\/(\S+) /gm)].map(([, place]) => place);
-  expect(copied).toEqual(['platform/bundle', 'packages', 'services/contracts', folder]);
+  expect(copied).toEqual(['platform/bundle', 'platform/library', 'packages', 'services/contracts', folder]);
   const { dependencies } = JSON.parse(readFileSync(path.join(ROOT, folder, 'package.json'), 'utf8')) as {
     dependencies: object;
   };

@@ -66,7 +66,7 @@ test('it depends on what its workspaces depend on, at the same versions', () => 
     .map(manifest);
   const wanted = shipped
     .flatMap(({ dependencies = {} }) => Object.entries(dependencies))
-    .filter(([name]) => !name.startsWith('@tradewind/'));
+    .filter(([name]) => !/^(@tradewind\/|tradewind$)/.test(name));
   expect(manifest('package.json').dependencies).toEqual(Object.fromEntries(wanted));
   expect(shipped.length).toBeGreaterThan(15);
 });

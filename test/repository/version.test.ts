@@ -18,7 +18,7 @@ const { version, workspaces = [] } = JSON.parse(read('package.json')) as Manifes
 const versionsIn = (manifest: Manifest) => [
   manifest.version,
   ...Object.entries(manifest.dependencies ?? {}).flatMap(([name, wanted]) =>
-    name.startsWith('@tradewind/') ? [wanted] : [],
+    /^(@tradewind\/|tradewind$)/.test(name) ? [wanted] : [],
   ),
 ];
 
