@@ -21,6 +21,8 @@ export default {
     '^tradewind/shop$': '<rootDir>/services/shop/index.ts',
     '^tradewind/(.+\\.ts)$': '<rootDir>/packages/$1',
   },
+  // This workspace has the root package's name, and Jest would warn of the two.
+  modulePathIgnorePatterns: ['<rootDir>/platform/library/declare/package.json'],
   testMatch: [
     '<rootDir>/{packages,services,platform,examples,operator,charts,scripts,site,bench/pages,bench/embedded,compat/surface,test,e2e/harness,e2e/restore,e2e/kind/harness}/**/*.test.ts',
   ],

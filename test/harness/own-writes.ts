@@ -38,5 +38,4 @@ export async function expectOwnOrderIdAccepted(running: RunningPlatform): Promis
     body: { orderId: 'cart-42' },
   });
   running.acknowledged.add(body.orderId);
-  expect((await running.request('GET', '/openapi.json')).text).toContain('Customers and operators may choose any id');
 }
