@@ -67,7 +67,7 @@ module.exports = {
     forbid(
       'workspaces-are-imported-by-name',
       { path: WORKSPACE, pathNot: TEMPLATE },
-      { path: WORKSPACE, pathNot: '^$1/', dependencyTypes: ['local'] },
+      { path: WORKSPACE, pathNot: '^$1/', dependencyTypes: ['local'], dependencyTypesNot: ['aliased-tsconfig-paths'] },
     ),
     forbid('packages-know-no-platform', { path: '^packages/' }, { path: '^(platform|operator)/' }),
     forbid('packages-know-no-shop', { path: '^packages/' }, { path: '^(services|examples)/' }),

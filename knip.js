@@ -83,6 +83,8 @@ export default {
     'platform/library': {
       entry: ['index.ts', 'testing.ts', 'client.ts', '{entries,jest}/*.js', '**/*.test.ts'],
       ignore: ['generated/**'],
+      // index.ts imports the workspace in declare/ by its path, and so needs that workspace's dependencies too.
+      ignoreDependencies: [/^@tradewind\/(declaration|ledger|messages|sagas|tables|views)$/],
     },
     'platform/new-project': { entry: ['**/*.test.ts', 'template/*.ts'], ignoreDependencies: ['tradewind'] },
     'platform/simulator': { entry: ['threads/worker.ts', '**/*.test.ts'] },

@@ -1,5 +1,6 @@
 // The exports of `tradewind`. After a change, run `make docs` to regenerate generated/.
 
+// eslint-disable-next-line no-restricted-syntax -- This file is the package's entry point.
 export * from './declare/index.ts';
 
 // These exports run a system inside an application.

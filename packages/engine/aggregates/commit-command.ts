@@ -40,6 +40,8 @@ export async function commitCommand(
   const { id, leavesSealed = false } = aggregate.rules;
   // This fetches the state's keys before the aggregate's turn, in which its other commands would wait for them too.
   if (leavesSealed) await executor.load(String(asRecord(command.data)[id]), { fresh: false });
+  const isWithoutPeople = (stored: State, opened: State | undefined) =>
+    stored.version === 0 || (leavesSealed && opened?.state === stored.state);
   const attempt = async (): Promise<RouteResponse> => {
     const { before, after, write, levels, events, refusal, committed } = await executor.execute(command, {
       lineage,
@@ -48,7 +50,7 @@ export async function commitCommand(
     const opened = before && (await executor.open(before));
     if (opened) check(opened);
     if (refusal || !write || !before || !after) throw refusal ?? new Error('a command that is not refused has a write');
-    const hasNoPeople = before.version === 0 || (leavesSealed && opened?.state === before.state);
+    const hasNoPeople = isWithoutPeople(before, opened);
     const { response, stored } = respond({ before, after: await executor.open(after), events, hasNoPeople });
     const effects = { ...(stored && { response: stored }), ...(levels && { levels }) };
     await commitStep(context, { store: context.store, writes: [write], effects, committed });

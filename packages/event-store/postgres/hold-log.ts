@@ -35,15 +35,14 @@ export function postgresLogHolder(url: string, database: Database, { pinPartitio
 
 async function holdLog(url: string, spread: number, firsts: number[]): Promise<void> {
   const client = new StandardClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
+  const hold = (attempts: number): Promise<unknown> =>
+    client.query('select hold_log($1, $2)', [spread, firsts]).catch((error: unknown) => {
+      if (!isTransientConflict(error) || attempts === 1) throw error;
+      return hold(attempts - 1);
+    });
   try {
     await client.openSession({ synchronous_commit: 'on' });
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        return void (await client.query('select hold_log($1, $2)', [spread, firsts]));
-      } catch (error) {
-        if (!isTransientConflict(error) || attempt === ATTEMPTS) throw error;
-      }
-    }
+    await hold(ATTEMPTS);
   } catch (error) {
     throw toStoreError(error);
   } finally {
