@@ -153,9 +153,7 @@ async function start(given: StartOptions): Promise<ComposePlatform> {
   const { system } = options;
   const { access, generated, containers, setUp } = await startServers(given);
   await options.beforeServices?.();
-  say(
-    `Starting ${system.services.length} services and the gateway as processes; each logs to ${path.join(folder, 'logs')}`,
-  );
+  say(`Starting the gateway and each service as a process; each logs to ${path.join(folder, 'logs')}`);
   const reach = toConnectionInfo(system, access);
   const fleet = await startFleet({
     ...options,

@@ -8,7 +8,7 @@ import { ValueTaken } from '@tradewind/declaration/unique/rule.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { describeOwnRoute } from './describe.ts';
-import { createLookups } from './lookups.ts';
+import { awaitReadModels, createLookups } from './lookups.ts';
 import { toResponse } from './replies.ts';
 import { RouteWrites } from './writes.ts';
 
@@ -38,7 +38,7 @@ export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart
     const read = async () => {
       const lookups = createLookups(own, context, { ...request, deadline }, { after });
       const reply = await own.read?.(asked, { ...lookups, written: writes?.nameOf(after) });
-      if (reply === undefined) return first;
+      if (reply === undefined) return awaitReadModels(own, context, { after, deadline }).then(() => first);
       const { headers, ...rest } = toResponse(own, reply);
       const kept = { ...(after && { [AFTER_HEADER]: after }), ...(replay && { 'idempotent-replay': replay }) };
       return { ...rest, headers: { ...headers, ...kept } };

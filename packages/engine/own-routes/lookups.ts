@@ -18,6 +18,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
 import { toProgress } from '@tradewind/sagas/routes/saga-routes.ts';
 import { isSaga, type Saga } from '@tradewind/sagas/saga.ts';
+import { storeOf } from '@tradewind/tables/definition.ts';
 import type { Query } from '@tradewind/tables/query/definition.ts';
 import { snapshotFor } from '@tradewind/tables/query/snapshot.ts';
 import { isView, type ReadOptions, type ViewReader } from '@tradewind/views/declared-view.ts';
@@ -63,6 +64,16 @@ export function createLookups(
     return Object.fromEntries(Object.entries(reader).map(([name, each]: [string, Lookup]) => [name, inOrder(each)]));
   };
   return { use: use as Lookups['use'], newId: () => random.id(), now: () => clock.now() };
+}
+
+/** Waits until each view and query that a route uses shows the writes of `after`. */
+export async function awaitReadModels(own: OwnRoute, context: PartContext, options: ReadOptions): Promise<void> {
+  for (const used of own.uses) {
+    // No row has the empty key, so this lookup only waits.
+    if (isView(used)) await context.use(used).get('', options);
+    if (used.kind !== 'query' || !storeOf(context, (used as Query).tables)) continue;
+    for (const each of (used as Query).projections) await context.use(each).awaitWrites(options);
+  }
 }
 
 /** Returns the lookups of a declared part; undefined for a part whose value the route gets as it is. */

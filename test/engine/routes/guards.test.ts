@@ -155,20 +155,25 @@ test('a header may have an underscore, unless that disguises one of the gateway'
 });
 
 test('a read that returns nothing waits for the view, and leaves the answer as it is', async () => {
-  const seen: unknown[] = [];
   const put = t.route('PUT', '/waited/{noteId}', {
     uses: [note, ids],
     answers: { 204: null },
     write: ({ params }) => pad.Write({ ...params, author: 'ada', text: 'hello' }),
     answer: ({ version }) => ({ status: 204, version }),
-    read: async ({ params }, { use }) => void seen.push(await use(ids).get(params.noteId)),
+    read: async () => undefined,
   });
-  await start([put]);
+  const system = t.system('pad', { services: [t.service(pad, [note, ids, put, t.get('/waited', ids)])] });
+  bed = await new RoutesBed().open(system, ({ log }) => ({
+    log: log && {
+      ...log,
+      subscribe: (options, handle) => log.subscribe(options, (batch) => bed.clock.sleep(500).then(() => handle(batch))),
+    },
+  }));
   expect(await bed.send('PUT /waited/n')).toMatchObject({
     status: 204,
     headers: { etag: expect.stringMatching(/^"1\./) },
   });
-  expect([seen, bed.warnings]).toEqual([[{ noteId: 'n' }], []]);
+  expect([(await bed.send('GET /waited')).body.items, bed.warnings]).toEqual([[{ noteId: 'n' }], []]);
 });
 
 test("a route's own parameter `after` is told from the tokens that the typed client adds", async () => {
