@@ -44,7 +44,13 @@ export class InstallFolder extends Project {
   /** Returns the first line of each error that the compiler finds. */
   typeErrors(...args: string[]): string[] {
     const compiler = path.join(ROOT, 'node_modules/typescript/bin/tsc');
-    const { status, stdout, stderr } = this.spawn(process.execPath, [compiler, '--noEmit', ...args]);
+    const { status, stdout, stderr } = this.spawn(process.execPath, [
+      compiler,
+      '--noEmit',
+      '--pretty',
+      'false',
+      ...args,
+    ]);
     if (status !== 0 && stdout === '') throw new Error(`the compiler failed: ${stderr}`);
     return stdout.split('\n').filter((line) => /^\S/.test(line));
   }

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, globSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 
-const WORKSPACES = '@tradewind';
+const WORKSPACES = ['@tradewind', 'tradewind'];
 
 /**
  * Gives a copy the installed packages of its original. The links to workspaces are relative, so they lead into the
@@ -11,7 +11,7 @@ export function linkPackages(original: string, copy: string): void {
   const [from, to] = [path.join(original, 'node_modules'), path.join(copy, 'node_modules')];
   mkdirSync(to);
   for (const name of readdirSync(from))
-    if (name === WORKSPACES)
+    if (WORKSPACES.includes(name))
       cpSync(path.join(from, name), path.join(to, name), { recursive: true, verbatimSymlinks: true });
     else symlinkSync(path.join(from, name), path.join(to, name));
 
