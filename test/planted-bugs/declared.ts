@@ -1,6 +1,6 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-/** Returns a function that plants a bug in a file of `packages`. The shop declares no aggregate, worker or view. */
+/** Returns a function that plants a bug in a file of `packages`. The ferry line finds it sooner than the shop. */
 const inFile =
   (file: string) =>
   (name: string, description: string, find: string, replace: string): Mutant => ({

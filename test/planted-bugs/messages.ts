@@ -4,12 +4,12 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 export const messageBugs: Mutant[] = [
   {
     name: 'inbox-skipped',
-    description: 'inventory writes no inbox row with the stock that a refund returns',
+    description: 'customers writes neither an inbox row nor a receipt with the events of a command',
     patches: [
       {
-        file: 'services/inventory/stock.ts',
-        find: "command.type === 'ReturnStock' ? message : undefined",
-        replace: 'message && undefined',
+        file: 'packages/engine/commands/answers.ts',
+        find: 'effects: { ...append.effects, inbox }',
+        replace: 'effects: {}',
       },
     ],
   },

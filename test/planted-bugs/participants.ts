@@ -1,7 +1,6 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const stock = 'services/inventory/stock.ts';
-const aggregates = 'packages/event-store/aggregates.ts';
 
 /** Planted bugs in the saga's participants: credit, stock and payment. */
 export const participantBugs: Mutant[] = [
@@ -32,9 +31,9 @@ export const participantBugs: Mutant[] = [
     description: 'customers appends to a customer without checking the version that it read',
     patches: [
       {
-        file: aggregates,
-        find: 'stream, expected: before.version, events: encode(events)',
-        replace: "stream, expected: stream.startsWith('customer-') ? 'any' : before.version, events: encode(events)",
+        file: 'packages/engine/aggregates/executor.ts',
+        find: 'expected: before.version, events: encoded',
+        replace: "expected: before.stream.startsWith('customer-') ? 'any' : before.version, events: encoded",
       },
     ],
   },
