@@ -11,6 +11,8 @@ export default {
       {
         jsc: { target: 'es2022', parser: { syntax: 'typescript' }, experimental: { keepImportAttributes: true } },
         module: { type: 'es6' },
+        // An inline source map would be scanned each time that a test file loads the module.
+        sourceMaps: true,
       },
     ],
   },

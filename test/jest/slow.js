@@ -39,13 +39,16 @@ export const SLOW = [
   'test/log/partitions',
   'test/planted-bugs/',
   'test/privacy/personal-data',
+  'test/recovery/harmless-recovery',
   'test/recovery/recovery',
+  'test/recovery/short-recovery',
   'test/retention/passes',
   'test/retention/totals',
   'test/sagas/flows',
   'test/sagas/outages',
   'test/tables/given',
   'test/tables/planted',
+  'test/tables/projections',
   'test/tables/rolled-back',
   'test/views/live',
 ];
@@ -57,8 +60,11 @@ export const LEFT_OUT = (
         'platform/simulator/hotel-mistakes.',
         'services/shop/scenarios/console.',
         'services/shop/scenarios/interrupted.',
+        'test/engine/tenants/leaving.',
         'test/evolution/orphaned-data.scenario.',
         'test/evolution/releases.scenario.',
+        'test/growth/',
+        'test/tables/rolled-back.',
       ]
     : []
 ).map((start) => `<rootDir>/${start}`);
