@@ -9,7 +9,7 @@ export function overview(results: BenchmarkResult[]): string[] {
     '# Benchmarks',
     '',
     'Tradewind beside its peers, in turns on one machine. Each figure links to its method, command, date and hardware.',
-    `This table has only figures of ${newestVersion(results)}. [The list below](#all-benchmarks) also has benchmarks that were last run for an earlier release.`,
+    `This table has only figures of ${newestVersions(results).join(' and ')}. [The list below](#all-benchmarks) says for which release each benchmark was last run.`,
     '',
     ...headlineTable(results),
     '',
@@ -50,11 +50,11 @@ function indexLine(result: BenchmarkResult, topic: string): string {
 }
 
 /**
- * Renders the table of headline figures. It leaves out those of earlier releases.
+ * Renders the table of headline figures. It has only those of the two newest releases.
  * @throws Error if a headline names a row that its benchmark does not have.
  */
 export function headlineTable(results: BenchmarkResult[], { readmeOnly = false } = {}): string[] {
-  const lines = byTopic(results.filter(({ version }) => version === newestVersion(results)))
+  const lines = byTopic(results.filter(({ version }) => newestVersions(results).includes(version)))
     .flatMap(([, own]) => own)
     .flatMap((result) =>
       (result.headlines ?? [])
@@ -72,13 +72,9 @@ export function headlineTable(results: BenchmarkResult[], { readmeOnly = false }
 }
 
 /** A newer result without headlines does not count, since it would leave the table empty. */
-function newestVersion(results: BenchmarkResult[]): string {
-  return (
-    results
-      .filter(({ headlines }) => headlines)
-      .toSorted((a, b) => a.at.localeCompare(b.at))
-      .at(-1)?.version ?? ''
-  );
+function newestVersions(results: BenchmarkResult[]): string[] {
+  const newestFirst = results.filter(({ headlines }) => headlines).toSorted((a, b) => b.at.localeCompare(a.at));
+  return [...new Set(newestFirst.map(({ version }) => version))].slice(0, 2);
 }
 
 function headlineCells(result: BenchmarkResult, { what, label, peers }: Headline, link: string): string[][] {

@@ -63,11 +63,15 @@ test('a headline shows the peers that it names, and is refused if it names no ro
   expect(() => table('p99')).toThrow('names the row "p99"');
 });
 
-test('the headlines leave out what was last measured for an earlier release', () => {
+test('the headlines are those of the two newest releases', () => {
   const measured = (version: string, at: string) =>
     result({ version, at, rows: [latency({})], headlines: [{ what: 'p50', label: version }] });
-  const table = headlineTable([measured('0.10.0', '2030-02-01'), measured('0.9.0', '2030-01-01')]);
-  expect(table.slice(2)).toEqual([expect.stringContaining('[0.10.0]')]);
+  const table = headlineTable([
+    measured('0.10.0', '2030-03-01'),
+    measured('0.9.0', '2030-02-01'),
+    measured('0.8.0', '2030-01-01'),
+  ]);
+  expect(table.slice(2)).toEqual([expect.stringContaining('[0.10.0]'), expect.stringContaining('[0.9.0]')]);
 });
 
 test('the page on topologies has only the claims with a result, and calls a win only what every turn shows', () => {
