@@ -76,7 +76,7 @@ export const sagas = dashboard({
         queries: { '{{step}}': shared(['step'], 'sagas_overdue') },
       },
     ],
-    'Given up and held': [
+    'Given up and paused': [
       {
         title: 'Timed out',
         about:
@@ -87,7 +87,7 @@ export const sagas = dashboard({
         },
       },
       {
-        title: 'Workers that are held',
+        title: 'Workers that are paused or wait',
         about: '1 while a worker is paused, or probes a provider that is down: `tradewind workers list`.',
         unit: 'short',
         queries: {
