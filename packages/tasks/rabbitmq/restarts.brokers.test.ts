@@ -143,7 +143,8 @@ test('closing a client under load loses no settlement', async () => {
   await send(900);
   const client = await openRabbitTasks({ url: server.url, name: 'drained', clock: systemClock, random: systemRandom });
   const said = { done: 0, retry: 0, dead: 0 };
-  await client.consume(name, { prefetch: 50 }, async ({ envelope: { id } }) => {
+  // With more than 32 acknowledgements under way, RabbitMQ may drop some at the close (rabbitmq-server, issue 10327).
+  await client.consume(name, { prefetch: 25 }, async ({ envelope: { id } }) => {
     await systemClock.sleep(Number(id) % 5);
     const outcome = (['done', 'retry', 'dead'] as const)[Number(id) % 3]!;
     said[outcome] += 1;
