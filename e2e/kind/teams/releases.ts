@@ -43,7 +43,7 @@ export async function installBilling({ cluster, shipping, billing, client, sende
   );
 }
 
-/** Deploys a release of billing that fails on two invoices, rolls it back, and mends them from billing's folder. */
+/** Deploys a release of billing that fails on two invoices, skips one, rolls the release back, and redrives the other. */
 export async function upgradeBilling({ cluster, billing, client, senders }: Stage): Promise<void> {
   const [before, retried] = [await podsByUid(cluster), client.retried.length];
   const untilDrained = () =>
@@ -66,16 +66,7 @@ export async function upgradeBilling({ cluster, billing, client, senders }: Stag
     /no such address/,
   );
   reportPrinted("billing's sagas", await billing.tradewind('sagas', 'list', '--saga', 'invoice'), /lost-1/, /lost-2/);
-  await billing.run(
-    'helm',
-    'rollback',
-    'billing',
-    '--wait',
-    `--kube-context=${cluster.context}`,
-    `--namespace=${cluster.namespace}`,
-  );
-  await kubectl(cluster, ['rollout', 'status', 'deployment/billing']);
-  await untilDrained();
+  // The step is skipped first, since the saga's next resend would succeed after the rollback.
   await billing.tradewind(
     'sagas',
     'skip',
@@ -87,6 +78,16 @@ export async function upgradeBilling({ cluster, billing, client, senders }: Stag
     '--reason',
     'sent by hand',
   );
+  await billing.run(
+    'helm',
+    'rollback',
+    'billing',
+    '--wait',
+    `--kube-context=${cluster.context}`,
+    `--namespace=${cluster.namespace}`,
+  );
+  await kubectl(cluster, ['rollout', 'status', 'deployment/billing']);
+  await untilDrained();
   await billing.tradewind('dead-letters', 'redrive', QUEUE, '--all');
   await untilAnswered(client, '/invoices/lost-1', /confirmed/);
   const others = (await replacedSince(cluster, before)).filter((name) => name !== 'billing');
