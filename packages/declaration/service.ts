@@ -141,7 +141,7 @@ function warningsOfMessages({ warnings = [] }: Contract, personal: PersonalMessa
 
 function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {
   const ofRuntime = [
-    (needs.store || needs.handles.length > 0) && defaultsConfig,
+    defaultsConfig,
     needs.store && { ...pruningConfig, ...continuityConfig, ...orphansConfig },
     personal && personalSettings(personal),
   ];
