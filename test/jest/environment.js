@@ -1,8 +1,5 @@
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
-import { shareCompiledCode } from './code-cache.js';
-
-shareCompiledCode();
 
 /** Built-ins that no test replaces. Date and the timers are left out, since fake timers do replace them. */
 const BUILT_INS =
