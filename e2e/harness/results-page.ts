@@ -10,7 +10,7 @@ their orders. \`make e2e\` with \`E2E_KEEP=1\` writes it; [e2e](/e2e/README.md) 
 order has settled, and the [ledger](/packages/ledger/README.md) holds.
 
 **No fault may cancel an order either.** The shop and the hotel run with [the defaults 0.8](/docs/build/defaults.md), and an order that times out fails its test.
-The column *timed out* counts such orders. Rows that were measured before release 0.8.0 had the former defaults, which cancel an order after 30 s.
+The column *timed out* counts such orders. The line above each table names its release. Tables of 0.7.0 had the former defaults, which cancel an order after 30 s.
 `;
 
 const METHOD = `## Method

@@ -12,7 +12,7 @@ export const defaultsConfig = {
     .enum(SETS)
     .optional()
     .describe(
-      'The [set of defaults](/docs/build/defaults.md). With `0.8`, an outage cancels no saga. Default: the option `defaults` of the system, or else `0.7`',
+      'The [set of defaults](/docs/build/defaults.md). With `0.8`, a step that declares no limit waits out any outage. Default: the option `defaults` of the system, or else `0.7`',
     ),
 };
 

@@ -90,7 +90,7 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     '',
     '## On one PostgreSQL',
     '',
-    'Of `serve`.',
+    'These variables are read by `serve`.',
     '',
     ...rows(z.object({ ...oneDatabaseConfig, ...logLayoutConfig, ...serveConfig })),
     '',

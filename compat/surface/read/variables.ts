@@ -29,7 +29,7 @@ function describeServiceVariables(page: string): Facts {
     const [variable] = codeSpans(cells.Variable);
     const named = services.includes(heading)
       ? [heading]
-      : /^(?:Of|In the example shop:) (.+)\.$/m.exec(introduction)?.[1]?.split(', ');
+      : /^(?:Of|These variables are read by|In the example shop:) (.+)\.$/m.exec(introduction)?.[1]?.split(', ');
     if (variable === undefined) continue;
     for (const service of named ?? services) facts[`${service} ${variable}`] = describeValue(service, cells.Default);
   }
