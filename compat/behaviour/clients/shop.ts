@@ -97,7 +97,7 @@ export class Shop {
   /** Runs a command with `--json`, and expects it to succeed. */
   async json<Value>(...args: string[]): Promise<Value> {
     const result = await this.target.tradewind(...args, '--json');
-    expect({ args, ...result }).toMatchObject({ code: 0 });
+    if (result.code !== 0) throw new Error(`\`${args.join(' ')}\` ended with ${result.code}: ${result.err}`);
     return JSON.parse(result.out) as Value;
   }
 }
