@@ -801,6 +801,44 @@ describe('a declared system', () => {
     expect(losses(await recoverDatabases(bed.options()))).toEqual(named);
   });
 
+  test('a saga gets no answer that is unpublished, so that a second restore loses nothing that it has acted on', async () => {
+    await open();
+    const putBack = bed.save('rooms');
+    bed.withholds = of('rooms');
+    await book('late');
+    await bed.clock.until(() => happened('rooms', 'late').includes('held'));
+    await bed.stop();
+    expect(repairs(await recoverDatabases(bed.options()))).toEqual([]);
+    await putBack();
+
+    const report = await bed.recover();
+    expect([repairs(report), losses(report)]).toEqual([['asked-again late hold'], []]);
+    expect(await bed.settle()).toEqual({});
+    expect([happened('rooms', 'late'), happened('bookings', 'late')]).toEqual([['held'], ['charged', 'confirmed']]);
+  });
+
+  test('a saga gets an answer that is still in its outbox, if a later command shows that it had read it', async () => {
+    await open('1h');
+    bed.withholds = of('rooms');
+    await book('early');
+    await bed.clock.until(() => happened('rooms', 'early').includes('held'));
+    await bed.clock.sleep(100);
+    const putBack = bed.save('rooms', 'bookings');
+    const { outbox } = bed.memory.of('rooms').store;
+    const waiting = [...outbox.log];
+    bed.withholds = of('bookings');
+    await bed.clock.sleep(5_000);
+    await bed.call('POST /bookings/early/cancel');
+    await bed.clock.until(() => happened('rooms', 'early').includes('released'));
+    await bed.clock.sleep(1_000);
+    await putBack();
+    expect([...bed.memory.of('rooms').store.outbox.log]).toEqual(waiting);
+
+    expect(repairs(await bed.recover())).toEqual(['continued early hold release']);
+    expect(await bed.settle()).toEqual({});
+    expect(happened('bookings', 'early')).toEqual(['cancelled']);
+  });
+
   test('a step whose event neither the participant nor the log has is named, and asked for again', async () => {
     await open('1h');
     const putBack = bed.save('rooms');

@@ -42,7 +42,9 @@ export function findNextInput(
   const going = underway(saga);
   if (!going) return undefined;
   const wasCancelled = saga.status === 'running' && showsCancellation(traces, rules, hasUndoneChild);
-  const inputs = going.pending.flatMap((pending) => inputsFor(pending, going, traces, rules));
+  // Another restore can take an unpublished answer away unnoticed, so the saga waits until the log brings it.
+  const usable = hasGoneOn(going, traces, rules) ? traces : traces.filter(({ isUnpublished }) => !isUnpublished);
+  const inputs = going.pending.flatMap((pending) => inputsFor(pending, going, usable, rules));
   // A rejection comes last, since each answer before it may have let a further item of a list be sent.
   const cancels = ({ input }: NextInput) =>
     going.plan.flow !== undefined && input.type === 'rejected' && !input.tolerable;
@@ -55,6 +57,14 @@ export function findNextInput(
     },
   );
   return next ?? (wasCancelled ? { input: CANCEL } : undefined);
+}
+
+/** Whether the saga has sent a command that its state does not know of yet. */
+function hasGoneOn({ status, done, pending }: Underway, traces: Trace[], rules: Rules): boolean {
+  const known = [...done, ...pending];
+  return traces
+    .filter((each) => wasSent(each) && (status !== 'compensating' || isCompensation(each, rules)))
+    .some((each) => !known.some(({ step }) => names(each.step, step)));
 }
 
 /** A saga that has sent a step after its confirmation was not cancelled, whatever has become of its children. */

@@ -65,6 +65,7 @@ export class Reconciliation {
     const waiting = await this.#readOutboxes();
     await this.#readQueues();
     await this.#readAnswers(waiting);
+    await this.#readUnpublished();
     for (const investigation of this.#all) {
       await this.#readSagas(investigation, startedAt);
       await this.#repairAll(investigation);
@@ -92,7 +93,6 @@ export class Reconciliation {
   async #readOutboxes(): Promise<Map<string, { service: string; id: number }[]>> {
     const waiting = new Map<string, { service: string; id: number }[]>();
     for (const { name: service, store } of this.#run.storing) {
-      for await (const { envelope } of outboxRows(store, 'log')) this.#unpublished.add(envelope.id);
       if (!this.#run.has('sagas', service)) continue;
       const commands: Envelope[] = [];
       for await (const { id, envelope } of outboxRows(store, 'tasks')) {
@@ -102,6 +102,12 @@ export class Reconciliation {
       for (const investigation of this.#all) await investigation.noteCommands(commands);
     }
     return waiting;
+  }
+
+  /** This follows the answers, so that each of those is either in the log or among the unpublished. */
+  async #readUnpublished(): Promise<void> {
+    for (const { store } of this.#run.storing)
+      for await (const { envelope } of outboxRows(store, 'log')) this.#unpublished.add(envelope.id);
   }
 
   async #readQueues(): Promise<void> {
@@ -241,6 +247,7 @@ export class Reconciliation {
   async #repair(kind: SagaKind, id: string, evidence: Evidence, logCompleteFrom: number): Promise<void> {
     const saga = await kind.load(id);
     const { traces, trigger } = evidence;
+    for (const trace of traces) if (this.#unpublished.has(trace.envelope.id)) trace.isUnpublished = true;
     // The log will start this saga. Until then its event has only one copy, which another restore may take away.
     if (saga.version === 0 && traces.length === 0 && trigger && this.#unpublished.has(trigger.envelope.id)) return;
     if (saga.version > 0 || trigger) {

@@ -14,6 +14,8 @@ export interface Trace {
   /** What an answer means to the saga, if anything. */
   input?: SagaInput | undefined;
   envelope: Envelope;
+  /** Set if the answer still waits in its service's outbox. */
+  isUnpublished?: true;
 }
 
 /** All that the stores and queues show of one saga. */
