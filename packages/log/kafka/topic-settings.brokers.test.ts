@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import kafkajs from 'kafkajs';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { startKafka, type KafkaServer } from '../../../test/brokers/containers.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { KafkaLogs } from '../conformance/kafka-logs.ts';
 import { messageNumber, messages, readTopic } from '../conformance/harness.ts';
 
@@ -49,13 +51,20 @@ async function settingsOf(name: string): Promise<Record<string, string>> {
   return Object.fromEntries((found[0]?.configEntries ?? []).map((entry) => [entry.configName, entry.configValue]));
 }
 
+/** A broker learns of a changed setting a moment after the controller has accepted it. */
+async function expectNeededSettings(name: string): Promise<void> {
+  const isSet = async () => isDeepStrictEqual(await settingsOf(name), NEEDED);
+  await waitUntil('the settings', isSet, { withinMs: 10_000 }).catch(() => undefined); // The assertion shows the difference.
+  expect(await settingsOf(name)).toEqual(NEEDED);
+}
+
 for (const client of ['kafkajs', 'platformatic'] as const) {
   const open = () => logs.open({ client });
 
   test(`a topic keeps every record, whatever its broker does by default, through ${client}`, async () => {
     const [log, name] = [await open(), `created-${client}`];
     await log.ensureTopics([{ name, partitions: 1 }]);
-    expect(await settingsOf(name)).toEqual(NEEDED);
+    await expectNeededSettings(name);
     await log.publish(name, messages(200, { keys: 2 }));
     await systemClock.sleep(2_000);
     expect((await readTopic(log, name)).map(messageNumber)).toEqual(Array.from({ length: 200 }, (_, n) => n));
@@ -66,6 +75,6 @@ for (const client of ['kafkajs', 'platformatic'] as const) {
     await admin.createTopics({ topics: [{ topic: name, numPartitions: 1 }], waitForLeaders: true });
     expect(await settingsOf(name)).toMatchObject({ 'cleanup.policy': 'compact', 'retention.bytes': '1' });
     await log.ensureTopics([{ name, partitions: 1 }]);
-    expect(await settingsOf(name)).toEqual(NEEDED);
+    await expectNeededSettings(name);
   });
 }
