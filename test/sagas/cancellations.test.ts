@@ -1,8 +1,11 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { toCancelledNotice } from '@tradewind/declaration/commands/withdrawal.ts';
+import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { CommandWithdrawn, toCancelledNotice } from '@tradewind/declaration/commands/withdrawal.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { receiptLevels } from '@tradewind/engine/commands/receipt-store.ts';
 import { Withdrawals } from '@tradewind/engine/commands/withdrawals.ts';
+import { horizonLevel } from '@tradewind/event-store/horizon.ts';
+import { commandExchange } from '@tradewind/messages/names.ts';
 import { contract, get, handler, id, post, Refusal, saga, service, worker, z } from 'tradewind';
 import { SystemTestBed, type Replica } from '../harness/system-test-bed.ts';
 import { ending, expectLedgerToHold } from '../harness/endings.ts';
@@ -169,6 +172,22 @@ test('a hand-written handler gets no withdrawn command, and one that it has hand
     [{ message: 'shop.stamped:stamp:0:first', effect: 'done' }],
   ]);
   await expectLedgerToHold(bed, declared);
+});
+
+test.each([
+  ['before', []],
+  ['after', ['receipt:shop.plain:ship:0:late']],
+])("the notice of a cancellation %s retention's horizon leaves the receipts %j", async (when, receipts) => {
+  const { store } = (await bed.start(service(shop, receivers(), { retention: '10s' }))).ports;
+  const at = bed.clock.now();
+  await bed.clock.sleep(20_000);
+  await horizonLevel.replace(store!, { before: at + (when === 'before' ? 1 : -1), position: 0, firsts: [] });
+  const cancelled = { commandId: 'shop.plain:ship:0:late', at, hasUndo: false, unless: [] };
+  const writer = new EventWriter({ ...declared, runtime: bed }, 'late', { correlationid: 'late', causationid: 'late' });
+  const envelope = writer.message(CommandWithdrawn, toCancelledNotice(shop.Ship.definition.type, cancelled));
+  await store!.append([], { tasks: [{ exchange: commandExchange.name, routingKey: shop.Ship.queue, envelope }] });
+  await bed.clock.sleep(2_000);
+  expect((await store!.listLevels('receipt:', '', 10)).map(({ name }) => name)).toEqual(receipts);
 });
 
 test('a receiver that reads only the fields of 0.7.0 withdraws a command, unless it has a compensation', async () => {

@@ -6,6 +6,7 @@ import type { DoubtfulCommand, EventCause, Implied } from '@tradewind/declaratio
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Consumer } from '@tradewind/tasks/port.ts';
+import { hasExpired } from '../retention/late-messages.ts';
 import { WorkerCalls } from '../workers/calls.ts';
 import { KnownStates } from '../workers/known-states.ts';
 import { Slots } from '../workers/slots.ts';
@@ -49,7 +50,7 @@ export class CommandDispatcher {
     this.#slots = new Slots(context.use(commandSettings).PREFETCH);
     this.#suspects = new Suspects(context, receipts, this.calls);
     this.#recovery = new ReceiptRecovery(parts);
-    this.withdrawals = new Withdrawals(context, this.#executors);
+    this.withdrawals = new Withdrawals(context, this.#executors, (time) => hasExpired(context, time));
   }
 
   /**

@@ -9,6 +9,7 @@ import { ReceiptStore } from './receipt-store.ts';
 import { recordWithdrawal } from './receipt.ts';
 
 type Context = Pick<PartContext, 'store'> & { runtime: Pick<PartContext['runtime'], 'clock' | 'random'> };
+type HasExpired = (time: string) => Promise<boolean>;
 
 /**
  * Records in the receipts that an operator has ended a command's step, or that its saga is cancelled, so that no copy of the
@@ -18,9 +19,14 @@ export class Withdrawals {
   readonly #context: Context;
   readonly #receipts: ReceiptStore;
   readonly #executors: Executors;
+  readonly #hasExpired: HasExpired | undefined;
 
-  /** @param executors those of the dispatcher. A hand-written handler has none. */
-  constructor(context: Context, executors: Executors = new Map()) {
+  /**
+   * @param executors those of the dispatcher. A hand-written handler has none.
+   * @param hasExpired whether the dispatcher refuses a command of this time that has no receipt
+   */
+  constructor(context: Context, executors: Executors = new Map(), hasExpired?: HasExpired) {
+    this.#hasExpired = hasExpired;
     this.#context = context;
     this.#receipts = new ReceiptStore(context, 'copy');
     this.#executors = executors;
@@ -53,6 +59,8 @@ export class Withdrawals {
     const isHandled = !isDeclared && (await store.findHandled?.(queue, [commandId]))?.length === 1;
     const result = await retryOnConflict(runtime, async () => {
       const stored = await this.#receipts.find(commandId);
+      // Retention would never delete a new receipt of a saga that it has deleted already.
+      if (stored.revision === 0 && (await this.#hasExpired?.(new Date(cancelled.at).toISOString()))) return undefined;
       const { receipt, left } = recordCancellation(stored.receipt, cancelled, isHandled);
       if (receipt !== stored.receipt) await this.#receipts.save(commandId, stored, receipt);
       return left;
