@@ -184,7 +184,8 @@ test.each([
   await horizonLevel.replace(store!, { before: at + (when === 'before' ? 1 : -1), position: 0, firsts: [] });
   const cancelled = { commandId: 'shop.plain:ship:0:late', at, hasUndo: false, unless: [] };
   const writer = new EventWriter({ ...declared, runtime: bed }, 'late', { correlationid: 'late', causationid: 'late' });
-  const envelope = writer.message(CommandWithdrawn, toCancelledNotice(shop.Ship.definition.type, cancelled));
+  const notice = writer.message(CommandWithdrawn, toCancelledNotice(shop.Ship.definition.type, cancelled));
+  const envelope = { ...notice, subject: 'plain-late' };
   await store!.append([], { tasks: [{ exchange: commandExchange.name, routingKey: shop.Ship.queue, envelope }] });
   await bed.clock.sleep(2_000);
   expect((await store!.listLevels('receipt:', '', 10)).map(({ name }) => name)).toEqual(receipts);

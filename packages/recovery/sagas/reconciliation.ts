@@ -14,7 +14,7 @@ import { finishCommit } from './finish-commit.ts';
 import { Investigation } from './investigation.ts';
 import { listKinds, RECOVERY, WIDTH, type LoadedSaga, type SagaKind } from './kind.ts';
 import { readPublished } from './published.ts';
-import { wasSent, type Evidence } from './trace.ts';
+import { wasSent, type Evidence, type Trace } from './trace.ts';
 import { readDeadLetters, readQueue, readUnlessDrained } from './waiting-commands.ts';
 
 /** How far a saga's consumer is assumed to have lagged behind the log, at most, when its database was backed up. */
@@ -247,7 +247,7 @@ export class Reconciliation {
   async #repair(kind: SagaKind, id: string, evidence: Evidence, logCompleteFrom: number): Promise<void> {
     const saga = await kind.load(id);
     const { traces, trigger } = evidence;
-    for (const trace of traces) if (this.#unpublished.has(trace.envelope.id)) trace.isUnpublished = true;
+    this.#markUnpublished(traces);
     // The log will start this saga. Until then its event has only one copy, which another restore may take away.
     if (saga.version === 0 && traces.length === 0 && trigger && this.#unpublished.has(trigger.envelope.id)) return;
     if (saga.version > 0 || trigger) {
@@ -255,6 +255,10 @@ export class Reconciliation {
     } else if (traces.some(wasSent) && (await compensate(kind, id, traces, logCompleteFrom)))
       // The lost saga may have sent compensations already, so the recreated one gets their answers.
       await catchUp(kind, await kind.load(id), evidence, false);
+  }
+
+  #markUnpublished(traces: Trace[]): void {
+    for (const trace of traces) if (this.#unpublished.has(trace.envelope.id)) trace.isUnpublished = true;
   }
 
   /** A saga that has not changed since the bookmark has lost no command, and a short recovery has not read its answers. */

@@ -5678,14 +5678,18 @@ declare module 'tradewind/internal/engine/commands/withdrawals.ts' {
   type Context = Pick<PartContext, 'store'> & {
     runtime: Pick<PartContext['runtime'], 'clock' | 'random'>;
   };
+  type HasExpired = (time: string) => Promise<boolean>;
   /**
    * Records in the receipts that an operator has ended a command's step, or that its saga is cancelled, so that no copy of the
    * command begins any more.
    */
   export class Withdrawals {
     #private;
-    /** @param executors those of the dispatcher. A hand-written handler has none. */
-    constructor(context: Context, executors?: Executors);
+    /**
+     * @param executors those of the dispatcher. A hand-written handler has none.
+     * @param hasExpired whether the dispatcher refuses a command of this time that has no receipt
+     */
+    constructor(context: Context, executors?: Executors, hasExpired?: HasExpired);
     record({ commandId, commandType, effect, undoes }: Withdrawal): Promise<void>;
     /**
      * Withdraws a command of a cancelled saga, unless its compensation will deal with it.
