@@ -1,8 +1,9 @@
 import { receiptLevels } from '@tradewind/engine/commands/receipt-store.ts';
 import type { Receipt } from '@tradewind/engine/commands/receipt.ts';
 import { failureLevels } from '@tradewind/engine/dead-letters/failures.ts';
+import { retentionProgress } from '@tradewind/engine/retention/progress.ts';
 import type { Level } from '@tradewind/event-store/port.ts';
-import { findCausesInUse, findSpentCommands } from './causes.ts';
+import { findCausesInUse, findSpentCommands, senderOf } from './causes.ts';
 import type { Keeper, Pass } from './job.ts';
 import { removeReceipts } from './remove.ts';
 
@@ -12,6 +13,26 @@ const PAGE = 500;
 export async function removeStrayCopies(pass: Pass, keeper: Keeper, whole = false): Promise<void> {
   await removeOldFailures(pass, keeper);
   if (whole) await emptyDeliveryReceipts(pass, keeper);
+  const { revision, data } = await retentionProgress.read(keeper.store);
+  const { hasStrayReceipts, ...progress } = data;
+  if (whole || hasStrayReceipts) await removeReceiptsOfExpiredSagas(pass, keeper);
+  if (hasStrayReceipts) await retentionProgress.write(keeper.store, revision, progress);
+}
+
+/** Reads all receipts. A restore brings back those of commands that caused no event, and only their saga had led to them. */
+async function removeReceiptsOfExpiredSagas(pass: Pass, keeper: Keeper): Promise<void> {
+  for (let after: string | undefined = ''; after !== undefined; await pass.rest()) {
+    const page: { key: string }[] = await receiptLevels.list(keeper.store, after, PAGE);
+    after = page[PAGE - 1]?.key;
+    const sent = page.map(({ key: id }) => ({ id, stream: '', ...senderOf(pass, id) }));
+    for (const [sender, own] of Map.groupBy(sent, (each) => each.keeper)) {
+      const expired = new Set(await sender?.store.findTombstones(own.map(({ stream }) => stream)));
+      await removeReceipts(
+        keeper,
+        own.flatMap(({ id, stream }) => (expired.has(stream) ? id : [])),
+      );
+    }
+  }
 }
 
 /**

@@ -18,6 +18,8 @@ export interface RetentionProgress {
   reached: number;
   /** For each cause by which old data stays, the position of one such event. Each pass looks at these again. */
   left?: number[];
+  /** Set by a recovery that has repeated deletions, until a pass has deleted the receipts to which only the deleted sagas led. */
+  hasStrayReceipts?: boolean;
 }
 
 export const retentionProgress = new TypedLevels<RetentionProgress>('retentionProgress', {

@@ -1,5 +1,6 @@
 import { expiryIn, type ExpiryNotice } from '@tradewind/declaration/retention/notice.ts';
 import { receiptLevels } from '@tradewind/engine/commands/receipt-store.ts';
+import { retentionProgress } from '@tradewind/engine/retention/progress.ts';
 import { dropReceiptCopies } from '@tradewind/engine/retention/receipt-copies.ts';
 import { listUniqueLevels } from '@tradewind/engine/unique/levels.ts';
 import { beginRecovery } from '@tradewind/event-store/continuity/recovery.ts';
@@ -19,6 +20,9 @@ export async function redoExpiries(run: Run, service: StoringService): Promise<H
   const [own, end] = [horizon.position, await lastPosition(store)];
   for await (const notice of readLostNotices(run, service)) {
     await beginRecovery(store);
+    const { revision, data: progress } = await retentionProgress.read(store);
+    if (!progress.hasStrayReceipts)
+      await retentionProgress.write(store, revision, { ...progress, hasStrayReceipts: true });
     // A backup from before the cut lacks events for good, which is reported as a loss. Its ids are used up all the same.
     const { data: stored } = await horizonLevel.read(store);
     if (notice.horizon.before > stored.before || notice.horizon.position > stored.position)
