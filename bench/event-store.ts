@@ -57,6 +57,7 @@ const method =
 const limits =
   'CPU, on this machine: its disk takes a flush in some ten microseconds, so that an append costs what Node and ' +
   'PostgreSQL spend on it; on a disk that takes a millisecond, what counts is commits, and groups save those. A lone writer ' +
-  "pays for two more index entries than the INSERT has. Emmett's consumer reads only what is older than every " +
+  'pays for two more index entries than the INSERT has. A rebuild waits for PostgreSQL, which spends more CPU on it than Node does. ' +
+  "Emmett's consumer reads only what is older than every " +
   'transaction that is still open, so it waits for the unrelated one; it reads pages in the order of transactions and goes on from a ' +
   'position, so it can pass over an event whose transaction began later and whose position is lower.';

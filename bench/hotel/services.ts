@@ -124,4 +124,4 @@ const method = [
 ].join('\n\n');
 
 const limits =
-  'With four processes, loads of streams are 0.5 of the 1.7 further transactions of a booking, so bringing answers to the process that has their saga could not reach the goal. The same two cores serve each size, so each of four processes gets less than a quarter of the bookings, makes smaller batches, and still has all its polls and heartbeats. A booking alone passes RabbitMQ and Kafka once each, behind an outbox each.';
+  'With four processes, loads of streams are about a third of the further transactions of a booking, so bringing answers to the process that has their saga could not reach the goal. The same two cores serve each size, so each of four processes gets less than a quarter of the bookings, makes smaller batches, and still has all its polls and heartbeats. A booking alone passes RabbitMQ and Kafka once each, behind an outbox each.';

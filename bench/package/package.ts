@@ -51,7 +51,9 @@ export const installed: Benchmark = async ({ short, say }) => {
 };
 
 async function takeTurn(projects: Projects, DATABASE_URL: string): Promise<Turn> {
-  const env = { PATH: process.env['PATH'], DATABASE_URL, HOST: '127.0.0.1', DRAIN_MS: '0', LOG_LEVEL: 'error' };
+  // A command that finds an older Node.js on the path would first fetch its own.
+  const PATH = [path.dirname(process.execPath), process.env['PATH']].join(path.delimiter);
+  const env = { PATH, DATABASE_URL, HOST: '127.0.0.1', DRAIN_MS: '0', LOG_LEVEL: 'error' };
   const timeImport = (cwd: string, name: string) =>
     timeProgram({ cwd, env }, process.execPath, '--eval', `import('${name}')`);
   const timeSide = async (name: 'ours' | 'released'): Promise<Side> => {
