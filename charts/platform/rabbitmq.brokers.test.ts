@@ -89,8 +89,10 @@ describeWith('helm', () => {
         () => true,
         () => false,
       );
-    for (const port of [5671, 15_671, 15_692])
-      await waitUntil(`port ${port} answers`, () => answers(port), { withinMs: 240_000, everyMs: 1_000 });
+    const patience = { withinMs: 240_000, everyMs: 1_000 };
+    // A node that has given up on the first one opens its ports before it joins.
+    await waitUntil('the second node to join', async () => (await runningNodes().catch(() => [])).length > 1, patience);
+    for (const port of [5671, 15_671, 15_692]) await waitUntil(`port ${port} answers`, () => answers(port), patience);
     expect(await runningNodes()).toEqual(nodes.slice(0, 2).map(({ host }) => `rabbit@${host}`));
   }, 360_000);
 
@@ -131,7 +133,10 @@ describeWith('helm', () => {
 
     await docker('stop', '--time', '60', ...containers);
     await docker('start', ...containers);
-    for (const at of [0, 1]) await waitUntil(`node ${at} to start again`, () => hasStarted(at), patience);
+    for (const [at, id] of containers.entries())
+      await waitUntil(`node ${at} to start again`, () => hasStarted(at), patience).catch(async (cause) => {
+        throw new Error(`The log of node ${at} ends with:\n${await docker('logs', '--tail', '40', id)}`, { cause });
+      });
     expect(await runningNodes()).toHaveLength(2);
   }, 600_000);
 
