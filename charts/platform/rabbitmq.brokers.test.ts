@@ -11,6 +11,7 @@ import { mountedFiles } from '../test/mounted.ts';
 
 /** A unique local IPv6 network, which is not routed anywhere. */
 const SUBNET = `fd${randomBytes(1).toString('hex')}:${randomBytes(2).toString('hex')}::`;
+const patience = { withinMs: 240_000, everyMs: 1_000 };
 
 describeWith('helm', () => {
   const folder = mkdtempSync('/var/tmp/tradewind-rabbitmq-');
@@ -89,7 +90,6 @@ describeWith('helm', () => {
         () => true,
         () => false,
       );
-    const patience = { withinMs: 240_000, everyMs: 1_000 };
     // A node that has given up on the first one opens its ports before it joins.
     await waitUntil('the second node to join', async () => (await runningNodes().catch(() => [])).length > 1, patience);
     for (const port of [5671, 15_671, 15_692]) await waitUntil(`port ${port} answers`, () => answers(port), patience);
@@ -104,14 +104,15 @@ describeWith('helm', () => {
     const hostOf = (at: number) => `rabbitmq-${at}.rabbitmq-nodes.tradewind.svc.cluster.local`;
     const start = (at: number, from: Manifest[], ...options: string[]) => {
       const env = { POD_NAME: `rabbitmq-${at}`, POD_IP: '127.0.0.1', RABBITMQ_NODENAME: `rabbit@${hostOf(at)}` };
-      return startNode(from, env, ['--network', own, '--network-alias', hostOf(at), ...options]);
+      // A node can exit at its start while its peer is also starting. The kubelet starts it again, and so does Docker here.
+      const restart = ['--restart', 'on-failure'];
+      return startNode(from, env, ['--network', own, '--network-alias', hostOf(at), ...restart, ...options]);
     };
     const hasStarted = (at: number) =>
       docker('exec', containers[at] ?? '', ...(startupProbe?.exec?.command ?? [])).then(
         () => true,
         () => false,
       );
-    const patience = { withinMs: 240_000, everyMs: 1_000 };
     // One attempt of the peer discovery takes the place of RabbitMQ's 30, which last a minute.
     const hasty = path.join(folder, 'hasty.conf');
     writeFileSync(hasty, 'cluster_formation.discovery_retry_limit = 1\n');

@@ -76,7 +76,7 @@ test.each([platformScenario, restoresScenario])(
     const scenario = create(await withWorkload(await load()));
     let expired = 0;
     // In the last seed, a restore brings back a receipt of a command that never ran, and the recovery deletes its saga again.
-    for (const seed of [1, 2, 134]) {
+    for (const seed of [1, 2, 3, 134]) {
       const { breaches, counts } = await scenario.run(scenario.createPlan(seed));
       expect(breaches).toEqual([]);
       expired += counts['expired sagas and aggregates'] ?? 0;
