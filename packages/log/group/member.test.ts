@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { Rest } from '@tradewind/chassis/rest.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { DurableLog } from '../memory/durable.ts';
@@ -7,8 +8,8 @@ import { memoryLog } from '../memory/log.ts';
 import { GroupMember } from './member.ts';
 import type { GroupStore } from './store.ts';
 
-/** Starts two members on two partitions. Each heartbeat first waits for `delay`. */
-async function startMembers() {
+/** Starts two members on two partitions. Each heartbeat first waits for `delay`. If they `canRest`, each has a rest of its own. */
+async function startMembers({ canRest = false } = {}) {
   const [clock, durable, wakeup] = [new VirtualClock(), new DurableLog(), localWakeup()];
   await memoryLog({ clock, durable }).ensureTopics([{ name: 't', partitions: 2 }]);
   const direct = memoryGroupStore(durable, clock);
@@ -23,10 +24,17 @@ async function startMembers() {
     },
   };
   const runtime = { store, clock, wakeup, leaseMs: 6_000, pollMs: 1_000, lingerMs: 0 };
-  const members = ['a', 'b'].map((id) => new GroupMember(runtime, id, { group: 'g', topics: ['t'] }, async () => {}));
+  const rests = canRest ? [new Rest(clock), new Rest(clock)] : [];
+  const subscription = { group: 'g', topics: ['t'] };
+  const members = ['a', 'b'].map(
+    (id, at) => new GroupMember({ ...runtime, clock: rests[at]?.clock ?? clock }, id, subscription, async () => {}),
+  );
   for (const member of members) await member.start('beginning');
   await clock.until(() => members.every((member) => member.assigned().length === 1));
-  return Object.assign(bed, { members, acquired: 0, stop: () => Promise.all(members.map((each) => each.stop())) });
+  // The processes as a whole have work, and their groups have none.
+  const running = [...members, ...rests.map((rest) => rest.watch(async () => true, ['group']))];
+  const stop = () => Promise.all(running.map((each) => each.stop()));
+  return Object.assign(bed, { members, rests, acquired: 0, stop });
 }
 
 test('members keep their partitions while their database stands still for 9 s of each 10', async () => {
@@ -48,4 +56,18 @@ test('a dead member is replaced although each heartbeat takes 2 s', async () => 
   healed.resolve();
   await bed.stop();
   expect(assigned).toHaveLength(2);
+});
+
+test('a member that alone finds work after a rest wakes the other, and takes nothing from it', async () => {
+  const bed = await startMembers({ canRest: true });
+  await bed.clock.sleep(20_000);
+  bed.rests[0]?.stirPart({ kind: 'group', name: 'g' });
+  await bed.clock.sleep(20_000);
+  const { acquired } = bed;
+  // Both rest again, instead of waking each other for ever.
+  let heartbeats = 0;
+  bed.delay = async () => void (heartbeats += 1);
+  await bed.clock.sleep(20_000);
+  expect({ acquired, heartbeats }).toEqual({ acquired: 0, heartbeats: 0 });
+  await bed.stop();
 });

@@ -26,6 +26,8 @@ export interface GroupRuntime {
 export const partitionChannel = (partition: TopicPartition): string => `log:${partitionName(partition)}`;
 /** The wakeup channel that signals a change of a group's members or leases. */
 export const groupChannel = (group: string): string => `log-group:${group}`;
+/** The wakeup channel that signals the end of a member's rest. */
+const awakeChannel = (group: string): string => `log-awake:${group}`;
 
 /** Wakes the readers of the partitions that were just published to. */
 export function wakeReaders(wakeup: Wakeup, topic: string, positions: Position[]): void {
@@ -47,7 +49,7 @@ export class GroupMember implements Subscription {
   readonly #fetcher: Fetcher;
   readonly #heartbeatDue: Signal;
   readonly #part: RestingPart;
-  /** Ends the listening to each partition of the group, by its channel. */
+  /** Ends the listening to each channel that ends a rest. */
   readonly #watched = new Map<string, () => void>();
   readonly #consumers = new Map<string, PartitionConsumer>();
   #unlisten: () => void = () => undefined;
@@ -177,19 +179,22 @@ export class GroupMember implements Subscription {
     return clock.polling ? everyMs - ((clock.elapsed() + EARLY_MS) % everyMs) + EARLY_MS : everyMs;
   }
 
-  /** A record in any partition wakes all members of a resting group, since those that went on resting would be taken for dead. */
-  #watchPartitions({ claims }: GroupView): void {
+  /**
+   * A record in any partition wakes all members of a resting group, since those that went on resting would be taken for dead.
+   * So does a member that wakes: a record that is not urgent may be found by its process alone.
+   */
+  #watchForWaking({ claims }: GroupView): void {
     const { clock, wakeup } = this.#runtime;
     const wake = () => {
       this.#part.stir();
       if (clock.elapsed() >= this.#leasedUntil) this.#heartbeatDue.raise();
     };
-    for (const channel of claims.map(partitionChannel))
+    for (const channel of [awakeChannel(this.#membership.group), ...claims.map(partitionChannel)])
       if (!this.#watched.has(channel)) this.#watched.set(channel, wakeup.listen(channel, wake));
   }
 
   async #beat(): Promise<void> {
-    const { store, clock, leaseMs } = this.#runtime;
+    const { store, clock, wakeup, leaseMs } = this.#runtime;
     const sent = clock.elapsed();
     // A stopping member reports no topics, so that the others may acquire each of its partitions once it is released.
     const view = await store.heartbeat(
@@ -197,9 +202,12 @@ export class GroupMember implements Subscription {
       leaseMs,
     );
     this.#dropLost(view);
-    if (clock.polling) this.#watchPartitions(view);
+    if (clock.polling) this.#watchForWaking(view);
     this.#noteRenewal(sent);
-    if (this.#hasRested) this.#part.stir();
+    if (this.#hasRested) {
+      this.#part.stir();
+      wakeup.wake(awakeChannel(this.#membership.group));
+    }
     this.#fetcher.notifyCapacity();
     if (!this.#stopping && !this.#hasRested && this.#slowBeats === 0) await this.#balance(view);
   }
