@@ -145,7 +145,7 @@ module.exports = {
   options: {
     skipAnalysisNotInRules: true,
     doNotFollow: { path: 'node_modules' },
-    exclude: { path: '^platform/library/(generated|entries)/|^bench/node_modules/|^compat/node_modules/' },
+    exclude: { path: '^platform/library/(generated|entries)/|^bench/node_modules/' },
     tsConfig: { fileName: 'tsconfig.json' },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default'] },

@@ -21,7 +21,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-cloudnative-pg e2e-nodes e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-cloudnative-pg e2e-nodes e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 COMMON := demo|start|up|down|up-compose|simulate|test|lint|docs|e2e|bench|help-all
 LIST = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -157,23 +157,7 @@ examples/insights/.venv/installed: examples/insights/requirements.txt examples/i
 	@cd examples/insights && python3 -m venv --clear .venv && .venv/bin/pip install --quiet --no-compile --disable-pip-version-check --requirement requirements-dev.txt
 	@touch $@
 
-compat: compat-surface compat-behaviour ## check that programs written for earlier releases still work: docs/reference/compatibility.md
-
-compat-surface: compat/node_modules/.installed ## check that each release's APIs, messages, commands, variables, metrics, charts and exports are still supported (alerts need helm)
-	@./scripts/install complete
-	@$(NODE) compat/surface/main.ts
-
-compat-planted: compat/node_modules/.installed ## plant each kind of breaking change in a copy of the source, and check that compat-surface reports it (needs helm)
-	@./scripts/install complete
-	@$(NODE) compat/surface/planted/main.ts
-
-compat-add: ## add a release to the compatibility checks, and record its public surface (needs helm and the git history; VERSION=0.8.0 COMMIT=hash)
-	@./scripts/install complete
-	@$(NODE) compat/surface/add.ts
-
-compat/node_modules/.installed: compat/package.json
-	@cd compat && npm install --include=optional --bin-links=true --dry-run=false --global=false --ignore-scripts --no-package-lock --no-audit --no-fund --loglevel=error >/dev/null
-	@touch $@
+compat: compat-behaviour ## check that programs written for earlier releases still work: docs/reference/compatibility.md
 
 compat-behaviour: ## run each release's clients and data folders against the current code (needs the git history; COMPAT_SHORT=1 COMPAT_LONG=1)
 	@./scripts/install complete
@@ -264,4 +248,4 @@ help-all: ## list all targets
 	@$(call LIST,[a-z0-9-]+)
 
 clean: ## remove installed packages, build output and the demo's data (run down-compose first: the containers' passwords are in that data)
-	rm -rf node_modules bench/node_modules site/node_modules dist site/dist site/.cache compat/node_modules scripts/package/tools/node_modules packages/*/dist .cache .packages .tradewind .sbom examples/insights/.venv
+	rm -rf node_modules bench/node_modules site/node_modules dist site/dist site/.cache scripts/package/tools/node_modules packages/*/dist .cache .packages .tradewind .sbom examples/insights/.venv

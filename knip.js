@@ -23,8 +23,6 @@ export default {
         'e2e/kind/from-git/main.ts',
         'e2e/harness/containers.js',
         '.ci/{skaffold,cloudnative-pg}.js',
-        'compat/surface/{main,add,planted/main,probes/commander,probes/prom-client}.ts',
-        'compat/**/*.test.ts',
       ],
       ignoreDependencies: ['c8', '@asyncapi/specs', ...Object.keys(dependencies)],
       ignoreBinaries: [

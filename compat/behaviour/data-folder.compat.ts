@@ -147,7 +147,6 @@ async function expectSameHistory(shop: Shop, { answer, settled, trail }: Written
     updatedAt: expect.any(String),
   });
   // Releases up to 0.2.0 named the customer as the actor, no matter who had sent the request; today's code says `unknown`.
-  // compat/corrections.md lists this as a corrected result.
   const correct = (actor: string) =>
     NAMES_NO_CALLER.includes(version) ? actor.replace(/^customer:.*/, 'unknown') : actor;
   const items = trail.items.map((item) => ({ ...item, actor: correct(item.actor) }));

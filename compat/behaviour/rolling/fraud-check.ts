@@ -1,4 +1,4 @@
-import type { Tree } from '../../surface/tree/tree.ts';
+import type { Tree } from '../harness/tree.ts';
 
 const newFiles = {
   'services/contracts/fraud.ts': `

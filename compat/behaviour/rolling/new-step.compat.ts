@@ -12,8 +12,8 @@ import { Bed } from '../../../test/bed/bed.ts';
 import { today } from '../../../test/bed/versions.ts';
 import { sql } from '../../../test/harness/database.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
-import { Tree } from '../../surface/tree/tree.ts';
 import { say } from '../harness/progress.ts';
+import { Tree } from '../harness/tree.ts';
 import { addFraudCheck } from './fraud-check.ts';
 import { PATIENCE_MS, prepareShop } from './shop-under-load.ts';
 

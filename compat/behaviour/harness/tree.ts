@@ -1,15 +1,12 @@
-import { cpSync, globSync, readdirSync } from 'node:fs';
+import { cpSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { withBed, type Bed } from '../../../test/bed/bed.ts';
+import type { Bed } from '../../../test/bed/bed.ts';
 import { Project } from '../../../test/bed/project.ts';
 import { linkPackages } from './link-packages.ts';
 
 const NOT_COPIED = /(^|\/)(node_modules|dist)$|^(\.git|\.tradewind|\.cache|\.packages|coverage|charts\/[^/]+\/charts)$/;
 
-/**
- * A scratch copy of a release or of today's files, on the packages that the original has installed. Documents are
- * generated, packages packed and breaks planted here, so that the original stays as it is.
- */
+/** A scratch copy of a checkout, on the packages that the original has installed. A test may change its sources. */
 export class Tree extends Project {
   constructor(bed: Bed, original: string) {
     super(bed, 'tree', { checkout: { name: 'a copy', root: path.join(bed.folder, 'tree') } });
@@ -28,14 +25,4 @@ export class Tree extends Project {
   get node(): string {
     return this.path('node_modules/.bin/node');
   }
-
-  /** Lists the files that match a glob, as sorted paths from the root. */
-  find(pattern: string): string[] {
-    return globSync(pattern, { cwd: this.folder, exclude: ['**/node_modules', '**/dist'] }).sort();
-  }
-}
-
-/** Gives `use` a scratch copy of a folder, on a bed of its own. */
-export function withTree<Result>(original: string, use: (tree: Tree) => Promise<Result>): Promise<Result> {
-  return withBed('surface', (bed) => use(new Tree(bed, original)));
 }
