@@ -9,10 +9,8 @@ const TEMPLATE = '^platform/new-project/template/';
 const WORKSPACE = '^((?:packages|services|platform)/[^/]+|operator)/';
 
 const DECLARING = /^packages\/(declaration|sagas|views|tables)\//;
-/** The declarations know the type of the engine, and these released import paths lead to it. */
+/** The declarations know the type of the engine. */
 const JOINT = '^packages/declaration/engine\\.ts$';
-const RELEASED_PATHS =
-  '^packages/declaration/(manifest|runtime/create-service|commands/(guard|aggregate-executor))\\.ts$';
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 
@@ -59,10 +57,9 @@ module.exports = {
     forbid('no-circles', {}, { circular: true, viaOnly: { pathNot: JOINT } }),
     forbid(
       'declarations-import-no-engine',
-      { path: DECLARING.source, pathNot: [JOINT, RELEASED_PATHS, TESTS] },
+      { path: DECLARING.source, pathNot: [JOINT, TESTS] },
       { path: '^packages/engine/' },
     ),
-    forbid('released-paths-are-for-users', { path: '^(packages|platform)/' }, { path: RELEASED_PATHS }),
     ...forbidCirclesOfWorkspaces(),
     forbid(
       'workspaces-are-imported-by-name',
@@ -94,7 +91,6 @@ module.exports = {
       { path: '^services/(shop/commands[./]|importer/)', pathNot: TESTS },
       { path: '^platform/', pathNot: '^platform/cli/(index\\.ts$|spreadsheets/)' },
     ),
-    forbid('facades-are-only-packed', { pathNot: '^services/shop/released/' }, { path: '^services/shop/released/' }),
     forbid(
       'examples-import-only-tradewind',
       {

@@ -104,7 +104,7 @@ explore: ## search long for faults with drawn inputs, as `make test` does briefl
 	@./scripts/install complete
 	@EXPLORE=1 RUNS='$(or $(RUNS),$(SEEDS))' npm test --silent -- test/explore/$(ONLY)
 
-packages: ## pack the reusable packages as npm tarballs: messages, events, log, tasks, event-store, chassis, resilience (INTO=folder)
+packages: ## pack the reusable packages as npm tarballs: messages, log, tasks, event-store, chassis, resilience (INTO=folder)
 	@./scripts/install complete
 	@$(NODE) scripts/pack-blocks.ts $(INTO)
 	@echo 'Install them all together: npm install $(abspath $(INTO))/tradewind-*.tgz'

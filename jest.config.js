@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { publicNames } from './platform/library/jest/public-names.js';
 
 /** The tests of `make test` and `make test-slow`. A test file lies beside the code that it tests. test/jest has each target's run. */
 export default {
@@ -16,13 +17,7 @@ export default {
       },
     ],
   },
-  moduleNameMapper: {
-    '^tradewind$': '<rootDir>/platform/library/index.ts',
-    '^tradewind/testing$': '<rootDir>/platform/library/testing.ts',
-    '^tradewind/client$': '<rootDir>/platform/library/client.ts',
-    '^tradewind/shop$': '<rootDir>/services/shop/index.ts',
-    '^tradewind/(.+\\.ts)$': '<rootDir>/packages/$1',
-  },
+  moduleNameMapper: publicNames,
   // This workspace has the root package's name, and Jest would warn of the two.
   modulePathIgnorePatterns: ['<rootDir>/platform/library/declare/package.json'],
   testMatch: [

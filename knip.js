@@ -40,14 +40,7 @@ export default {
       ],
     },
     'packages/*': {
-      entry: [
-        'commands/{guard,aggregate-executor}.ts',
-        'runtime/create-service.ts',
-        'manifest.ts',
-        '**/*.test.ts',
-        'conformance/*.ts',
-        '**/*.conformance.ts',
-      ],
+      entry: ['**/*.test.ts', 'conformance/*.ts', '**/*.conformance.ts'],
       project: '**/*.ts',
     },
     'services/*': { entry: ['**/*.test.ts', 'conformance/*.ts', '**/*.conformance.ts'], project: '**/*.ts' },
@@ -58,7 +51,6 @@ export default {
         '{demo,demo/crash,tour}/main.ts',
         'simulation/driver.ts',
         'load/job/{main,found}.ts',
-        'released/**/*.ts',
         'console/pages.tsx',
         'deploy.config.ts',
         '**/*.test.ts',

@@ -24,6 +24,13 @@ export function resolveImport(specifier: string, importer: string): string {
   return path.join(folder, ...rest);
 }
 
+/** Returns the specifier by which another workspace imports a file. @param file its path from the root */
+export function toWorkspaceImport(file: string): string {
+  const [name, folder] = [...workspaces].find(([, each]) => path.join(ROOT, file).startsWith(`${each}/`)) ?? [];
+  if (!folder) throw new Error(`no workspace has ${file}`);
+  return `${name}/${path.relative(folder, path.join(ROOT, file))}`;
+}
+
 /** Creates a program with the repository's options that emits without checking, since `make lint` checks. */
 export function createEmitter(sources: string[]): ts.Program {
   const { config } = ts.readConfigFile(path.join(ROOT, 'tsconfig.json'), ts.sys.readFile.bind(ts.sys)) as {

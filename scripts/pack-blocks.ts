@@ -3,58 +3,33 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createEmitter, emit, OWN_IMPORT, resolveImport, ROOT } from './emitter.ts';
+import { fileOf, modulesOf, publicModules } from './public-modules.ts';
 
-/**
- * Packs the packages that are of use elsewhere into the folder that the argument names. They are compiled, since Node.js
- * strips no types beneath node_modules. services/shop/released/README.md says why `events` carries the code of `messages`.
- */
-const BLOCKS = ['chassis', 'event-store', 'log', 'resilience', 'tasks'];
-const RELEASED = 'services/shop/released';
-const FOR_TESTS = ['**/*.test.ts', '**/*.conformance.ts', '**/conformance/**', '**/{dist,node_modules}'];
-
-/** A file's package, and its path in that package's `dist`. */
-interface PackedFile {
-  block: string;
-  file: string;
-}
-
-interface Manifest {
-  version: string;
-  license: string;
-  dependencies: Record<string, string>;
-}
+// Packs the packages that are of use elsewhere into the folder that the argument names. They are compiled, since Node.js
+// strips no types beneath node_modules.
+const names = [...publicModules.keys()].filter((name) => name.startsWith('@tradewind/'));
+const blocks = [...new Set(names.map((name) => name.split('/')[1] ?? ''))];
 
 const staging = mkdtempSync(path.join(tmpdir(), 'tradewind-packing-'));
-const read = (...names: string[]) => readFileSync(path.resolve(ROOT, ...names), 'utf8');
-const find = (pattern: string) =>
-  globSync(pattern, { cwd: ROOT, exclude: FOR_TESTS }).map((file) => path.join(ROOT, file));
+const read = (...parts: string[]) => readFileSync(path.resolve(ROOT, ...parts), 'utf8');
 
-function write(block: string, file: string, text: string): void {
-  const target = path.join(staging, block, file);
+function write(file: string, text: string): void {
+  const target = path.join(staging, file);
   mkdirSync(path.dirname(target), { recursive: true });
   writeFileSync(target, text);
 }
 
+/** Returns the path of a packed file, which begins with the folder of its package. */
+function placeOf(source: string): string {
+  const [group, block = '', ...rest] = path.relative(ROOT, path.resolve(ROOT, source)).split('/');
+  if (group !== 'packages' || !blocks.includes(block)) throw new Error(`${source} is in none of the packed packages`);
+  return path.join(block, 'dist', ...rest).replace(/\.ts$/, '.js');
+}
+
 /**
- * Returns a source file's package and path. A file of no packed package, such as the shop's contracts, goes into a
- * folder of `events`.
+ * Compiles the sources, and all that they import. The packages import each other by relative paths, since `exports`
+ * has only the public modules. They are installed together, and so lie side by side in node_modules/@tradewind.
  */
-function placeOf(source: string): PackedFile {
-  const relative = path.relative(ROOT, source).replace(/\.ts$/, '.js');
-  const isFacade = relative.startsWith(RELEASED);
-  const [name = '', ...rest] = relative.split('/').slice(isFacade ? RELEASED.split('/').length : 1);
-  return isFacade || BLOCKS.includes(name)
-    ? { block: name, file: rest.join('/') }
-    : { block: 'events', file: [name, ...rest].join('/') };
-}
-
-function toSpecifier(from: PackedFile, to: PackedFile): string {
-  if (from.block === to.block) return `./${path.relative(path.dirname(from.file), to.file)}`.replace('./../', '../');
-  if (from.block === 'events') throw new Error(`${from.file} is packed with events, and cannot import ${to.block}`);
-  return `@tradewind/${to.block}/${to.file}`;
-}
-
-/** Compiles the sources, and all that they import. */
 function compile(roots: string[]): void {
   const program = createEmitter(roots);
   const sources = new Set(roots);
@@ -64,60 +39,34 @@ function compile(roots: string[]): void {
       text.replaceAll(OWN_IMPORT, (specifier) => {
         const imported = resolveImport(specifier, source);
         sources.add(imported);
-        return toSpecifier(place, placeOf(imported));
+        return path.relative(path.dirname(place), placeOf(imported)).replace(/^(?!\.\.\/)/, './');
       });
-    write(place.block, `dist/${place.file}`, relink(emit(program, source, 'code')));
-    write(place.block, `dist/${place.file.replace(/\.js$/, '.d.ts')}`, relink(emit(program, source, 'declaration')));
+    write(place, relink(emit(program, source, 'code')));
+    write(place.replace(/\.js$/, '.d.ts'), relink(emit(program, source, 'declaration')));
   }
 }
 
-function writeManifest(block: string, readme: string, { version, license, dependencies }: Manifest): void {
-  const packed = Object.entries(dependencies).map(([name, wanted]) => [name.replace('/messages', '/events'), wanted]);
-  const manifest = {
-    name: `@tradewind/${block}`,
-    version,
-    private: true,
-    license,
-    type: 'module',
-    exports: { './*.js': './dist/*.js' },
-    dependencies: Object.fromEntries(packed) as Manifest['dependencies'],
-  };
-  write(block, 'package.json', `${JSON.stringify(manifest, null, 2)}\n`);
-  write(block, 'README.md', read(readme, 'README.md'));
-  write(block, 'LICENSE', read('LICENSE'));
-}
-
-function stage(): void {
-  const manifestOf = (name: string) => JSON.parse(read('packages', name, 'package.json')) as Manifest;
-  const ofMessages = find('packages/messages/**/*.ts');
-  compile([...find(`packages/{${BLOCKS.join()}}/**/*.ts`), ...ofMessages, ...find(`${RELEASED}/**/*.ts`)]);
-  for (const migration of find(`packages/{${BLOCKS.join()}}/**/migrations/*.sql`)) {
-    const { block, file } = placeOf(migration);
-    write(block, `dist/${file}`, read(migration));
-  }
-  for (const { file } of ofMessages.map(placeOf))
-    for (const ending of ['.js', '.d.ts'])
-      write(
-        'messages',
-        file.replace(/^messages(.*)\.js$/, `dist$1${ending}`),
-        `export * from '@tradewind/events/${file}';\n`,
-      );
-
-  for (const block of BLOCKS) writeManifest(block, `packages/${block}`, manifestOf(block));
-  const messages = manifestOf('messages');
-  writeManifest('events', `${RELEASED}/events`, messages);
-  writeManifest('messages', 'packages/messages', {
-    ...messages,
-    dependencies: { '@tradewind/events': messages.version },
-  });
+function writeManifest(block: string): void {
+  const source = JSON.parse(read('packages', block, 'package.json')) as Record<string, unknown>;
+  const { name, version, license, type, dependencies } = source;
+  const targets = modulesOf(`@tradewind/${block}`).map(
+    ([subpath, file]) => [subpath, `./${path.relative(block, placeOf(file))}`] as const,
+  );
+  const manifest = { name, version, private: true, license, type, exports: Object.fromEntries(targets), dependencies };
+  write(`${block}/package.json`, `${JSON.stringify(manifest, null, 2)}\n`);
+  write(`${block}/README.md`, read('packages', block, 'README.md'));
+  write(`${block}/LICENSE`, read('LICENSE'));
 }
 
 try {
   const destination = path.resolve(process.argv[2] ?? '.');
-  stage();
+  compile(names.map(fileOf));
+  const migrations = `packages/{${blocks.join()}}/**/migrations/*.sql`;
+  for (const file of globSync(migrations, { cwd: ROOT, exclude: ['**/{dist,node_modules}'] }))
+    write(placeOf(file), read(file));
+  blocks.forEach(writeManifest);
   mkdirSync(destination, { recursive: true });
-  const folders = ['messages', 'events', ...BLOCKS].map((block) => `./${block}`);
-  execFileSync('npm', ['pack', '--silent', '--pack-destination', destination, ...folders], {
+  execFileSync('npm', ['pack', '--silent', '--pack-destination', destination, ...blocks.map((block) => `./${block}`)], {
     cwd: staging,
     stdio: 'inherit',
   });

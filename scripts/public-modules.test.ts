@@ -1,22 +1,27 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import path from 'node:path';
 import { expect, test } from '@jest/globals';
-import { findListFaults, readPublicModules, readShopImports } from './public-modules.ts';
+import { ROOT } from './emitter.ts';
+import { publicModules, toPackageFields } from './public-modules.ts';
 
-const listed = readPublicModules();
-const imports = readShopImports();
+const pages = globSync('**/*.md', { cwd: ROOT, exclude: ['**/node_modules', '.*', 'site/dist', 'CHANGELOG.md'] });
+const manual = pages.map((page) => readFileSync(path.join(ROOT, page), 'utf8')).join('\n');
+const shown = new Set(manual.match(/(?<=[`'])@?tradewind(\/[\w./-]+)?(?=[`'])/g));
 
-test('the shop imports only public modules, and each public module exists', () => {
-  expect(findListFaults(listed, imports)).toEqual([]);
+test('each public name has a file', () => {
+  expect([...publicModules].filter(([, file]) => !existsSync(path.join(ROOT, file)))).toEqual([]);
 });
 
-test('an import of the shop that is not on the list is told with its file', () => {
-  const shorter = listed.filter((name) => name !== 'tradewind/event-store/port.ts');
-  expect(findListFaults(shorter, imports)).toContainEqual(
-    expect.stringMatching(/^services\/\S+ imports tradewind\/event-store\/port.ts, which is not in /),
-  );
+test('the manual shows each public name', () => {
+  expect([...publicModules.keys()].filter((name) => !shown.has(name))).toEqual([]);
 });
 
-test('a listed module that is gone is told', () => {
-  expect(findListFaults([...listed, 'tradewind/log/gone.ts'], imports)).toEqual([
-    'platform/library/public-modules.txt names tradewind/log/gone.ts, which does not exist',
-  ]);
+test('each module that the manual shows is public', () => {
+  const modules = [...shown].filter((name) => /^(tradewind\/.+\.ts|@tradewind\/.+\.js)$/.test(name));
+  expect(modules.filter((name) => !publicModules.has(name))).toEqual([]);
+});
+
+test('the list is short, and the exports have no wildcard', () => {
+  expect(publicModules.size).toBeLessThan(70);
+  expect(JSON.stringify(toPackageFields())).not.toContain('*');
 });

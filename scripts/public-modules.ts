@@ -1,63 +1,80 @@
-import { existsSync, globSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { OWN_IMPORT, resolveImport, ROOT } from './emitter.ts';
+import { ROOT, toWorkspaceImport } from './emitter.ts';
 
-const LIST = 'platform/library/public-modules.txt';
-/** The modules whose names are not their paths. */
-const ENTRIES = new Map([
-  ['tradewind', 'platform/library/index.ts'],
-  ['tradewind/testing', 'platform/library/testing.ts'],
-  ['tradewind/client', 'platform/library/client.ts'],
-  ['tradewind/cli', 'platform/cli/index.ts'],
-  ['tradewind/shop', 'services/shop/index.ts'],
-  ['tradewind/shop/commands', 'services/shop/commands.ts'],
-]);
-/** The files that join the shop with the platform, or test it. They are not what a user writes. */
-const NO_PART = [
-  'services/{shop,importer,gateway}/**',
-  'services/*/{main.ts,migrate/**}',
-  '**/{*.test.ts,*.conformance.ts,conformance/**,node_modules/**}',
-];
+const LIST = 'platform/library/public-modules.json';
+const TYPES = './platform/library/generated/types.d.ts';
 
-/** An import of a module of packages/ by a file of the shop. */
-interface ShopImport {
-  importer: string;
-  module: string;
+/** The file of each name that users can import, from the root. Names in `@tradewind/` belong to `make packages`. */
+export const publicModules = new Map(
+  Object.entries(JSON.parse(readFileSync(path.join(ROOT, LIST), 'utf8')) as Record<string, string>),
+);
+
+/** Returns the public modules of a package, each as its subpath, such as `./testing`, and its file. */
+export function modulesOf(name: string): [subpath: string, file: string][] {
+  return [...publicModules]
+    .filter(([each]) => `${each}/`.startsWith(`${name}/`))
+    .map(([each, file]) => [`.${each.slice(name.length)}`, file]);
 }
 
-const read = (file: string) => readFileSync(path.join(ROOT, file), 'utf8');
-
-export function readPublicModules(): string[] {
-  return read(LIST).match(/^[^#\s]+/gm) ?? [];
+/** Returns the absolute path of a public module's file. @throws Error if the name or its file does not exist */
+export function fileOf(name: string): string {
+  const file = publicModules.get(name);
+  if (file === undefined) throw new Error(`${LIST} does not have ${name}`);
+  if (!existsSync(path.join(ROOT, file))) throw new Error(`${LIST} maps ${name} to ${file}, which does not exist`);
+  return path.join(ROOT, file);
 }
 
-export function readShopImports(): ShopImport[] {
-  return globSync('services/**/*.ts', { cwd: ROOT, exclude: NO_PART }).flatMap((importer) =>
-    (read(importer).match(OWN_IMPORT) ?? [])
-      .map((specifier) => resolveImport(specifier, path.join(ROOT, importer)))
-      .filter((file) => file.startsWith(path.join(ROOT, 'packages')))
-      .map((file) => ({ importer, module: toModuleName(file) })),
+/** Whether a file is TypeScript code, and neither JavaScript nor a declaration file. */
+export const isSource = (file: string): boolean => /(?<!\.d)\.ts$/.test(file);
+
+const toBuilt = (file: string) => `./dist/${file.replace(/\.ts$/, '.js')}`;
+
+/** Returns the name of the file in platform/library/entries that leads to a subpath, if there is one. */
+function entryOf(subpath: string): string | undefined {
+  const entry = subpath === '.' ? 'index' : subpath.slice('./'.length).replaceAll('/', '-');
+  return existsSync(path.join(ROOT, `platform/library/entries/${entry}.js`)) ? entry : undefined;
+}
+
+function toTarget(subpath: string, file: string): string | Record<string, string> {
+  if (!isSource(file)) return file.endsWith('.d.ts') ? { types: `./${file}` } : `./${file}`;
+  const entry = entryOf(subpath);
+  const code = entry ? `./platform/library/entries/${entry}.js` : toBuilt(file);
+  return subpath === './client'
+    ? { types: TYPES, node: code, default: './platform/library/generated/client.js' }
+    : { types: TYPES, default: code };
+}
+
+function toImports(toValue: (file: string, entry: string) => string): Record<string, string> {
+  return Object.fromEntries(
+    modulesOf('tradewind').flatMap(([subpath, file]) => {
+      const entry = entryOf(subpath);
+      return entry ? [[`#${entry}`, toValue(file, entry)]] : [];
+    }),
   );
 }
 
-/** Returns a line for each listed module that is gone, and for each import of the shop that a user could not write. */
-export function findListFaults(listed: string[], imports: ShopImport[]): string[] {
-  return [
-    ...listed.filter((name) => !existsSync(toFile(name))).map((name) => `${LIST} names ${name}, which does not exist`),
-    ...imports
-      .filter(({ module }) => !listed.includes(module))
-      .map(({ importer, module }) => `${importer} imports ${module}, which is not in ${LIST}`),
-  ];
+/** Returns the fields of the root's package.json that lead to the public modules in an installed package. */
+export function toPackageFields(): Record<'exports' | 'imports', object> {
+  const targets = modulesOf('tradewind').map(([subpath, file]) => [subpath, toTarget(subpath, file)] as const);
+  return {
+    exports: { ...Object.fromEntries(targets), './package.json': './package.json' },
+    imports: toImports(toBuilt),
+  };
 }
 
-/** Returns the name by which a user imports a source file. */
-export function toModuleName(file: string): string {
-  const relative = path.relative(ROOT, file);
-  const [entry] = [...ENTRIES].find(([, each]) => each === relative) ?? [];
-  return entry ?? `tradewind/${relative.replace(/^packages\//, '')}`;
+/** Returns the `imports` by which the entries lead to the sources, in a clone and in an image. */
+export function toSourceImports(): Record<string, string> {
+  return toImports((file, entry) =>
+    entry === 'index' ? './entries/source.js' : toWorkspaceImport(file).replace('@tradewind/library/', './'),
+  );
 }
 
-export function toFile(moduleName: string): string {
-  const relative = moduleName.replace(/^tradewind\//, '').replace(/^(?!platform\/|services\/)/, 'packages/');
-  return path.join(ROOT, ENTRIES.get(moduleName) ?? relative);
+/** Returns the compiler's `paths` for the repository's own code, from platform/library/generated. */
+export function toCompilerPaths(): Record<string, string[]> {
+  return Object.fromEntries(
+    modulesOf('tradewind')
+      .filter(([, file]) => isSource(file))
+      .map(([subpath, file]) => [`tradewind${subpath.slice(1)}`, [`../../../${file}`]]),
+  );
 }

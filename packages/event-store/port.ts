@@ -318,6 +318,3 @@ export const storeErrors = errorCatalogue('event-store', {
     canRetry: true,
   },
 });
-
-/** Releases offer this type under its former name. */
-export type { TimerPaths as TimerPlaces };

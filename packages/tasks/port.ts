@@ -22,9 +22,6 @@ export interface Tasks {
    */
   publish(messages: Task[]): Promise<void>;
 
-  /** @deprecated Publish the messages instead. No adapter delivers them earlier, and `hurry` asks for their publish. */
-  offer?(messages: Task[], hurry: () => void): Offer;
-
   /**
    * Returns for how many milliseconds this process's consumers of a queue have been unable to start a message: 0 if one
    * would start at once, and `Infinity` if there is no consumer, or the queue has a backlog. An adapter may lack the method.
@@ -59,14 +56,6 @@ export interface Tasks {
    */
   discard?(queue: string, ids: string[]): Promise<number>;
   close(): Promise<void>;
-}
-
-export interface Offer {
-  /** Lets the handlers begin, since the sender has stored the messages. */
-  begin(): void;
-  /** Leaves the stored messages to their publish, and keeps later offers from overtaking them. */
-  decline(): void;
-  cancel(): void;
 }
 
 export interface TasksFeatures {
@@ -122,7 +111,7 @@ export interface Task {
   exchange: string;
   routingKey: string;
   envelope: Envelope;
-  /** Set if the message may have been handled before its publish. An adapter that has `offer` delivers it as `redelivered`. */
+  /** Set if the message may have been handled before its publish. The adapter for PostgreSQL delivers it as `redelivered`. */
   redelivered?: boolean;
 }
 

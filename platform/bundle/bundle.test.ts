@@ -45,7 +45,7 @@ const FILES = {
   ].join('\n'),
   'project/lazy.js': "await import('tradewind/shop'); require('@scope/name/deep.js');",
   'project/node_modules/plugin/package.json': '{ "peerDependencies": { "tradewind": "*" } }',
-  'project/node_modules/plugin/index.js': "import 'tradewind/chassis/clock.ts';",
+  'project/node_modules/plugin/index.js': "import 'tradewind/log/port.ts';",
   'project/node_modules/other/package.json': '{}',
   'project/node_modules/other/index.js': "import 'express';",
   'node_modules/counter/index.js': 'module.exports = { count: 0 };',
@@ -97,7 +97,7 @@ test('the compile cache is filled with every chunk, and no program runs for it',
 
 test("a project's imports include those of its dependencies that extend Tradewind, and of no others", () => {
   expect(findProjectImports(path.join(root, 'project'))).toEqual({
-    toolkit: ['tradewind/chassis/clock.ts', 'tradewind/shop'],
+    toolkit: ['tradewind/log/port.ts', 'tradewind/shop'],
     packages: ['@scope/name', 'counter'],
   });
 });

@@ -1,10 +1,10 @@
-import { build, stop, type BuildFailure, type Plugin } from 'esbuild';
+import { build, stop, type BuildFailure, type OnResolveResult, type Plugin } from 'esbuild';
 import { channel } from 'node:diagnostics_channel';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const page = path.join(import.meta.dirname, 'page');
-const packages = path.join(import.meta.dirname, '../../packages');
+const root = path.join(import.meta.dirname, '../..');
 /** Names each file of the page to whoever restarts this process when one changes, even if bundling fails. */
 const bundled = channel('tradewind.file-bundled');
 
@@ -51,9 +51,10 @@ function resolveOwnPages(ownPages: string | undefined): Plugin {
     name: 'own-pages',
     setup({ onResolve, onLoad, resolve }) {
       // If npm installed Tradewind as a package, there are no links to the workspaces, so they are resolved here.
-      onResolve({ filter: /^@?tradewind\/.+\.ts$/ }, (asked) => ({
-        path: path.join(packages, asked.path.replace(/^@?tradewind\//, '')),
+      onResolve({ filter: /^@tradewind\/.+\.ts$/ }, (asked) => ({
+        path: path.join(root, asked.path.replace('@tradewind', 'packages')),
       }));
+      onResolve({ filter: /^tradewind\/.+\.ts$/ }, (asked) => resolvePublic(asked.path));
       if (bundled.hasSubscribers) onLoad({ filter: /./, namespace: 'file' }, (file) => void bundled.publish(file.path));
       if (ownPages === undefined) return;
       onResolve({ filter: /^\.\/own-pages\.ts$/ }, ({ resolveDir }) =>
@@ -65,6 +66,12 @@ function resolveOwnPages(ownPages: string | undefined): Plugin {
       );
     },
   };
+}
+
+function resolvePublic(name: string): OnResolveResult {
+  const list = readFileSync(path.join(root, 'platform/library/public-modules.json'), 'utf8');
+  const file = (JSON.parse(list) as Record<string, string>)[name];
+  return file ? { path: path.join(root, file) } : { errors: [{ text: `${name} is not a public module` }] };
 }
 
 function toOneLine(error: BuildFailure): never {

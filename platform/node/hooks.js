@@ -14,17 +14,22 @@ const workspaces = new Map(
     .filter((group) => existsSync(path.join(ROOT, group)))
     .flatMap((group) => readdirSync(path.join(ROOT, group)).map((name) => [`@tradewind/${name}`, folder(group, name)])),
 );
-const entries = new Map([
-  ['tradewind', 'platform/library/index.ts'],
-  ['tradewind/testing', 'platform/library/testing.ts'],
-  ['tradewind/client', 'platform/library/client.ts'],
-  ['tradewind/cli', 'platform/cli/index.ts'],
-  ['tradewind/shop', 'services/shop/index.ts'],
-  ['tradewind/shop/commands', 'services/shop/commands.ts'],
-]);
+/** @type {Record<string, string | undefined>} */
+const publicModules = JSON.parse(readFileSync(path.join(ROOT, 'platform/library/public-modules.json'), 'utf8'));
 const installed = root.includes('/node_modules/');
 /** A package that was installed from git with `--ignore-scripts` has no JavaScript, and runs from its sources. */
 const isBuilt = installed && existsSync(path.join(ROOT, 'dist'));
+
+/**
+ * Returns the URL of a public module's source.
+ * @param {string} name
+ */
+function findPublic(name) {
+  const file = publicModules[name];
+  if (file) return `${root}${file}`;
+  const message = `${name} is not a public module: import from 'tradewind', or from a path in ${ROOT}/platform/library/README.md`;
+  throw Object.assign(new Error(message), { code: 'ERR_PACKAGE_PATH_NOT_EXPORTED' });
+}
 
 /**
  * Resolves `tradewind` to this copy, whichever file imports it: a second copy would have its own classes, and
@@ -34,9 +39,7 @@ const isBuilt = installed && existsSync(path.join(ROOT, 'dist'));
  * @param {string | undefined} importer
  */
 function redirect(specifier, importer) {
-  const entry = entries.get(specifier);
-  if (entry) return `${root}${entry}`;
-  if (/^tradewind\/.+\.ts$/.test(specifier)) return `${root}packages/${specifier.slice('tradewind/'.length)}`;
+  if (/^tradewind($|\/(?!package\.json$))/.test(specifier)) return findPublic(specifier);
   if (!installed || !importer?.startsWith(root)) return specifier;
   const [, name = '', file = ''] = /^(@tradewind\/[^/]+)\/(.+)$/.exec(specifier) ?? [];
   const place = workspaces.get(name);

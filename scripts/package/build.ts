@@ -9,13 +9,16 @@ const ROOT = path.resolve(import.meta.dirname, '../..');
 const DIST = path.join(ROOT, 'dist');
 const LOCATIONS = path.join(ROOT, 'platform/node/locations.js');
 const UNBUNDLED = path.join(ROOT, 'platform/node/unbundled.js');
-const ENTRY = path.join(ROOT, 'platform/library/index.ts');
+const PUBLIC_MODULES = JSON.parse(readFileSync(path.join(ROOT, 'platform/library/public-modules.json'), 'utf8')) as {
+  tradewind: string;
+} & Record<string, string>;
+const ENTRY = path.join(ROOT, PUBLIC_MODULES.tradewind);
 /** What Node.js never loads from an installed package. An image's build and the console's bundler read the sources. */
 const NOT_RUN = [
   '**/{*.test.ts,*.conformance.ts,*.d.ts,conformance,node_modules,dist}',
   'platform/{bundle,new-project/template,deploy/pod}',
   'platform/kubernetes/{addons,images,schemas}',
-  'services/shop/{deploy,deploy.config.ts,released,tour,demo/crash}',
+  'services/shop/{deploy,deploy.config.ts,tour,demo/crash}',
 ];
 
 const find = (pattern: string) =>
@@ -31,7 +34,8 @@ const toBuilt = (source: string) => path.join(DIST, path.relative(ROOT, source))
 
 /** Returns the file that one of our own specifiers names. */
 function findImported(specifier: string, importer: string): string | undefined {
-  if (specifier === 'tradewind') return ENTRY;
+  const listed = specifier.startsWith('tradewind') && PUBLIC_MODULES[specifier];
+  if (listed) return path.join(ROOT, listed);
   const [scope, name, ...rest] = specifier.split('/');
   const folder = workspaces.get(`${scope}/${name}`);
   if (folder) return path.join(folder, ...rest);

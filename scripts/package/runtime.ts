@@ -12,7 +12,8 @@ const OTHER_FILES = [
   'packages/gateway/express/docs/*',
   'platform/cli/{tradewind,package.json}',
   'platform/library/entries/{index,client,cli}.js',
-  'platform/library/generated/*',
+  'platform/library/generated/{types.d.ts,client.js}',
+  'platform/library/public-modules.json',
   'platform/node/{*.js,choose,package.json}',
 ];
 

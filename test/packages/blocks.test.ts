@@ -1,23 +1,22 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { publicModules } from '../../scripts/public-modules.ts';
 import { ROOT } from '../bed/versions.ts';
 import { InstallFolder } from './install-folder.ts';
 
-const blocks = ['log', 'tasks', 'event-store', 'chassis', 'resilience'];
+const blocks = ['messages', 'log', 'tasks', 'event-store', 'chassis', 'resilience'];
 const read = (...names: string[]) => readFileSync(path.join(ROOT, ...names), 'utf8');
-const releasedProgram = read('test/packages/released-program.ts.txt');
-const examples = new Map([
-  ...['messages', ...blocks].map((name) => [name, exampleIn(`packages/${name}`)] as const),
-  ['events', exampleIn('services/shop/released/events')],
-]);
+const examples = new Map(blocks.map((name) => [name, exampleIn(`packages/${name}`)]));
+const modules = [...publicModules.keys()].filter((name) => name.startsWith('@tradewind/'));
 
 let elsewhere: InstallFolder;
 beforeAll(() => {
   elsewhere = new InstallFolder();
   execFileSync('make', ['packages', `INTO=${elsewhere.folder}`], { cwd: ROOT, stdio: 'inherit' });
-  elsewhere.write('released.ts', releasedProgram);
+  elsewhere.install(...elsewhere.tarballs('*'));
+  elsewhere.write('all.ts', modules.map((name) => `import '${name}';`).join('\n'));
   for (const [name, example] of examples) elsewhere.write(`${name}.ts`, example);
 });
 afterAll(() => elsewhere.remove());
@@ -28,37 +27,19 @@ function exampleIn(folder: string): string {
   return example;
 }
 
-function expectToPrintItsComments(file: string, program: string): void {
-  const said = [...program.matchAll(/(?:^|; )\/\/ (.*)$/gm)].map(([, line]) => line);
-  expect(said).not.toEqual([]);
-  expect(elsewhere.runSync(process.execPath, file).trimEnd().split('\n')).toEqual(said);
-}
-
-test('a program of release 0.2.0 runs on the six tarballs that it names', () => {
-  elsewhere.install(...elsewhere.tarballs(`tradewind-{events,${blocks.join()}}-*`));
-  expectToPrintItsComments('released.ts', releasedProgram);
+test("the READMEs' examples fit the packages' types", () => {
+  const options = ['--strict', '--module', 'nodenext', '--target', 'es2024', '--types', 'node'];
+  expect(elsewhere.typeErrors(...options, 'all.ts', ...blocks.map((name) => `${name}.ts`))).toEqual([]);
 });
 
-describe('with all tarballs', () => {
-  beforeAll(() => elsewhere.install(...elsewhere.tarballs('*')));
+test.each([...examples])('the example of %s prints what its comments say', (name, example) => {
+  const said = [...example.matchAll(/(?:^|; )\/\/ (.*)$/gm)].map(([, line]) => line);
+  expect(said).not.toEqual([]);
+  expect(elsewhere.runSync(process.execPath, `${name}.ts`).trimEnd().split('\n')).toEqual(said);
+});
 
-  test("that program and the READMEs' examples fit the packages' types", () => {
-    const options = ['--strict', '--module', 'nodenext', '--target', 'es2024', '--types', 'node'];
-    expect(
-      elsewhere.typeErrors(...options, 'released.ts', ...[...examples.keys()].map((name) => `${name}.ts`)),
-    ).toEqual([]);
-  });
-
-  test.each([...examples])('the example of %s prints what its comments say', (name, example) =>
-    expectToPrintItsComments(`${name}.ts`, example),
-  );
-
-  test('the old import paths and the new ones lead to the same classes', () => {
-    const program = `
-      for (const [file, name] of [['errors', 'CodedError'], ['decider', 'Refusal']]) {
-        const [old, now] = await Promise.all(['events', 'messages'].map((each) => import(\`@tradewind/\${each}/\${file}.js\`)));
-        console.log(old[name] === now[name] && now[name].name);
-      }`;
-    expect(elsewhere.runSync(process.execPath, '--input-type=module', '--eval', program)).toBe('CodedError\nRefusal\n');
-  });
+test('each public module loads, and no other can be imported', () => {
+  expect(elsewhere.runSync(process.execPath, 'all.ts')).toBe('');
+  const { stderr } = elsewhere.spawn(process.execPath, ['--import', '@tradewind/chassis/keyed-queue.js', '--eval', '']);
+  expect(stderr).toContain(`Package subpath './keyed-queue.js' is not defined by "exports"`);
 });

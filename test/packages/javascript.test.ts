@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
+import { isSource, publicModules } from '../../scripts/public-modules.ts';
 import { ROOT } from '../bed/versions.ts';
 import { InstallFolder } from './install-folder.ts';
 
@@ -16,9 +17,7 @@ function evaluate(file: string, program: string, ...flags: string[]): unknown {
 }
 
 test('every public path loads by require and by import as one module, without a hook or TypeScript', () => {
-  const listed = readFileSync(path.join(ROOT, 'platform/library/public-modules.txt'), 'utf8');
-  // The modules of platform/ and services/ are listed for their types only.
-  const paths = listed.match(/^tradewind(?!\/platform\/|\/services\/)\S*/gm);
+  const paths = [...publicModules].flatMap(([name, file]) => (name.startsWith('tradewind') && isSource(file) ? name : []));
   const program = `
     const modules = require('node:module');
     modules.register = modules.registerHooks = () => { throw new Error('a hook is installed'); };
@@ -29,12 +28,21 @@ test('every public path loads by require and by import as one module, without a 
         const [required, imported] = [require(name), await import(name)];
         if (Object.keys(imported).some((key) => imported[key] !== required[key])) twice.push(name);
       }
-      const { Problem, RequestFailed } = require('tradewind');
-      if (Problem !== require('tradewind/chassis/http/problem.ts').Problem) twice.push('Problem');
+      const { RequestFailed } = require('tradewind');
       if (RequestFailed !== require('tradewind/client').RequestFailed) twice.push('RequestFailed');
       console.log(JSON.stringify(twice));
     })();`;
   expect(evaluate('paths.cjs', program, '--no-experimental-strip-types')).toEqual([]);
+});
+
+test('a path that is not public is refused by name, by a plain node and by the command', () => {
+  project.write('inner.ts', "import 'tradewind';\nimport 'tradewind/chassis/keyed-queue.ts';");
+  expect(project.spawn(process.execPath, ['inner.ts']).stderr).toContain(
+    `Package subpath './chassis/keyed-queue.ts' is not defined by "exports"`,
+  );
+  expect(project.spawn('node_modules/.bin/tradewind', ['simulate', 'inner.ts']).stderr).toMatch(
+    /^tradewind: .*inner\.ts:2.*tradewind\/chassis\/keyed-queue\.ts is not a public module: import from 'tradewind'.*\n$/,
+  );
 });
 
 test("a plain node loads the shop's services, which a system names by their sources", () => {

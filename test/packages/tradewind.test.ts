@@ -20,15 +20,16 @@ afterAll(() => elsewhere.remove());
 
 /**
  * A user's system with the hand-written parts of docs/build/parts.md, and a router that throws a `Problem`. It also checks
- * that a deep import of `tradewind/chassis` loads the same copy of Tradewind.
+ * that two modules for hand-written parts load the same copy of Tradewind.
  */
 const BY_HAND = `
 import { contract, Problem, router, service, system } from 'tradewind';
-import { Problem as OfChassis } from 'tradewind/chassis/http/problem.ts';
+import { storeErrors } from 'tradewind/event-store/port.ts';
+import { CodedError } from 'tradewind/messages/errors.ts';
 import { greeting } from './greeting.ts';
 import { reports } from './reports.ts';
 
-if (Problem !== OfChassis) throw new Error('two copies of Tradewind are loaded');
+if (!(storeErrors.error('store-unavailable') instanceof CodedError)) throw new Error('two copies of Tradewind are loaded');
 const closed = router('/closed', () => () => {
   throw new Problem('forbidden', 'Closed today.');
 });

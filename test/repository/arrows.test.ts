@@ -32,8 +32,6 @@ const imports: [file: string, specifier: string, rule?: string][] = [
   ['packages/low/detour.test.ts', '../../test/bed.ts'],
   ['packages/low/contract.ts', '../../test/a.ts', 'sources-need-no-tests'],
   ['packages/sagas/heavy.ts', '@tradewind/engine/a.ts', 'declarations-import-no-engine'],
-  ['packages/declaration/manifest.ts', '@tradewind/engine/a.ts'],
-  ['platform/cli/old.ts', '@tradewind/declaration/manifest.ts', 'released-paths-are-for-users'],
   ['test/bed.ts', './shop.ts', 'test-beds-of-packages-know-no-shop'],
   ['test/shop.ts', '@tradewind/orders/a.ts'],
   ['platform/cli/start.test.ts', '@tradewind/contracts/a.ts', 'platform-knows-no-shop'],
@@ -45,7 +43,6 @@ const imports: [file: string, specifier: string, rule?: string][] = [
   ['services/orders/domain/io.ts', 'node:fs', 'domain-is-pure'],
   ['services/orders/domain/driver.ts', 'pg', 'domain-is-pure'],
   ['services/shop/system.ts', '@tradewind/payments/a.ts'],
-  ['services/shop/old.ts', './released/a.ts', 'facades-are-only-packed'],
   ['examples/inn/fine.ts', 'tradewind'],
   ['examples/inn/deep.ts', '@tradewind/low/a.ts', 'examples-import-only-tradewind'],
   ['examples/inn/driver.ts', 'pg', 'examples-import-only-tradewind'],
@@ -72,7 +69,7 @@ beforeAll(() => {
     write(`${workspace}/a.ts`);
     symlinkSync(path.join(folder, workspace), path.join(folder, 'node_modules', name));
   }
-  const empty = ['test/a.ts', 'services/contracts/ids.ts', 'services/shop/released/a.ts', 'platform/library/index.ts'];
+  const empty = ['test/a.ts', 'services/contracts/ids.ts', 'platform/library/index.ts'];
   for (const file of [...empty, 'node_modules/pg/index.js']) write(file);
   write(
     'tsconfig.json',

@@ -52,7 +52,7 @@ test('the package holds what runs and its manual, and no tests of its own', () =
     files.filter(
       (file) =>
         !file.startsWith('platform/new-project/template/') &&
-        /\.(test|conformance)\.|\/(conformance|dist|released)\/|Dockerfile$|^(bench|charts\/(platform|test)|e2e|test)\//.test(
+        /\.(test|conformance)\.|\/(conformance|dist)\/|Dockerfile$|^(bench|charts\/(platform|test)|e2e|test)\//.test(
           file,
         ),
     ),

@@ -28,6 +28,3 @@ export function toRecords(committed: Committed[], places: EventPosition[]): Plac
     return [{ partition, offset: offset ?? UNCERTAIN_OFFSET, at, line }];
   });
 }
-
-/** Releases offer this type under its former name. */
-export type { EventPosition as Place };

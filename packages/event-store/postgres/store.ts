@@ -9,7 +9,6 @@ import { DUE_SOON_MS } from '@tradewind/chassis/rest.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { PlacedRecord } from '@tradewind/log/message.ts';
-import type { Offer, Task } from '@tradewind/tasks/port.ts';
 import type { QueuesInCommit } from '@tradewind/tasks/postgres/claims.ts';
 import type { Continuity } from '../continuity/port.ts';
 import { outboxChannel, type Outbox, type OutboxLane } from '../outbox.ts';
@@ -53,8 +52,6 @@ export interface PostgresEventStoreOptions {
   migrate?: (url: string) => Promise<void>;
   /** The work queues, if they are in the same database. A commit then puts its commands into them, and not into the outbox. */
   queues?: QueuesInCommit | undefined;
-  /** @deprecated It has no effect. */
-  offer?: ((messages: Task[], hurry: () => void) => Offer | undefined) | undefined;
   /**
    * Called with the new records after each commit, if the store holds its topic.
    * @param hasClaimed whether the commit has claimed a command for a worker of this process

@@ -38,7 +38,7 @@ function groupByTopic(
 }
 
 /** Publishes to the work queues. */
-export function publishToTasks(tasks: Pick<Tasks, 'publish' | 'offer'>): PublishRows {
+export function publishToTasks(tasks: Pick<Tasks, 'publish'>): PublishRows {
   return (rows) =>
     tasks.publish(
       rows
@@ -47,7 +47,7 @@ export function publishToTasks(tasks: Pick<Tasks, 'publish' | 'offer'>): Publish
           exchange,
           routingKey,
           envelope,
-          ...(redelivered && tasks.offer && { redelivered }),
+          ...(redelivered && { redelivered }),
         })),
     );
 }

@@ -17,7 +17,7 @@ export interface RelayOptions {
   name: string;
   outbox: Outbox;
   log: Pick<Log, 'publish'> & Partial<Pick<Log, 'features'>>;
-  tasks: Pick<Tasks, 'publish' | 'offer'> & Partial<Pick<Tasks, 'features'>>;
+  tasks: Pick<Tasks, 'publish'> & Partial<Pick<Tasks, 'features'>>;
   wakeup: Wakeup;
   clock: Clock;
   random: Random;

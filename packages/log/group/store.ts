@@ -70,6 +70,3 @@ export interface GroupStore {
 export function partitionName({ topic, partition }: TopicPartition): string {
   return `${topic}/${partition}`;
 }
-
-/** Releases offer this type under its former name. */
-export type { PartitionHolder as PartitionClaim };

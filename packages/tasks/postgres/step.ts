@@ -66,14 +66,14 @@ export async function runStep(database: Queryable, step: Step): Promise<ClaimedD
       .filter(({ place }) => place === at + 1)
       .map(({ id, attempt, retries, redelivered, task }) => {
         const sent = task ?? decodeTask(copies.shift()?.line ?? '');
-        const { exchange, routingKey, envelope, redelivered: wasOffered = false } = sent;
+        const { exchange, routingKey, envelope, redelivered: isMarked = false } = sent;
         const delivery = {
           queue: name,
           exchange,
           routingKey,
           envelope,
           ...attemptsOf({ attempt, retries }),
-          redelivered: redelivered || wasOffered,
+          redelivered: redelivered || isMarked,
         };
         return { id, session: session.id, queue, retries, delivery };
       });

@@ -11,7 +11,6 @@ import { Claims, type QueuesInCommit } from './claims.ts';
 import { PostgresConsumers } from './consumers.ts';
 import { openTasksDatabase } from './database.ts';
 import { discardDeadLetters, selectDeadLetters, selectQueueDepths, redriveDeadLetters } from './dead-letters.ts';
-import { offer } from './direct-deliveries.ts';
 import { migrateTasks } from './migrate.ts';
 import { pendingWorkOfTasks } from './pending-work.ts';
 import { PostgresTaskPublisher } from './publisher.ts';
@@ -121,7 +120,6 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     pendingWork: pendingWorkOfTasks(url),
     declare: (topology) => consumers.declare(topology),
     publish: (messages) => publisher.publish(messages),
-    offer,
     inCommit: new Claims({ url, wakeup, topologies, fetchLoop, onPublished: wakeConsumers }),
     delayOf: (queue) => fetchLoop.consumed(queue)?.delayMs ?? Infinity,
     consume: (queue, { prefetch }, handle) => consumers.consume(queue, prefetch, handle),

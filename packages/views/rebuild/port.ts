@@ -42,6 +42,3 @@ export interface RebuildLease<C extends Verdict> {
   discard(now: number): Promise<unknown>;
   release(): Promise<unknown>;
 }
-
-/** Releases offer this type under its former name. */
-export type { RebuildLease as Claim };

@@ -129,11 +129,6 @@ export function restartIfOutdated<C>(is: RebuildState<C>, departed: number): Reb
   return { ...is, departed, from: is.departed === undefined ? is.from : 'scratch' };
 }
 
-/** Restarts the rebuild from scratch, unless a person has asked to discard it. */
-export function restartFromScratch<C>(is: RebuildState<C>): RebuildState<C> {
-  return is.state === 'running' ? { ...is, from: 'scratch' } : is;
-}
-
 /** Records a request to discard the rebuild. It changes nothing if there is neither a rebuild nor a candidate. */
 export function requestDiscard<C>(is: RebuildState<C>, { candidate }: ExistingGenerations): RebuildState<C> {
   return is.state === 'running' || candidate ? { ...is, state: 'discarding' } : is;

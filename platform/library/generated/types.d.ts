@@ -8,122 +8,9 @@ declare module 'tradewind' {
   export type { AppCaller, Embedded, Handle, Transaction } from 'tradewind/internal/platform/embed/types.ts';
 }
 
-declare module 'tradewind/chassis/bloom-filter.ts' {
-  /**
-   * A Bloom filter: a set of strings in 16 MiB, whatever their number. It has no false negatives. The false-positive rate
-   * is one in ten million with a million members, and one in 7,000 with five million.
-   */
-  export class BloomFilter {
-    #private;
-    add(text: string): void;
-    has(text: string): boolean;
-  }
-}
-
-declare module 'tradewind/chassis/clock.ts' {
-  /** Port for time: the system clock in real topologies, virtual time in the simulation. */
-  export interface Clock {
-    /** Returns the current time in milliseconds since the epoch. */
-    now(): number;
-    /**
-     * Monotonic milliseconds: a change of the system clock does not affect them. For timeouts and leases within a
-     * process.
-     */
-    elapsed(): number;
-    /** Resolves after `ms`, or as soon as `signal` aborts; never rejects. */
-    sleep(ms: number, signal?: AbortSignal): Promise<void>;
-    /** Runs `task` once after `ms`; the returned function cancels it. */
-    after(ms: number, task: () => void): () => void;
-    /** The clock for polls and heartbeats, if this process can hold them back while there is nothing to do: see `Rest`. */
-    polling?: Clock & {
-      keepsLeases?: boolean;
-      partOf?(kind: PartKind, name?: string): RestingPart;
-    };
-  }
-  /** The kinds of parts that rest by themselves. A `service` stands for all polls of a service that name no other part. */
-  export type PartKind = 'service' | 'roster' | 'outbox-log' | 'outbox-tasks' | 'timers' | 'parking' | 'group' | 'records' | 'queue' | 'dead-letters';
-  /** A part of a process, such as the timers of one service, whose polls are held back while it has no work. */
-  export interface RestingPart {
-    /** The clock for the part's polls and heartbeats. */
-    clock: Clock;
-    /** Notes that the part has work. */
-    stir(): void;
-    /** Whether a poll may find something. */
-    isAwake(): boolean;
-  }
-  /** Returns the clock for a poll or a heartbeat, whose timers may be late for as long as the system has nothing to do. */
-  export function pollingClock(clock: Clock): Clock;
-  /**
-   * Returns a part of this process. Where nothing rests, it is always awake.
-   * @param name Default: the service whose clock this is
-   */
-  export function restingPart(clock: Clock, kind: PartKind, name?: string): RestingPart;
-}
-
-declare module 'tradewind/chassis/config.ts' {
-  import { z } from 'zod';
-  export const configErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"config-invalid">;
-  /** The schema of an environment variable that holds a whole number of at least 1. */
-  export const count: z.ZodCoercedNumber<unknown>;
-  /**
-   * Reads settings from environment variables by their schema. An empty variable counts as absent.
-   * @throws CodedError `config-invalid`, with a line for each invalid variable. It never shows values: they may be
-   *   secret.
-   */
-  export function readConfig<Schema extends import('tradewind/internal/schema.ts').ObjectSchema>(schema: Schema, env: Record<string, string | undefined>): z.infer<Schema>;
-}
-
-declare module 'tradewind/chassis/connections.ts' {
-  import { type Registry } from 'prom-client';
-  /** The connection counts of one client of a server. */
-  export interface ConnectionCounts {
-    busy: number;
-    idle: number;
-    /** The number of callers that wait for a free connection. */
-    waiting: number;
-    /** The number of connections that broke so far. The client replaces them by itself. */
-    lost: number;
-  }
-  /** Registers a client whose connections are to be shown in the metrics. */
-  export type WatchConnections = (server: 'postgres' | 'kafka' | 'rabbitmq', read: () => ConnectionCounts) => void;
-  /** Registers metrics for the connections of a service's clients, summed by server. */
-  export function watchConnections(registry: Registry): WatchConnections;
-}
-
-declare module 'tradewind/chassis/http/caller.ts' {
-  import type { Principal } from 'tradewind/messages/envelope.ts';
-  import type { Caller, Route } from 'tradewind/chassis/http/route.ts';
-  /** The name of a role that a system declares. */
-  export const ROLE_NAME: RegExp;
-  /**
-   * Returns the value of `x-caller`, such as `customer:ada` or `customer:ada;tenant=acme;roles=customer,staff`; undefined
-   * for an anonymous caller. A service that calls for a tenant names it here too, so that the callers' proof covers it.
-   */
-  export function encodeCaller(caller: Caller): string | undefined;
-  /** Lists all roles of a caller. */
-  export function rolesOf({ role, roles }: Caller): readonly string[];
-  /** Returns `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an anonymous caller. */
-  export function identityOf(caller: Caller): string | undefined;
-  /** Converts a request's caller into the principal that is recorded on the events that the request causes. */
-  export function toPrincipal(caller: Caller): Principal;
-  /** Formats a caller as the audit trail names them, such as `operator:olga`. */
-  export function formatCaller(caller: Caller): string;
-  /**
-   * Parses the caller from the `x-caller` header, which the gateway or another service sent.
-   * @param actor the header `x-caller-actor`. It counts only beside an operator's `x-caller`.
-   * @throws Problem `token-invalid` if the header is malformed
-   */
-  export function decodeCaller(header: string | undefined, actor?: string): Caller;
-  /**
-   * Checks that the caller has one of the route's roles, and no tenant unless the route keeps tenants apart.
-   * @throws Problem `token-missing` · `forbidden`
-   */
-  export function authorize(caller: Caller, route: Pick<Route, 'roles' | 'tenanted'>): void;
-}
-
 declare module 'tradewind/chassis/http/client.ts' {
   import type { Readable } from 'node:stream';
-  import type { RawResponse } from 'tradewind/chassis/http/raw.ts';
+  import type { RawResponse } from 'tradewind/internal/chassis/http/raw.ts';
   /** Port for requests to other services: undici in real topologies, calls within the process in the simulation. */
   export interface HttpClient {
     /**
@@ -182,7 +69,7 @@ declare module 'tradewind/chassis/http/client.ts' {
 }
 
 declare module 'tradewind/chassis/http/cursor.ts' {
-  import { type ProblemKinds } from 'tradewind/chassis/http/problem.ts';
+  import { type ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
   interface CursorFormat<Position> {
     write(position: Position): string;
     /**
@@ -209,612 +96,6 @@ declare module 'tradewind/chassis/http/cursor.ts' {
   export {};
 }
 
-declare module 'tradewind/chassis/http/express/serve-in-memory.ts' {
-  import type { IncomingMessage } from 'node:http';
-  import type { RequestHandler } from 'express';
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { RawRequest, RawResponse } from 'tradewind/chassis/http/raw.ts';
-  import type { Caller, RouteRequest } from 'tradewind/chassis/http/route.ts';
-  /**
-   * Returns the caller of a request that a service's Express router handles. Token and role have been checked by then.
-   */
-  export function callerOf(request: IncomingMessage): Caller;
-  /**
-   * Runs an Express router on requests that have no socket. Each gets a connection in memory to a server that listens
-   * nowhere, so that middleware finds the real request and response of Node.js.
-   * @returns a function that throws Problem `route-unknown` · `deadline-exceeded`, or what the router throws
-   */
-  export function serveInMemory(path: string, router: RequestHandler, clock: Clock): (raw: RawRequest, admitted: Pick<RouteRequest, 'caller' | 'deadline'>) => Promise<RawResponse>;
-}
-
-declare module 'tradewind/chassis/http/fields.ts' {
-  import { z } from 'zod';
-  /**
-   * Requires a string to have a visible character. The OpenAPI document omits this pattern, because not every language
-   * supports it.
-   */
-  export function visible(text: z.ZodString): z.ZodString;
-  /** The schema of a single line of text. */
-  export function textLine(maxLength: number): z.ZodString;
-  /** The schema of the display name of a person or a thing. */
-  export const name: z.ZodString;
-  /** The schema of a pagination cursor. */
-  export const cursor: z.ZodString;
-}
-
-declare module 'tradewind/chassis/http/idempotency.ts' {
-  import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
-  import type { Caller, IdempotencyKey, Route, RouteRequest } from 'tradewind/chassis/http/route.ts';
-  export { DEFAULT_KEYS_KEPT } from 'tradewind/internal/chassis/http/keys-kept.ts';
-  /** Whether a request counts as one with an idempotency key, which may be sent again. */
-  export function hasKey({ idempotent, keyOptional }: Pick<Route, 'idempotent' | 'keyOptional'>, headers: Record<string, string>): boolean;
-  /**
-   * Reads a request's idempotency key, with its scope (caller and operation) and a fingerprint of method, path and body.
-   * The order of the body's fields does not matter.
-   * @throws Problem `idempotency-key-missing`
-   */
-  export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest, body: unknown): IdempotencyKey;
-  /**
-   * Returns the key of a request to a route with `idempotent: true`.
-   * @throws Problem `idempotency-key-missing` on any other route
-   */
-  export function requireIdempotencyKey({ idempotency }: RouteRequest): IdempotencyKey;
-  /** Serialises a value as JSON with sorted keys, so that equal values give equal texts. Undefined gives `''`. */
-  export function canonicalJson(value: unknown): string;
-}
-
-declare module 'tradewind/chassis/http/preconditions.ts' {
-  import type { RawRequest, RawResponse } from 'tradewind/chassis/http/raw.ts';
-  /**
-   * Checks the request's `If-Match` and `If-None-Match` against a resource's current version.
-   * @throws Problem `precondition-failed`
-   */
-  export type VersionCheck = (version: number) => void;
-  /**
-   * Adds an entity tag to the response and evaluates the conditions of a GET (RFC 9110, section 13). The tag is a digest
-   * of the body, so that different bodies have different tags. If the route gives the version of the state in `etag`, the
-   * tag starts with it: `"7"` becomes `"7.GmXh…"`.
-   * @throws Problem `precondition-failed`
-   */
-  export function applyPreconditions({ method, headers }: RawRequest, response: RawResponse): RawResponse;
-  /**
-   * Reads the preconditions of a write. They are not applied to a missing resource (version 0), for which the route
-   * returns its own error, usually a 404.
-   * @throws Problem `precondition-failed` if `If-Match` has entity tags, and the route cannot check them
-   */
-  export function readVersionCheck({ method, conditional }: {
-    method: string;
-    conditional?: boolean;
-  }, headers: Record<string, string>): {
-    checkVersion?: VersionCheck;
-  };
-}
-
-declare module 'tradewind/chassis/http/problem.ts' {
-  /** Status and texts of a problem code. `help` says what the caller can do; docs/reference/errors.md prints it. */
-  export interface ProblemKind {
-    status: number;
-    title: string;
-    help: string;
-  }
-  export type ProblemKinds = Record<string, ProblemKind>;
-  /** RFC 9457 problem details, with the platform's stable `code`. */
-  export interface ProblemDetails {
-    type: string;
-    title: string;
-    status: number;
-    code: string;
-    detail?: string;
-    instance?: string;
-    /** For invalid fields: a JSON pointer into the request, and what is wrong there. */
-    errors?: {
-      pointer: string;
-      detail: string;
-    }[];
-  }
-  /** An error that a route's `handle` throws to respond with an RFC 9457 problem. */
-  export class Problem extends Error {
-    readonly name = "Problem";
-    readonly code: string;
-    readonly headers: Record<string, string>;
-    readonly errors?: ProblemDetails['errors'];
-    constructor(code: string, detail: string, more?: {
-      headers?: Record<string, string>;
-      errors?: ProblemDetails['errors'];
-      cause?: unknown;
-    });
-  }
-  /** Problems that any route can return. */
-  export const generalProblems: ProblemKinds;
-}
-
-declare module 'tradewind/chassis/http/raw.ts' {
-  import type { Readable } from 'node:stream';
-  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
-  import type { TraceContext } from 'tradewind/internal/chassis/http/trace-context.ts';
-  /** A request and its response as bytes and headers: the interface between handlers and sockets or the simulation. */
-  export interface RawRequest {
-    method: string;
-    /** The request path with its query string, not decoded. */
-    path: string;
-    /** The request headers, with lower-case names. */
-    headers: Record<string, string>;
-    body: Buffer;
-    /** IP address of the client, if the request came over a socket. */
-    remote?: string;
-    /** Aborts when the client leaves before it has the whole answer. */
-    signal?: AbortSignal;
-    /** Set for the handshake of a WebSocket that the server can hand over. The answer may then be 101, with a Duplex as `rest`. */
-    opensWebSocket?: true;
-    /** Set if the request repeats one of this process: the `again` of its response. */
-    again?: RoutedRequest | undefined;
-  }
-  export interface RawResponse {
-    status: number;
-    headers: Record<string, string>;
-    /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
-    cookies?: string[];
-    /** The lines of each other header that came more than once. `headers` has them joined. */
-    repeated?: Record<string, string[]>;
-    /** Set if the response gets no default headers, and none of its own is replaced. */
-    isVerbatim?: true;
-    body: Buffer | string;
-    /** The streamed remainder, after `body`, of a large or endless response. The receiver must read or destroy it. */
-    rest?: Readable;
-    /** Lets a caller in this process repeat the request, which is then not routed, parsed and checked a second time. */
-    again?: RoutedRequest;
-  }
-  /** The result of routing a request: the function that answers it, and the matched operation, if any. */
-  export interface RoutedRequest {
-    operation?: {
-      method: string;
-      path: string;
-      ownProblems?: ProblemKinds;
-    };
-    /** The correlation id from the request's path, if it has one. */
-    correlationId?: string | undefined;
-    /**
-     * Produces the response.
-     * @param now epoch milliseconds at which the request came.
-     */
-    respond(trace: TraceContext, now: number): Promise<RawResponse>;
-    /** Headers to add to the response, even if that is a problem. They may be filled in until it is sent. */
-    headers?: Record<string, string>;
-  }
-  export type Handler = (request: RawRequest) => Promise<RawResponse>;
-}
-
-declare module 'tradewind/chassis/http/route.ts' {
-  import type { Readable } from 'node:stream';
-  import type { z } from 'zod';
-  import type { VersionCheck } from 'tradewind/chassis/http/preconditions.ts';
-  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
-  import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
-  /**
-   * The identity of a request's sender. `service` is another service of the platform; `listener` is a program that reads
-   * the log.
-   */
-  export type Caller = Membership & ({
-    role: 'anonymous';
-  }
-  /** A customer is any user of the product, also one who has only roles of the system's own. */
-   | {
-    role: 'customer';
-    customerId: string;
-  }
-  /** `actor` names the person when several people share one operator account, such as that of the command line. */
-   | {
-    role: 'operator';
-    name: string;
-    actor?: string;
-  } | {
-    role: 'listener';
-    name: string;
-  } | {
-    role: 'service';
-    name: string;
-  });
-  /** What a token says of its bearer in a system that declares roles or tenants. */
-  export interface Membership {
-    tenant?: string;
-    /** All roles of a caller who has some of the system's own. Other callers have their `role` alone. */
-    roles?: readonly string[];
-    /** Set at the gateway if the caller reaches all tenants only because their token names none. */
-    byOmission?: true;
-    /** Set at the gateway if the caller's id or tenant is encoded: those claims as the identity provider wrote them. */
-    claimed?: {
-      subject: string;
-      tenant?: string;
-    };
-  }
-  export type Role = Caller['role'];
-  export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown> {
-    params: Params;
-    query: Query;
-    body: Body;
-    /** The request headers, with lower-case names. */
-    headers: Record<string, string>;
-    caller: Caller;
-    /** On a `tenanted` route: the tenant that the request acts for, as messages name it. */
-    tenant?: string;
-    /** The time at which the caller stops waiting, in epoch milliseconds. */
-    deadline: number;
-    /** Set on routes that take an `Idempotency-Key`, if the request has one: key, scope and fingerprint of the request. */
-    idempotency?: IdempotencyKey;
-    /**
-     * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version of
-     * the state that it has loaded, and must then append with that expected version.
-     */
-    checkVersion?: VersionCheck;
-    /**
-     * Set if a gateway in this process repeats the request for `Prefer: wait`: the 202 that it got first. The route then need
-     * not look that up by the key.
-     */
-    accepted?: RouteResponse;
-    /** The unparsed request. It is set on routes with `raw: true`. */
-    raw?: RawRequest;
-    /** The request's id, which becomes the causation id of the events and messages that it leads to. */
-    requestId: string;
-    traceparent?: string;
-    /** The W3C `tracestate`. Pass it on with `traceparent` when you call another system. */
-    tracestate?: string;
-  }
-  /**
-   * A request's idempotency key. It is unique within its scope, which is caller and operation. `fingerprint` identifies
-   * the request.
-   */
-  export interface IdempotencyKey {
-    scope: string;
-    /** The key, without the quotes that the header may have. */
-    key: string;
-    /** The header's raw value, if it had quotes. Releases up to 0.2.0 store and look up that form. */
-    alias?: string;
-    fingerprint: string;
-  }
-  export interface RouteResponse {
-    status: number;
-    /**
-     * The response body. It is sent as JSON, or unchanged if it is a string or a Buffer (`content-type` then defaults to
-     * text/plain).
-     */
-    body?: unknown;
-    /** The streamed remainder of a text or a Buffer in `body`. Such a response has no entity tag. */
-    rest?: Readable;
-    /** The response headers. Put the state's version in `etag`, such as `"7"`: the handler adds a digest of the body. */
-    headers?: Record<string, string>;
-  }
-  /** One operation: its request, its responses, and who may call it. OpenAPI is generated from it. */
-  export interface Route<P extends import('tradewind/internal/schema.ts').Schema = z.ZodType, Q extends import('tradewind/internal/schema.ts').Schema = z.ZodType, B extends import('tradewind/internal/schema.ts').Schema = z.ZodType> {
-    method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-    /** The path in OpenAPI syntax, such as `/orders/{orderId}`. */
-    path: string;
-    operationId: string;
-    /** The name under which idempotency keys are stored, if that is not `operationId`. */
-    keyScope?: string | undefined;
-    summary: string;
-    tag: string;
-    /** `internal` routes are not offered by the gateway. */
-    audience: 'public' | 'internal';
-    /** The roles that may call the route; if empty, everyone may, without a token. Other services always may. */
-    roles: (Role | (string & {}))[];
-    /**
-     * Says that the route keeps tenants apart. With `true` it runs for the request's tenant; with `'by-content'` it finds
-     * the tenant itself, as a webhook does. No other route takes a caller who has a tenant.
-     */
-    tenanted?: boolean | 'by-content';
-    /** Makes the gateway require a token even though `roles` is empty. */
-    needsToken?: boolean;
-    /** Tells OpenAPI that a route without `roles` also answers by the caller's token, if there is one. */
-    takesToken?: boolean | undefined;
-    /** The route's priority for load shedding: the gateway refuses lower priorities first. Default 0. */
-    priority?: number;
-    /** Whether the route requires an `Idempotency-Key` header. */
-    idempotent?: boolean;
-    /** Whether the route takes that header without requiring it. The gateway repeats only the requests that have it. */
-    keyOptional?: boolean;
-    /**
-     * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
-     */
-    conditional?: boolean;
-    /** Whether the route reads the request's bytes itself, and handles entity tags and preconditions itself. */
-    raw?: boolean;
-    /** For a route with `raw`: describes its body, of any media type, for OpenAPI. */
-    rawBody?: string;
-    /** Headers that a request must have, and that the gateway forwards besides its usual ones. `handle` checks them. */
-    headers?: readonly string[];
-    /** Further headers that the gateway forwards, and that a request may lack. */
-    optionalHeaders?: readonly string[];
-    /** The largest body that the route takes, in bytes. Default 100 KB. */
-    bodyLimit?: number;
-    /** The field of the body or the path that names the thing which the route changes. */
-    idField?: string;
-    /** Whether a caller's requests without that field all change the same thing. Otherwise each makes a new one. */
-    impliesId?: boolean;
-    /** The name of the webhook that the route belongs to. The gateway counts and logs its refused requests. */
-    webhook?: string;
-    /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
-    live?: string;
-    params?: P;
-    query?: Q;
-    body?: B;
-    responses: Record<number, ResponseSpec>;
-    /** The codes of the route's own problems. The general ones are added. */
-    problems: string[];
-    /** The kinds of problems that hold for this route alone. They go before those of its service, and the general ones. */
-    ownProblems?: ProblemKinds;
-    /** Whether the user has chosen the route's whole shape. Its errors then have the shape that the system declares, if any. */
-    ownShape?: boolean;
-    handle(request: RouteRequest<z.infer<P>, z.infer<Q>, z.infer<B>>): Promise<RouteResponse>;
-  }
-  export interface ResponseSpec {
-    description: string;
-    schema?: z.ZodType;
-    contentTypes?: string[];
-    headers?: Record<string, string>;
-  }
-  /** Defines a route, with `handle` typed by the route's schemas. */
-  export function defineRoute<P extends import('tradewind/internal/schema.ts').Schema, Q extends import('tradewind/internal/schema.ts').Schema, B extends import('tradewind/internal/schema.ts').Schema>(definition: Route<P, Q, B>): Route;
-}
-
-declare module 'tradewind/chassis/http/router.ts' {
-  import type { RawResponse } from 'tradewind/chassis/http/raw.ts';
-  /**
-   * An operation by method and path template, as in OpenAPI: `/orders/{orderId}`. A last parameter with a plus is a tail,
-   * which stands for one or more segments: `/reports/{path+}`.
-   */
-  export interface RoutePattern {
-    method: string;
-    path: string;
-  }
-  export type RouteMatch<T> = {
-    type: 'found';
-    entry: T;
-    params: Record<string, string>;
-  }
-  /** The path exists, but not with this method. */
-   | {
-    type: 'method';
-    allow: string[];
-  } | {
-    type: 'none';
-  };
-  /**
-   * Finds the operation of a request. Paths match exactly: no trailing slash, no empty or dot segment, no encoded
-   * literal; a parameter is percent-decoded and has no slash. So gateway and services always read a path in the same way.
-   * If several templates match, the most literal one wins, whatever the method (OpenAPI 3.1, path templating).
-   * Templates with a tail come last, the longest first. HEAD counts as GET.
-   * @returns a function of method and path, without the query string
-   */
-  export function createRouter<T extends RoutePattern>(entries: readonly T[]): (method: string, path: string) => RouteMatch<T>;
-  export function hasTail({ path }: Pick<RoutePattern, 'path'>): boolean;
-  /** Splits a request target into its path and its query string, without the question mark. */
-  export function splitTarget(target: string): {
-    path: string;
-    query: string;
-  };
-  /**
-   * Answers a request that has no route: OPTIONS with the methods of the resource, any other with a problem.
-   * @throws Problem `route-unknown` · `method-not-allowed`
-   */
-  export function answerUnrouted<T>(match: Exclude<RouteMatch<T>, {
-    type: 'found';
-  }>, method: string): Promise<RawResponse>;
-}
-
-declare module 'tradewind/chassis/http/validation.ts' {
-  import type { z } from 'zod';
-  import { Problem } from 'tradewind/chassis/http/problem.ts';
-  export type FieldError = {
-    pointer: string;
-    detail: string;
-  };
-  /** Creates the problem `request-invalid` with the invalid fields. */
-  export function requestInvalid(errors: FieldError[]): Problem;
-  /** Returns the JSON pointer (RFC 6901) to a field of the request, such as `/body/lines/0/quantity`. */
-  export function jsonPointer(path: PropertyKey[]): string;
-  /**
-   * Parses a value with its schema.
-   * @throws Problem `request-invalid`
-   */
-  export function validate<Schema extends import('tradewind/internal/schema.ts').Schema>(schema: Schema, value: unknown, part: 'path' | 'query' | 'body'): z.infer<Schema>;
-}
-
-declare module 'tradewind/chassis/jose/issuer.ts' {
-  import { type JSONWebKeySet } from 'jose';
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  /** Issuer and audience of the tokens. */
-  export interface IssuerIdentity {
-    issuer: string;
-    audience: string;
-    clock: Clock;
-  }
-  export interface LocalIssuerOptions extends IssuerIdentity {
-    /** The folder that holds the key pair. Only its owner can read it. */
-    folder: string;
-  }
-  /** Whom a token is for. `actor` names the person when several people share one operator account. */
-  export type TokenSubject = {
-    tenant?: string | undefined;
-  } & ({
-    customer: string; /** The roles in the place of `customer`. */
-    roles?: string[] | undefined;
-  } | {
-    operator: string;
-    actor?: string | undefined;
-  } | {
-    listener: string;
-  });
-  /** Issues tokens for local use; in production an identity provider does. */
-  export interface LocalIssuer {
-    /** Public keys that verify the tokens. */
-    jwks: JSONWebKeySet;
-    /**
-     * Issues a signed token.
-     * @param ttlMs how long the token is valid; default one hour.
-     */
-    issue(subject: TokenSubject, ttlMs?: number): Promise<string>;
-  }
-  /**
-   * Opens the issuer whose key pair is in `folder`, and creates the key pair if there is none. Several processes may
-   * start at once. Tokens of the key in `issuer-key.previous.json` stay valid.
-   * @throws CodedError `issuer-key-unreadable`
-   */
-  export function openLocalIssuer({ folder, ...identity }: LocalIssuerOptions): Promise<LocalIssuer>;
-  /**
-   * Creates an issuer from a private key that is stored elsewhere.
-   * @param pem Ed25519 keys in PKCS #8, one after the other. The first signs; during a rotation, the others are published too.
-   * @throws CodedError `issuer-key-unreadable`
-   */
-  export function createIssuerFromPem(pem: string, identity: IssuerIdentity): Promise<LocalIssuer>;
-}
-
-declare module 'tradewind/chassis/keyed-queue.ts' {
-  /**
-   * Runs tasks of the same key one after another, and tasks of different keys concurrently. A task with several keys
-   * waits for all of them. It joins all queues in one step, so two such tasks cannot deadlock.
-   */
-  export class KeyedQueue {
-    #private;
-    run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
-    isBusy(key: string): boolean;
-    /** Waits for the turn of a key. @returns the function that ends the turn */
-    acquire(key: string): Promise<() => void>;
-    /** Resolves when the currently queued tasks of these keys have ended. */
-    settled(keys: readonly string[]): Promise<void>;
-  }
-}
-
-declare module 'tradewind/chassis/logger.ts' {
-  export type { Logger } from 'pino';
-}
-
-declare module 'tradewind/chassis/message-spans.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import { type Span, type Tracer } from 'tradewind/chassis/tracer.ts';
-  /** Describes a publish or process operation at a broker, for its span. */
-  export interface MessagingOperation {
-    type: 'publish' | 'process';
-    /** The name of the broker's adapter, such as `kafka`. */
-    system: string;
-    /** The topic, exchange or queue. It must have few distinct values, since spans are named after it. */
-    destination: string;
-    /** The consumer group that processes the message. */
-    group?: string;
-  }
-  /**
-   * Starts the span of one message. Use `continueUnder` to make the work that follows its child. An error that ends the
-   * span is recorded without the message's data.
-   */
-  export function startMessageSpan(tracer: Tracer, message: Envelope, operation: MessagingOperation): Span;
-  /**
-   * Returns the message with the span's `traceparent`, so that the work that follows from it becomes the span's child.
-   */
-  export function continueUnder<Message extends Pick<Envelope, 'traceparent'>>({ traceparent }: Span, message: Message): Message;
-  /**
-   * Runs `work` on a batch of messages, with one span for each trace in the batch. A span's parent is the trace's first
-   * message, and it links to the others.
-   */
-  export function inBatchSpans<Message extends {
-    envelope: Envelope;
-  }>(tracer: Tracer, messages: readonly Message[], operation: (first: Message) => MessagingOperation, work: () => Promise<void>): Promise<void>;
-}
-
-declare module 'tradewind/chassis/postgres/client.ts' {
-  import pg from 'pg';
-  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
-  import { type Primary } from 'tradewind/chassis/postgres/primary.ts';
-  import { type SessionSettings } from 'tradewind/chassis/postgres/standard.ts';
-  export type { SessionSettings };
-  export interface PostgresClientOptions {
-    /** With a list of hosts, the client connects to the primary among them. */
-    url: string;
-    /** Statements that take longer fail; 0 for no limit. */
-    queryTimeoutMs: number;
-    /** The timeout for opening a connection. Default 5 s. */
-    connectTimeoutMs?: number;
-    types?: pg.CustomTypesConfig;
-    /** The schemas that the statements name, such as `views`. If the URL stands for a schema, `schemaNamed` renames them. */
-    schemas?: readonly string[] | undefined;
-  }
-  type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
-  /**
-   * The driver's client, but it ignores PGSSLMODE, PGPORT and similar environment variables, and `pg.defaults`, which may be
-   * meant for another server. Only PGUSER, PGPASSWORD and PGDATABASE still complete the URL.
-   */
-  export class PostgresClient extends pg.Client {
-    #private;
-    readonly connectionParameters: Record<string, unknown>;
-    readonly readyForQuery: boolean;
-    binary: boolean;
-    /** @param locate returns the URL of the primary. Without it, the client searches the URL's hosts itself. */
-    constructor({ url, queryTimeoutMs, connectTimeoutMs, types, schemas }: PostgresClientOptions, locate?: () => Promise<string>);
-    connect(): Promise<pg.Client>;
-    connect(callback: ConnectCallback): void;
-    end(): Promise<void>;
-    end(callback: (error: Error) => void): void;
-    /** Cuts the connection without a word to the server. Statements in flight fail with `reason`. */
-    abort(reason: Error): void;
-  }
-  /**
-   * Asks the server at a single-host URL whether it is a primary, on a new connection.
-   * @returns undefined for a standby
-   */
-  export function askHost(url: string): Promise<Primary | undefined>;
-  /**
-   * Applies settings to the rest of a session. They override those of the URL's `options`, the user and the database.
-   * They are not startup parameters, because a pooler such as PgBouncer would refuse or drop those.
-   */
-  export function applySessionSettings(connection: Connection, settings: SessionSettings): Promise<void>;
-}
-
-declare module 'tradewind/chassis/postgres/connection.ts' {
-  import type pg from 'pg';
-  /** The driver's message for a statement that got no answer in time. */
-  export const TIMED_OUT = "Query read timeout";
-  /** Runs statements, one after another, in one session. */
-  export interface Connection {
-    /**
-     * Runs one statement.
-     * @throws the driver's error, or an Error if there is no answer in time
-     */
-    query<Row extends pg.QueryResultRow>(statement: string | pg.QueryConfig | pg.QueryArrayConfig): Promise<pg.QueryResult<Row>>;
-  }
-  /**
-   * Limits the time of each statement, in place of the driver's `query_timeout` and promises. For both, the driver assigns
-   * a closure to a property of the query. V8 allocates such a closure in the old generation, from where it keeps all
-   * values and rows alive until the next full collection.
-   * @param client has no `query_timeout`; close it after a timeout, since its statement may still run.
-   * @param timeoutMs 0 for no limit
-   */
-  export function withQueryTimeout(client: pg.ClientBase, timeoutMs: number): Connection;
-}
-
-declare module 'tradewind/chassis/postgres/errors.ts' {
-  import { type ErrorCatalogue } from 'tradewind/messages/errors.ts';
-  /** Returns the code of an error from the server. Do not match its message: the server may translate it. */
-  export function sqlstate(error: unknown): string | undefined;
-  /** Whether the server refused the statement itself, so that no retry helps. */
-  export function isPermanent(error: unknown): boolean;
-  /**
-   * Whether a failed call means that the server does not offer a SQL function to this user: any SQLSTATE that is not
-   * transient.
-   */
-  export function isNotOffered(error: unknown): boolean;
-  /**
-   * Makes the function that wraps transient errors of the driver or the server in a port's own error.
-   * @param code for a server that does not answer: a retry may help. Permanent errors stay as they are.
-   */
-  export function mapTransientErrors<Code extends string>(errors: ErrorCatalogue<Code>, code: Code): (error: unknown) => unknown;
-  /**
-   * Builds an SQL expression that is 0, or fails its statement with an error that quotes a reason. Plain SQL cannot raise
-   * an error, so the reason is cast to a number.
-   * @param reason an SQL expression of a text.
-   */
-  export function toAssertion(condition: string, reason: string): string;
-  /** @throws `error` again, unless it says that a table does not exist */
-  export function ignoreMissingTable(error: unknown): undefined;
-}
-
 declare module 'tradewind/chassis/postgres/migrate.ts' {
   export interface Migrations {
     url: string;
@@ -833,26 +114,9 @@ declare module 'tradewind/chassis/postgres/migrate.ts' {
   export function migrate({ url, folder, table, schemas }: Migrations): Promise<void>;
 }
 
-declare module 'tradewind/chassis/postgres/migration-watch.ts' {
-  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
-  /**
-   * Notices that a restore has taken migrations back under a running process, and runs them again. The pools of one adapter
-   * share it, and ask it whenever they have a new connection.
-   */
-  export class MigrationWatch {
-    #private;
-    /** @param table records the migrations that `migrate` has run. It is written as in SQL. */
-    constructor(table: string, migrate: () => Promise<unknown>);
-    /** `incomplete`: the database is empty, or a restore is still filling it. */
-    check(connection: Connection): Promise<'current' | 'older' | 'incomplete'>;
-    /** Runs the migrations, once for all who ask meanwhile. */
-    migrate(): Promise<void>;
-  }
-}
-
 declare module 'tradewind/chassis/postgres/pool.ts' {
   import type pg from 'pg';
-  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
+  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
   import { type PostgresPoolOptions } from 'tradewind/internal/chassis/postgres/own-connections.ts';
   export { CONFLICTS, type PostgresPoolOptions } from 'tradewind/internal/chassis/postgres/own-connections.ts';
   type Work<T, Note> = (connection: Connection, note: Note | undefined) => Promise<T>;
@@ -890,297 +154,19 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
   }
 }
 
-declare module 'tradewind/chassis/postgres/primary.ts' {
-  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
-  /** A server that is no standby. */
-  export interface Primary {
-    /** When the server was started. It identifies the server process. */
-    startedAt: string;
-    /** PostgreSQL's timeline, which each promotion raises; 0 if the server does not report it. */
-    timeline: number;
-    readOnly: boolean;
-  }
-  /** A primary, and the URL with one host that leads to it. */
-  export type LocatedPrimary = Primary & {
-    url: string;
-  };
-  /**
-   * Asks the server at a single-host URL whether it is a primary.
-   * @returns undefined for a standby
-   */
-  export type AskHost = (url: string) => Promise<Primary | undefined>;
-  /**
-   * Asks a server for its start time and timeline.
-   * @returns undefined if the connection leads to a standby
-   */
-  export function readPrimary(connection: Connection): Promise<Primary | undefined>;
-  /**
-   * Asks all hosts at once, so that a silent host delays no other. Of several primaries it takes the one that was promoted
-   * last, then one that takes writes, then the first in the list.
-   * @param minTimeline a primary on a lower timeline is known to have been replaced.
-   * @throws Error that says what each host answered. It has a `code` if all hosts failed with that code.
-   */
-  export function findPrimary(urls: string[], ask: AskHost, minTimeline?: number): Promise<LocatedPrimary>;
-}
-
-declare module 'tradewind/chassis/postgres/standard-client.ts' {
-  import { PostgresClient, type PostgresClientOptions } from 'tradewind/chassis/postgres/client.ts';
-  import { type SessionSettings } from 'tradewind/chassis/postgres/standard.ts';
-  /**
-   * The settings of a read-only transaction that sends heartbeats. Its locks hold up only a migration, and its reader may
-   * compute for long, so it may be silent for longer than others.
-   */
-  export const SNAPSHOT_SETTINGS: {
-    idle_in_transaction_session_timeout: string;
-  };
-  /** A connection for the platform's own SQL, which no setting of the server or of the process can change. */
-  export class StandardClient extends PostgresClient {
-    constructor(options: PostgresClientOptions);
-    /** Connects and applies the settings. The URL must not lead through a pooler in transaction mode. */
-    openSession(settings?: SessionSettings): Promise<void>;
-  }
-  /**
-   * Sends an empty statement now and then while a client waits, until it ends. So the server's limit on idle time ends the
-   * session only if this process has hung.
-   * @param place where the client may wait for long
-   */
-  export function sendHeartbeats(client: PostgresClient, place: 'in-transaction' | 'between-transactions'): void;
-}
-
-declare module 'tradewind/chassis/postgres/standard.ts' {
-  import type pg from 'pg';
-  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
-  /** PostgreSQL settings by name. */
-  export type SessionSettings = Record<string, string>;
-  /** The server ends a session whose client holds locks and is silent for this long. The manual promises this time. */
-  export const SILENCE_LIMIT_MS = 8000;
-  /**
-   * The settings that the platform's SQL relies on, whatever the server, the database or the role have as defaults.
-   * Statements have their time limits in the client. `default_transaction_read_only` is left alone, since that is how a
-   * server says that it must take no writes.
-   */
-  export const STATEMENT_SETTINGS: SessionSettings;
-  /** The settings of a connection as a whole. With them, the server notices within 25 s that a client's machine is gone. */
-  export const CONNECTION_SETTINGS: SessionSettings;
-  /** Applies the platform's settings, and then these, to the rest of a session. A setting that the server lacks is left out. */
-  export function applyStandardSettings(connection: Connection, own?: SessionSettings): Promise<void>;
-  /** Returns all settings of a session of the platform's, with these above the standard ones. */
-  export function withStandardSettings(own: SessionSettings): SessionSettings;
-  /** The driver's own parsers. Those of `pg.types` are global, so an application in this process may have changed them. */
-  export const standardTypes: pg.CustomTypesConfig;
-}
-
-declare module 'tradewind/chassis/random.ts' {
-  /** Port for randomness: the system's in real topologies, seeded in the simulation. */
-  export interface Random {
-    /** Returns a number that is at least 0 and less than 1. */
-    next(): number;
-    /** Returns a new UUID. Later ids sort after earlier ones, if the adapter supports it. */
-    id(): string;
-    /**
-     * Returns random bytes for a key or a nonce, unpredictable outside the simulation. Only encryption of personal data
-     * needs this method.
-     */
-    bytes?(count: number): Uint8Array;
-  }
-}
-
-declare module 'tradewind/chassis/service.ts' {
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Registry } from 'prom-client';
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
-  import type { Route } from 'tradewind/chassis/http/route.ts';
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import type { Tracer } from 'tradewind/chassis/tracer.ts';
-  /** The clock, randomness, logger, metrics and tracer that every service gets besides its own ports. */
-  export interface ServiceRuntime {
-    clock: Clock;
-    random: Random;
-    logger: Logger;
-    metrics: Registry;
-    /** The tracer that records spans. Default: `noTracer`. */
-    tracer?: Tracer | undefined;
-    /** The name under which this process holds leases, if others can see it die and then release them. Default: a random one. */
-    holder?: string | undefined;
-  }
-  /** A service as the topologies run it. */
-  export interface Service {
-    name: string;
-    routes: Route[];
-    /** The problems that the service's routes can answer with, by code. */
-    problems: ProblemKinds;
-    /** The path parameter whose value is logged as a request's `correlation_id`. */
-    correlatedBy?: string | undefined;
-    /** How long the service keeps idempotency keys, for its OpenAPI document. Default `24h`. */
-    keysKept?: string;
-    /**
-     * Subscribes and starts background work. Rejects if a port does not answer.
-     * @param retry runs each step that needs a server, and may repeat a step that fails. By default a step runs once.
-     */
-    start(retry?: <T>(what: string, step: () => Promise<T>) => Promise<T>): Promise<void>;
-    /** Accepts no new work, finishes what is in progress, and releases leases. */
-    stop(): Promise<void>;
-    /**
-     * Lets the workers take no more commands, and waits for their running calls. Those that take longer than `withinMs` are
-     * aborted. A process calls this for all its services before it stops any, since a call may need another service.
-     */
-    finishCalls?(withinMs: number): Promise<void>;
-    /** Ends pending long polls, so that they do not delay closing the service's port. */
-    interruptWaits?(): void;
-    /** Returns the reasons why the service is not ready; empty if it is. */
-    unreadyReasons(): Promise<string[]>;
-    /** More fields for the response of `/health/ready`. Never rejects. */
-    readinessDetails?(): Promise<object>;
-  }
-  /** Something that runs until it is stopped: a subscription, a relay, a server. */
-  export interface Stoppable {
-    stop(): Promise<void>;
-  }
-  /** Implements `unreadyReasons` for a service that cannot take requests without its database. */
-  export function storeUnreadyReasons(store: {
-    ping(): Promise<void>;
-  }): Promise<string[]>;
-}
-
-declare module 'tradewind/chassis/settle-all.ts' {
-  /** Waits until all promises have settled. @throws the error of the first one in the list that rejected */
-  export function settleAll(all: Iterable<Promise<unknown>>): Promise<void>;
-}
-
-declare module 'tradewind/chassis/share-read.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  /**
-   * Lets concurrent calls share one read, as the gauges of a scrape do.
-   * @returns undefined if the read fails or times out. Calls that come while it is pending wait for the same read.
-   */
-  export function shareRead<Result>(clock: Pick<Clock, 'sleep'>, read: () => Promise<Result>): () => Promise<Result | undefined>;
-}
-
-declare module 'tradewind/chassis/system/batcher.ts' {
-  interface BatcherOptions<Item, Result> {
-    /** Sends a batch. @returns one result for each item, in the same order */
-    send(items: Item[]): Promise<Result[]>;
-    /** Returns an item's size. A batch has at most `maxWeight`, unless it is a single item. */
-    weigh(item: Item): number;
-    maxWeight: number;
-    /**
-     * The minimum time between the starts of two batches, in ms. Default 0. It makes batches larger, and delays a call
-     * only if that comes soon after another batch.
-     */
-    everyMs?: number;
-  }
-  /** Batches concurrent calls: those that arrive while a batch is in flight go together in the next one. */
-  export class Batcher<Item, Result> {
-    #private;
-    constructor(options: BatcherOptions<Item, Result>);
-    add(item: Item): Promise<Result>;
-  }
-  export {};
-}
-
-declare module 'tradewind/chassis/traced-histogram.ts' {
-  import { type HistogramConfiguration, type LabelValues, type Registry } from 'prom-client';
-  /** A histogram that attaches a sampled trace to each bucket as an exemplar, for scrapers that ask for OpenMetrics. */
-  export class TracedHistogram<Label extends string> {
-    #private;
-    /** Services in one process may share a registry, and with it the histogram. */
-    constructor(configuration: HistogramConfiguration<Label>, registry: Registry);
-    /** Initialises the series with these labels to zero, so that it exists before the first observation. */
-    zero(labels: LabelValues<Label>): void;
-    /** Binds the labels once, and returns a faster function for frequent observations. */
-    labels(labels: LabelValues<Label>): (value: number, traceparent?: string) => void;
-    /**
-     * Records a value.
-     * @param traceparent the trace of the measured operation, for the exemplar
-     */
-    observe(labels: LabelValues<Label>, value: number, traceparent: string | undefined): void;
-  }
-}
-
-declare module 'tradewind/chassis/tracer.ts' {
-  /** A span's attributes, named by OpenTelemetry's semantic conventions. Undefined values are left out. */
-  export type SpanAttributes = Record<string, string | number | boolean | undefined>;
-  export interface SpanStart {
-    /** The span's kind. Default: `internal`. */
-    kind?: 'internal' | 'server' | 'client' | 'producer' | 'consumer';
-    /** The `traceparent` of the parent span. Without one, the span begins a new trace. */
-    parent?: string | undefined;
-    /** The `tracestate` that came with `parent`. Samplers and collectors read it. */
-    tracestate?: string | undefined;
-    /** The `traceparent` of each other span that this one follows from. */
-    links?: string[];
-    attributes?: SpanAttributes;
-  }
-  export interface SpanEnd {
-    /** The error that ended the span, or the name of its kind. */
-    error?: unknown;
-    attributes?: SpanAttributes;
-  }
-  /** One timed operation in a trace. */
-  export interface Span {
-    /**
-     * The `traceparent` for everything sent or stored under this span. It is undefined if tracing is off and the span has
-     * no parent.
-     */
-    readonly traceparent: string | undefined;
-    end(end?: SpanEnd): void;
-  }
-  /** Port for traces. A span's parent is always passed explicitly: no context propagates through asynchronous calls. */
-  export interface Tracer {
-    start(name: string, start?: SpanStart): Span;
-    /** Whether a span under this parent may be recorded, so that a caller can skip expensive preparation. */
-    mayRecord(parent: string | undefined): boolean;
-  }
-  /**
-   * Ends a span when `work` is done, with the error if it fails.
-   * @param describe returns the span's attributes for the result.
-   */
-  export function endWith<Result>(span: Pick<Span, 'end'>, work: () => Promise<Result>, describe?: (result: Result) => SpanEnd): Promise<Result>;
-  /** A span that is not recorded. Its children attach to its parent. */
-  export class UnrecordedSpan implements Span {
-    readonly traceparent: string | undefined;
-    constructor(traceparent: string | undefined);
-    end(): void;
-  }
-  /** A tracer that records nothing. */
-  export const noTracer: Tracer;
-}
-
-declare module 'tradewind/chassis/wakeup.ts' {
-  /**
-   * Hints that there is work on a channel, such as `outbox:orders:log` or `queue:payments.take-payment`. A hint may be
-   * lost, merged with others, or early, so listeners also poll.
-   */
-  export interface Wakeup {
-    wake(channel: string): void;
-    /** Calls `task` on each hint. The returned function unsubscribes. */
-    listen(channel: string, task: () => void): () => void;
-    /**
-     * Asks the other processes for the hints of a channel. A waiter calls it before each pause.
-     * @returns whether every process gives them, so that a slow look is enough. Without this method, none is relied on.
-     */
-    expect?(channel: string): boolean;
-    /** The time between two slow looks, if that is not the usual one. */
-    readonly slowLookMs?: number;
-  }
-  /** Creates a `Wakeup` that works within one process. */
-  export function localWakeup(): Wakeup;
-}
-
 declare module 'tradewind/cli' {
   export { Argument, InvalidArgumentError, Option, type Command } from 'commander';
-  export { extension, type EventFilter, type OwnProjection, type OwnSagas } from 'tradewind/platform/cli/extension.ts';
-  export { addCommand, addCommandGroup, idempotencyKeyOption } from 'tradewind/platform/cli/command-help.ts';
-  export { parseDuration } from 'tradewind/platform/cli/duration.ts';
-  export { wholeNumberParser } from 'tradewind/platform/cli/whole-number.ts';
-  export { apiPath, refusalFrom, Refused, withApi, type OperatorApi } from 'tradewind/platform/cli/api.ts';
-  export { fetchItems } from 'tradewind/platform/cli/pagination.ts';
-  export { createProgress, progressBlocks } from 'tradewind/platform/client/progress.ts';
-  export { colourStates } from 'tradewind/platform/cli/colour-states.ts';
-  export { formatCount, formatNumber } from 'tradewind/platform/cli/number-format.ts';
-  export { formatFields, formatTable } from 'tradewind/platform/cli/table.ts';
-  export { flushOutput, INTERRUPTED, UserError, writeResult, type CommandContext, type Terminal } from 'tradewind/platform/cli/terminal.ts';
+  export { extension, type EventFilter, type OwnProjection, type OwnSagas } from 'tradewind/internal/platform/cli/extension.ts';
+  export { addCommand, addCommandGroup, idempotencyKeyOption } from 'tradewind/internal/platform/cli/command-help.ts';
+  export { parseDuration } from 'tradewind/internal/platform/cli/duration.ts';
+  export { wholeNumberParser } from 'tradewind/internal/platform/cli/whole-number.ts';
+  export { apiPath, refusalFrom, Refused, withApi, type OperatorApi } from 'tradewind/internal/platform/cli/api.ts';
+  export { fetchItems } from 'tradewind/internal/platform/cli/pagination.ts';
+  export { createProgress, progressBlocks } from 'tradewind/internal/platform/client/progress.ts';
+  export { colourStates } from 'tradewind/internal/platform/cli/colour-states.ts';
+  export { formatCount, formatNumber } from 'tradewind/internal/platform/cli/number-format.ts';
+  export { formatFields, formatTable } from 'tradewind/internal/platform/cli/table.ts';
+  export { flushOutput, INTERRUPTED, UserError, writeResult, type CommandContext, type Terminal } from 'tradewind/internal/platform/cli/terminal.ts';
 }
 
 declare module 'tradewind/client' {
@@ -1189,1277 +175,37 @@ declare module 'tradewind/client' {
   export type { ClientOptions } from 'tradewind/internal/platform/client/typed/transport.ts';
 }
 
-declare module 'tradewind/declaration/access.ts' {
-  import type { TopicSpec } from 'tradewind/log/port.ts';
-  import type { Topology } from 'tradewind/tasks/port.ts';
-  import type { Port } from 'tradewind/declaration/part.ts';
-  import { type DeclaredService, type ServiceNeeds } from 'tradewind/declaration/service.ts';
-  /**
-   * The databases, topics, queues and services that a service may access. Its credentials, permissions and process
-   * settings are derived from this.
-   */
-  export interface ServiceAccess {
-    /** The service's database names, keyed by the environment variable that holds each URL. */
-    databases: Record<string, string>;
-    /** The log topics that the service writes and reads, and the name prefixes of its consumer groups. */
-    log?: {
-      writes: string[];
-      reads: string[];
-      groups: string[];
-    };
-    /** `queues` is the name prefix of the service's own queues. `publishes` and `binds` list exchanges. */
-    tasks?: {
-      queues: string;
-      publishes: string[];
-      binds: string[];
-    };
-    /** The services that this service calls over HTTP. */
-    calls: string[];
-  }
-  export function accessOf(declared: DeclaredService): ServiceAccess;
-  /** Returns the name of the database of a service, or of a port that has its own. */
-  export function databaseName(name: string): string;
-  /** Returns the environment variable with the URL of a port's database. */
-  export function databaseVariable(port: Port): string;
-  /** Whether a saga of the service sends a command to that same service. */
-  export function takesOwnSteps({ name, needs }: DeclaredService): boolean;
-  /** Whether a service has steps that could share a commit: a saga sends it a command, or reads one of its events. */
-  export function canShareCommits(declared: DeclaredService): boolean;
-  export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean;
-  /**
-   * Returns the topics that a service writes or reads.
-   * @param partitions the number of partitions for topics that do not exist yet.
-   */
-  export function topicsOf(declared: DeclaredService, partitions?: number): TopicSpec[];
-  /** Returns the exchanges that a service uses, and the queues of its commands. */
-  export function taskTopologyOf({ needs }: DeclaredService): Topology;
-  /**
-   * Returns the durable queues of a service: one for each command that it gets through the shared command exchange, and
-   * those that its parts declare in `queues`.
-   */
-  export function queuesOf({ handles, queues }: ServiceNeeds): ServiceNeeds['queues'];
-}
-
-declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
-  import { AggregateExecutor as Executor } from 'tradewind/internal/engine/aggregates/executor.ts';
-  import type { RunningAggregate } from 'tradewind/internal/declaration/commands/execution.ts';
-  export const AggregateExecutor: typeof Executor;
-  export type AggregateExecutor = RunningAggregate;
-  export { checkFoldable, foldOf, type AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
-  export type { AggregateExecution } from 'tradewind/internal/declaration/commands/execution.ts';
-}
-
-declare module 'tradewind/declaration/commands/engine-events.ts' {
-  import { z } from 'zod';
-  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
-  /** A message embedded in another message, in the version in which it was written. */
-  export const wireMessage: z.ZodObject<{
-    type: z.ZodString;
-    data: z.ZodUnknown;
-  }, z.core.$strip>;
-  /** The event by which the runtime answers a command that produced no event. Its `causationid` is the command's id. */
-  export const CommandAnswered: import("tradewind/messages/contract.ts").EventType<"CommandAnswered", {
-    outcome: "done";
-  } | {
-    outcome: "accepted";
-  } | {
-    outcome: "rejected";
-    detail: string;
-  } | {
-    outcome: "events";
-    events: {
-      type: string;
-      data: unknown;
-    }[];
-  }, "engine"> & {
-    readonly definition: {
-      schema: z.ZodDiscriminatedUnion<[z.ZodObject<{
-        outcome: z.ZodLiteral<"done">;
-      }, z.core.$strip>, z.ZodObject<{
-        outcome: z.ZodLiteral<"accepted">;
-      }, z.core.$strip>, z.ZodObject<{
-        outcome: z.ZodLiteral<"rejected">;
-        detail: z.ZodString;
-      }, z.core.$strip>, z.ZodObject<{
-        outcome: z.ZodLiteral<"events">;
-        events: z.ZodArray<z.ZodObject<{
-          type: z.ZodString;
-          data: z.ZodUnknown;
-        }, z.core.$strip>>;
-      }, z.core.$strip>], "outcome">;
-    };
-  };
-  /** The reason for which a recovery cancels a saga whose events were lost. */
-  export const SAGA_LOST = "saga-lost";
-  /** Turns any text into the detail of a rejection: shortened, and without characters that a store refuses. */
-  export function toDetail(text: string): string;
-  /** The extension attribute of a command whose schema has conversions, if its sender has run them. */
-  export interface ConvertedAttribute {
-    converted?: boolean;
-  }
-  /** The extension attribute of an answer that its saga has taken in the answer's own commit. */
-  export interface TakenAttribute {
-    taken?: boolean;
-  }
-  /** The extension attribute of the answer to a compensation. By it, a recovery finds the receipt without knowing the saga. */
-  export interface UndidAttribute {
-    /** The id of the command that was to be undone. */
-    undid?: string;
-  }
-  /** Extension attributes by which a compensation names the command that it undoes. */
-  export interface UndoAttributes {
-    /** The id of the command to undo. */
-    undoes?: string;
-    /** The wire type of the command to undo, without its version. */
-    undoestype?: string;
-    /** Wire types of the events that mean the original command had no effect, without versions, separated by spaces. */
-    undoesunless?: string;
-    /** Set if an operator has ended the original command's step by hand: what the operator says of its effect. */
-    undoeseffect?: Withdrawal['effect'];
-  }
-}
-
-declare module 'tradewind/declaration/commands/guard.ts' {
-  export { CommandDispatcher as Guard, dispatcherPart as guard } from 'tradewind/internal/engine/commands/dispatcher.ts';
-  export type { Executor } from 'tradewind/internal/engine/commands/executor.ts';
-  export type { Execution, ExecutionContext } from 'tradewind/internal/declaration/commands/execution.ts';
-}
-
-declare module 'tradewind/declaration/commands/own-events.ts' {
-  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
-  import { type KnownMessage } from 'tradewind/messages/codec.ts';
-  import type { Contract, EventType, Named } from 'tradewind/messages/contract.ts';
-  import type { Lineage, NewEvent } from 'tradewind/messages/envelope.ts';
-  /** The result of a user's decision function: one event, several, or none. */
-  export type Decided<Event> = Event | readonly Event[] | undefined;
-  /** The names of the events in a function's return type. */
-  export type NamesIn<Result> = Result extends readonly (infer Event)[] ? NamesIn<Event> : Result extends Named ? Result['type'] : never;
-  /**
-   * Validates the events that the user's code returned against the contract, since readers trust stored events.
-   * @param sources the messages that the code got, besides the commands of the contract.
-   * @returns the events as a store gives them back: as JSON, without fields that their schemas do not know
-   * @throws CodedError `message-type-unknown` · `message-invalid`
-   */
-  export function checkEvents(contract: Contract, decided: Decided<Named>, sources?: readonly KnownMessage[]): Named[];
-  /**
-   * Validates the data that the user's code has made for a message, and returns it as it is stored or sent.
-   * @throws as `parseMadeData` and `asStored`
-   */
-  export function checkMadeData({ type, definition }: KnownMessage, data: unknown, sources: readonly KnownMessage[]): unknown;
-  /**
-   * Copies a message's data as JSON. A field of `z.unknown()` lets anything pass, and must not look different before it
-   * is stored and after.
-   * @throws CodedError `message-invalid` for a Set or a Map, whose items JSON would drop
-   */
-  export function asStored(message: string, data: unknown): unknown;
-  export function eventTypeOf({ service, events }: Contract, event: Named): EventType;
-  /** Builds the envelopes for the events of one decision, which all have the same partition key and cause. */
-  export class EventWriter {
-    #private;
-    constructor({ contract, runtime }: {
-      contract: Contract;
-      runtime: Pick<ServiceRuntime, 'clock' | 'random'>;
-    }, partitionkey: string, lineage: Lineage);
-    /** Wraps events of the service's own contract in envelopes. */
-    events(events: readonly Named[]): NewEvent[];
-    message({ definition }: Pick<EventType, 'definition'>, data: unknown, id?: string): NewEvent;
-  }
-}
-
-declare module 'tradewind/declaration/commands/stream-id.ts' {
-  /**
-   * Maximum size of an id. Ids become part of the names of streams, commands and receipts, which brokers and stores
-   * limit.
-   */
-  export const MAX_ID_BYTES = 128;
-  export const ID_RULE = "An id is a text of 1 to 128 bytes without slashes and control characters.";
-  export function isStreamId(id: unknown): id is string;
-  /** Returns the scoped id of a tenant's thing; undefined if `id` is no id. The tenant's name counts towards the size. */
-  export function toStreamId(tenant: string | undefined, id: unknown): string | undefined;
-  /**
-   * Reads and validates the stream id in a field of a message.
-   * @returns the id, scoped by the tenant.
-   * @throws Refusal `id-invalid`
-   */
-  export function readStreamId(data: unknown, field: string, tenant?: string): string;
-  /** The names of the fields of `Data` that hold a string. One may be optional, since a route makes an id that is left out. */
-  export type TextField<Data> = {
-    [Field in keyof Data & string]: NonNullable<Data[Field]> extends string ? Field : never;
-  }[keyof Data & string];
-}
-
-declare module 'tradewind/declaration/express/router.ts' {
-  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
-  import type { RequestHandler } from 'express';
-  import { type Needs, type Part, type PartContext } from 'tradewind/declaration/part.ts';
-  import { type RouteOptions } from 'tradewind/declaration/routes/route.ts';
-  export { callerOf } from 'tradewind/chassis/http/express/serve-in-memory.ts';
-  interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
-    uses?: readonly Part[];
-    /** Says that the router keeps tenants apart, by the `tenant` of `callerOf(request)`. Views and aggregates do so by themselves. */
-    tenanted?: boolean;
-    /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
-    problems?: ProblemKinds;
-  }
-  type CreateRouter = (context: PartContext) => RequestHandler;
-  /**
-   * Declares an Express router that answers a path and all beneath it. It becomes ordinary routes, so the gateway checks
-   * the token and the service checks the role before it runs. `callerOf(request)` says who calls.
-   */
-  export function router(path: string, create: CreateRouter, options: RouterOptions & {
-    store: true;
-  }): Part<undefined>;
-  export function router(path: string, create: CreateRouter, options?: RouterOptions): Part<undefined, never>;
-}
-
-declare module 'tradewind/declaration/handled-events.ts' {
-  import { type Contract, type DataOf, type EventType } from 'tradewind/messages/contract.ts';
-  /** The metadata of an event that the functions of a view or an invariant get besides its data. */
-  export interface EventFacts {
-    service: string;
-    /** The event's name in its contract, such as `Held`. */
-    type: string;
-    stream: string;
-    /** When the event happened, in RFC 3339 format. */
-    time: string;
-  }
-  type EventsOf<C extends Contract> = C extends Contract ? C['events'][keyof C['events']] : never;
-  type Qualified<E> = E extends EventType ? `${E['service']}.${E['type']}` : never;
-  type Unambiguous<E, All = E> = E extends EventType ? E['type'] extends Extract<Exclude<All, {
-    service: E['service'];
-  }>, EventType>['type'] ? never : E['type'] : never;
-  /** The name by which a handler refers to an event: `rooms.Held`, or just `Held` if that is unambiguous. */
-  export type EventName<C extends Contract> = Qualified<EventsOf<C>> | Unambiguous<EventsOf<C>>;
-  type DataWithName<E, Name> = E extends EventType ? [Extract<Name, E['type'] | Qualified<E>>] extends [never] ? never : DataOf<E> : never;
-  /** The data types of those events in the contracts `C` that have one of the names `Name`. */
-  export type DataNamed<C extends Contract, Name> = DataWithName<EventsOf<C>, Name>;
-  /** The fields that every member of `Data` has, with a value of the type `Value`. */
-  export type FieldsOf<Data, Value> = {
-    [F in keyof Data & string]: Data[F] extends Value ? F : never;
-  }[keyof Data & string];
-  /**
-   * Pairs each handler of `on` with the event that it names.
-   * @param subject the declaring part, for error messages, such as `the view status`.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function handledEvents<Handle>(subject: string, from: readonly Contract[], on: Record<string, Handle>): {
-    event: EventType;
-    handle: Handle;
-  }[];
-  export {};
-}
-
-declare module 'tradewind/declaration/manifest.ts' {
-  export { inspect, listOwnRoutes, manifestOf, type Manifest, type PublicRoute, type ServiceManifest, } from 'tradewind/internal/engine/manifest.ts';
-}
-
-declare module 'tradewind/declaration/objective.ts' {
-  /** A service level objective over 30 days. The Helm chart gets Prometheus recording rules, alerts and values for it. */
-  export interface Objective {
-    /** The value of the label `objective`, in lower-case words with hyphens. */
-    name: string;
-    /** A sentence that explains what `percent` measures. */
-    description: string;
-    /** The default target: the percentage of events that must succeed. */
-    percent: number;
-    /** A latency threshold above which an event counts as a failure. `choices` are the histogram's bucket bounds. */
-    within?: {
-      seconds: number;
-      description: string;
-      choices?: number[];
-    };
-    /** The name of the alert that fires when the error budget burns too fast. */
-    alert: string;
-    /** The first words of that alert's summary. */
-    summary: string;
-    /** Whether the objective counts seconds rather than events, so that no minimum number of failures applies. */
-    measuresTime?: boolean;
-    /**
-     * Returns two Prometheus queries over 5 minutes: the rate of all events, and the rate of failures. The arguments may
-     * be Helm templates.
-     */
-    measure(given: {
-      namespace: string;
-      withinSeconds: string;
-    }): {
-      events: string;
-      errors: string;
-    };
-  }
-}
-
-declare module 'tradewind/declaration/outline-types.ts' {
-  /**
-   * A JSON description of a system for the console: its services, who sends and reads which messages, and its sagas and
-   * views. A browser can import this file.
-   */
-  export interface Outline {
-    name: string;
-    description?: string;
-    hasTenants?: true;
-    /** The tenant that is meant where none is named. */
-    firstTenant?: string;
-    routes: {
-      method: string;
-      path: string;
-      service: string;
-    }[];
-    services: ServiceOutline[];
-    links: Link[];
-    sagas: SagaOutline[];
-    views: ViewOutline[];
-    /** An outline of release 0.3.0 lacks the schedules and reactions. */
-    schedules?: ScheduleOutline[];
-    reactions?: ReactionOutline[];
-  }
-  export interface ServiceOutline {
-    name: string;
-    /** The service's topic; absent if it publishes no events. */
-    topic?: string;
-    parts: {
-      kind: string;
-      name: string;
-    }[];
-    commands: MessageOutline[];
-    events: MessageOutline[];
-    queues: string[];
-    groups: {
-      name: string;
-      parks: boolean;
-    }[];
-  }
-  export interface MessageOutline {
-    /** The message's name in its contract, such as `Held`. */
-    name: string;
-    /** The wire type without its version: `tradewind.rooms.held`. */
-    type: string;
-  }
-  /** The messages of one kind that go from one service to another, or to itself. */
-  export interface Link {
-    kind: 'commands' | 'events' | 'calls';
-    from: string;
-    to: string;
-    messages: string[];
-    /** Wire types of the events that show this traffic in the log: the events themselves, or the answers to the commands. */
-    countedBy: string[];
-    /** The queues in which the link's commands wait. */
-    queues: string[];
-  }
-  export type PartOutline = SagaOutline | ViewOutline | ScheduleOutline | ReactionOutline;
-  export interface ScheduleOutline {
-    kind: 'schedule';
-    service: string;
-    name: string;
-    /** The cron pattern, or a period such as `every month`. */
-    when: string;
-    zone: string;
-    missed: string;
-    retired?: true;
-    /** The saga that each tick starts. */
-    starts?: string;
-    /** The command that each tick sends, as `SERVICE.NAME`. */
-    sends?: string;
-    /** For a schedule for each id: the field with the id, and the events as `SERVICE.NAME`. */
-    each?: {
-      key: string;
-      startsOn: string;
-      endsOn: string[];
-    };
-  }
-  export interface ReactionOutline {
-    kind: 'reaction';
-    service: string;
-    name: string;
-    /** The event, as `SERVICE.NAME`. */
-    on: string;
-    /** The command, as `SERVICE.NAME`; absent if the reaction runs a function. */
-    sends?: string;
-  }
-  export interface SagaOutline {
-    kind: 'saga';
-    service: string;
-    name: string;
-    /** The steps before the saga is confirmed. The steps of one inner list run in parallel. */
-    steps: StepOutline[][];
-    /** The steps after the saga is confirmed. */
-    afterwards: StepOutline[][];
-    /** The events that start the saga, as `SERVICE.NAME`. */
-    startsOn: string[];
-    cancelsOn: string[];
-    /** The steps that give up after some time, those of child sagas too. An outline of release 0.4.0 lacks them. */
-    limits?: TimeLimit[];
-  }
-  /** A command with a limited number of attempts, or a wait for an event with a deadline. */
-  export interface TimeLimit {
-    step: string;
-    /** The child saga that has the step, at any depth. */
-    child?: string;
-    /** Absent for a wait. */
-    attempts?: number;
-    /** Absent if a command waits for `STEP_TIMEOUT_MS`, or if a deadline is computed. */
-    timeoutMs?: number;
-    /** Set if the step declares no limit. It then has none under the defaults 0.8. */
-    isDefault?: true;
-    /** What becomes of the saga when the step gives up. */
-    outcome: 'cancelled' | 'child-cancelled' | 'goes-on';
-  }
-  export interface StepOutline {
-    name: string;
-    /** A `decision` is a branch, a `cancelIf`, or the end of a round. */
-    kind: 'command' | 'event' | 'time' | 'child' | 'decision';
-    /** The command that the step sends, or the event that it waits for. */
-    message?: {
-      service: string;
-      name: string;
-    };
-    done: string[];
-    rejected: string[];
-    timeoutMs?: number;
-    /** What sets the step apart, in words for a reader, such as `for each item, 10 at once`. */
-    notes?: string[];
-    /** The branches and repeats around the step, outermost first. */
-    blocks?: {
-      name: string;
-      arm: 'then' | 'otherwise' | 'round';
-    }[];
-    undo?: StepOutline;
-  }
-  export interface ViewOutline {
-    kind: 'view';
-    service: string;
-    name: string;
-    version: number;
-    group: string;
-    /** The field that keys the view's rows; absent if a function computes the key. */
-    key?: string;
-    fields: string[];
-    /** The fields that rows can be filtered by. */
-    by: string[];
-    /** The events that the view reads, as `SERVICE.NAME`. */
-    reads: string[];
-    /** For a projection: the user's tables that it fills. It has no rows of its own. */
-    tables?: string[];
-  }
-}
-
-declare module 'tradewind/declaration/part.ts' {
-  import type { WatchConnections } from 'tradewind/chassis/connections.ts';
-  import type { HttpClient } from 'tradewind/chassis/http/client.ts';
-  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
-  import type { Route } from 'tradewind/chassis/http/route.ts';
-  import type { ServiceRuntime, Stoppable } from 'tradewind/chassis/service.ts';
-  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
-  import type { Continuity } from 'tradewind/event-store/continuity/port.ts';
-  import type { Outbox } from 'tradewind/event-store/outbox.ts';
-  import type { EventStore } from 'tradewind/event-store/port.ts';
-  import type { PartsOf } from 'tradewind/event-store/relay/publish.ts';
-  import type { ParkingLot } from 'tradewind/log/parking/port.ts';
-  import type { Log } from 'tradewind/log/port.ts';
-  import type { CommandType, Contract, EventType } from 'tradewind/messages/contract.ts';
-  import type { Duration } from 'tradewind/messages/duration.ts';
-  import type { KnownOptions } from 'tradewind/internal/messages/options.ts';
-  import type { PersonalField } from 'tradewind/messages/personal.ts';
-  import type { QuestionType } from 'tradewind/internal/messages/question.ts';
-  import type { Personal } from 'tradewind/privacy/personal-data.ts';
-  import type { Tasks } from 'tradewind/tasks/port.ts';
-  import type { z } from 'zod';
-  import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
-  import type { Defaults } from 'tradewind/internal/declaration/defaults.ts';
-  import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
-  import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
-  import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import type { Expiries } from 'tradewind/internal/declaration/retention/history.ts';
-  import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
-  import type { ChangeSource } from 'tradewind/internal/declaration/runtime/live/change-source.ts';
-  import type { SagaDirectory } from 'tradewind/internal/declaration/runtime/saga-directory.ts';
-  import type { SharedProcess } from 'tradewind/internal/declaration/runtime/shared-process.ts';
-  import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
-  import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import type { Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
-  import type { WatchCall } from 'tradewind/internal/declaration/workers/limits.ts';
-  /**
-   * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
-   * and a service gets no port that none of its parts asks for.
-   */
-  export interface Needs {
-    /**
-     * Whether the part needs the service's event store and relay. A service whose contract has events always has them.
-     */
-    store?: boolean;
-    /** Replaces the event store's standard migration. It must call that migration itself. */
-    storeMigration?: (url: string) => Promise<void>;
-    /** The part owns the streams named `NAME-ID` in the event store. No other part may have a name that overlaps them. */
-    streams?: string;
-    /** Commands that the part consumes. The runtime declares their queues, unless they have an exchange of their own. */
-    handles?: readonly CommandType[];
-    /**
-     * Durable queues for commands that have an exchange of their own. Each queue is bound to its command's exchange by
-     * `patterns`, and its name starts with `SERVICE.`. The runtime declares the queues, and reports metrics for them.
-     */
-    queues?: readonly {
-      name: string;
-      command: CommandType;
-      patterns: readonly string[];
-    }[];
-    sends?: readonly CommandType[];
-    /** Events of the runtime that the part publishes on the service's topic, besides those of the contract. */
-    publishes?: readonly EventType[];
-    /** Events that the part reads from the log. */
-    reads?: readonly EventType[];
-    /** Events that the part must get in answer to its commands. */
-    awaits?: readonly {
-      command: CommandType;
-      answer: EventType;
-    }[];
-    /**
-     * The part's consumer groups, each named `SERVICE` or `SERVICE.SUFFIX`. With `parks`, the service gets a parking lot.
-     * With `topics`, a position that another release has left in any other topic does not count as lag.
-     */
-    groups?: readonly {
-      name: string;
-      parks?: boolean;
-      topics?: readonly string[];
-    }[];
-    /** Set if the part uses no personal field of the events that it reads, so that its service needs no keys for them. */
-    leavesSealed?: boolean;
-    /** The type of a saga's input. Events in the part's streams embed the input, with its personal fields encrypted. */
-    input?: EventType;
-    /** The personal fields of the rows that the part keeps. */
-    personalRows?: readonly PersonalField[];
-    /** Services that the part calls over HTTP. With `optional`, a process also starts without their addresses. */
-    calls?: readonly {
-      service: string;
-      optional?: boolean;
-    }[];
-    /** Questions that the part asks. Their services must be among its `calls`. */
-    asks?: readonly QuestionType[];
-    /** Questions of the service's contract that the part answers. */
-    answers?: readonly QuestionType[];
-  }
-  /** The needs, which hand-written parts take as options. */
-  export const NEEDS: KnownOptions<Needs>;
-  /**
-   * A piece of a service: an aggregate, a saga, a view, some routes, or anything written by hand on the ports.
-   * `Value` is what other parts get from `context.use`. `Emits` names the events of the contract that it can publish.
-   */
-  export interface Part<Value = unknown, Emits extends string = string> {
-    /** The kind of part, such as `saga`, for tools. A hand-written part has `custom`. */
-    readonly kind: string;
-    /** The part's name, unique among the service's parts of the same kind. */
-    readonly name?: string;
-    /** The name in the part's streams, rows or database, if that is not `name`. The option `formerly` sets it. */
-    readonly storedAs?: string;
-    /** For an aggregate or a worker: how receipts and records name the part. */
-    readonly handling?: Handling;
-    /** For a worker: whether it declares `retries` or `limits`, for which a simulation allows longer waits. */
-    readonly isPaced?: boolean;
-    /**
-     * Other parts that this part gets from `context.use`. They belong to the service without being listed, and start
-     * first.
-     */
-    readonly uses?: readonly Part[];
-    /** For a declared route: what it serves, so that a program in the same process can find the route of a part. */
-    readonly serves?: Served;
-    /**
-     * Returns the resources that the part needs.
-     * @param contract of the service that the part belongs to.
-     * @throws CodedError `declaration-invalid`
-     */
-    needs?(contract: Contract): Needs;
-    /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
-    warnings?(): string[];
-    /** Set for a saga or an aggregate that retention deletes. `idField` has its id, and a saga's `writers` make its own events. */
-    readonly expires?: {
-      idField: string;
-      writers?: readonly unknown[];
-    } | undefined;
-    /** For a view or a projection: its events, and what becomes of its rows when those expire. */
-    readonly folds?: Folds | undefined;
-    /** Names the code of the part that a simulation cannot run, such as `the projection desk`, for its summary. */
-    readonly unplayed?: string | undefined;
-    /** Describes a saga, view, schedule or reaction for the console's diagrams. */
-    outline?(contract: Contract): PartOutline;
-    /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
-    create(context: PartContext): CreatedPart<Value>;
-    /** A phantom field that is never set. It only carries the type `Emits`. */
-    readonly emits?: Emits;
-  }
-  export interface CreatedPart<Value = unknown> {
-    value?: Value;
-    routes?: Route[];
-    /** The problems that the part's routes can answer with, by code. */
-    problems?: ProblemKinds;
-    /** Starts the part's subscriptions and workers. The service stops them in reverse order. */
-    start?(): Promise<Stoppable[]> | Stoppable[];
-    /** See `Service.finishCalls`. */
-    finishCalls?(withinMs: number): Promise<void>;
-    /** Returns the reasons why the service is not ready; empty if it is. The event store is always checked. */
-    unreadyReasons?(): Promise<string[]>;
-    /** The messages that the relay derives from a stored event, and publishes with it. */
-    derivedEvents?: PartsOf;
-    /** For a consumer that stores its log offsets with its own data: lets `tradewind recover` read and reset them. */
-    positions?: StoredPositions;
-    /** Tells what has changed in the part's data, for routes that are served as event streams. */
-    changes?: ChangeSource;
-    /** What the part does when databases are brought up to date from the log. */
-    recovery?: PartRecovery;
-    /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
-    aroundAppend?(append: EventStore['append']): EventStore['append'];
-    /** Says that `aroundAppend` calls `append` once, with all the effects that it got, so that the service can still share commits. */
-    allowsSharedCommits?: boolean;
-  }
-  /** The log offsets that a consumer stores in its own database, instead of relying on its consumer group's offsets. */
-  export interface StoredPositions {
-    group: string;
-    /** Returns the next offset to read in each partition that has one. */
-    list(): Promise<{
-      topic: string;
-      partition: number;
-      next: number;
-    }[]>;
-    /** Returns since when the consumer has kept offsets, in epoch milliseconds. */
-    builtAt?(): Promise<number | undefined>;
-    /**
-     * Deletes the offsets and all data that was built from the log up to them, so that the next start reads the log from
-     * its beginning. No process of the service runs meanwhile.
-     */
-    forget(): Promise<void>;
-  }
-  /**
-   * The ports and helpers that a part is created with. Reading a port that no part of the service declared in `needs`
-   * throws.
-   */
-  export interface PartContext {
-    readonly contract: Contract;
-    /** Clock, randomness, logger, metrics and tracer. */
-    readonly runtime: ServiceRuntime;
-    readonly store: EventStore;
-    /** The event log. Its subscriptions are instrumented with metrics. */
-    readonly log: Log;
-    /** Opens the Kafka cluster that the variables of a source name. A simulation has none. */
-    readonly openKafka?: ((source: string) => Promise<Log>) | undefined;
-    /** Tells the service's database from its copies. */
-    readonly continuity?: Pick<Continuity, 'identify'> | undefined;
-    readonly tasks: Tasks;
-    readonly lot: ParkingLot;
-    /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
-    readonly http: HttpClient | undefined;
-    /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
-    readonly personal?: Personal | undefined;
-    /** The set of defaults that applies to the service. */
-    readonly defaults?: Defaults | undefined;
-    /** The tenants that the service declares, if any. */
-    readonly tenants?: Tenants | undefined;
-    /** The retention that the service declares, if any. Only then has it `expiries`. */
-    readonly retention?: Duration | undefined;
-    readonly expiries?: Expiries | undefined;
-    /** Set by a simulation, which checks the limits of workers. */
-    readonly watchCall?: WatchCall | undefined;
-    /** Tells whether a tenant is deleted, for a part that reads tenants from its input. The first tenant is undefined. */
-    readonly isTenantDeleted?: ((tenant: string | undefined) => Promise<boolean>) | undefined;
-    /** Carries hints within this process and, on one database, to the processes that wait for them. */
-    readonly wakeup?: Wakeup | undefined;
-    /** Lets sagas, aggregates and workers share commits: those of this service, or on one database those of all. */
-    readonly sharedCommits?: SharedCommits | undefined;
-    /** Tells the services what has become of a saga's commands, if all services run in this process. */
-    readonly sagaDirectory?: SagaDirectory | undefined;
-    /** Finds the outbox of this service, or of another one that runs in this process. */
-    readonly outboxOf?: ((service: string) => Pick<Outbox, 'backlog'> | undefined) | undefined;
-    /** What the service shares with the others of its process. */
-    readonly sharedProcess?: SharedProcess | undefined;
-    /** All parts of the service, for a part that serves others. */
-    readonly parts: readonly Part[];
-    /** Returns the value of another part, such as a port's adapter or the values of settings. */
-    use<Value>(part: Part<Value>): Value;
-  }
-  /** A part that declares environment variables of a service, each with a schema. */
-  export interface Settings<Shape extends z.ZodRawShape = z.ZodRawShape> extends Part<z.output<z.ZodObject<Shape>>, never> {
-    readonly kind: 'settings';
-    readonly shape: Shape;
-  }
-  /** A part that connects to an external system, with a real adapter and a simulated one. */
-  export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'uses'>, PortDefinition<Adapter> {
-    readonly kind: 'port';
-    readonly name: string;
-    /** Returns what to call in the place of `migrate`, for a port whose tables depend on the service's tenants. */
-    migrationFor?(tenants: Tenants | undefined, waiting?: Pick<ServiceRuntime, 'logger'> & Pick<OpenContext, 'signal'>): (url: string) => Promise<void>;
-    /** Set for a service's own tables without the option `strict`. */
-    readonly isLenient?: boolean;
-    simulate(context: SimulateContext & {
-      deliver?: DeliverWebhook | undefined;
-    }): Adapter;
-  }
-  export interface PortDefinition<Adapter> extends Renamable {
-    /** The settings and other ports that this port's adapters get from `use`. */
-    readonly uses?: readonly (Settings | Port)[];
-    /** The adapter's database: `service` shares that of the service, and `own` gets one that is named after the port. */
-    readonly database?: 'service' | 'own';
-    /** Migrates the port's database before a release starts. `open` must migrate it too. */
-    migrate?(url: string): Promise<void>;
-    /** Opens the real adapter. If the adapter has a `close` method, that is called at shutdown. */
-    open(context: OpenContext): Adapter | Promise<Adapter>;
-    /** Makes an adapter that does no I/O, for tests and for the simulation. */
-    simulate(context: SimulateContext & {
-      deliver: DeliverWebhook;
-    }): Adapter;
-    /**
-     * The errors that the real adapter throws when a call was `refused` and had no effect, and when its response was
-     * `lost`. The simulation throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
-     */
-    readonly errors?: {
-      refused(): Error;
-      lost(): Error;
-    };
-  }
-  export interface OpenContext {
-    runtime: ServiceRuntime;
-    /** The URL of the port's database; empty if it has none. */
-    url: string;
-    /** The tenants that the service declares, if any. */
-    tenants?: Tenants | undefined;
-    /** Is aborted if the process is to stop while it starts. */
-    signal?: AbortSignal | undefined;
-    /** Reports the connections to the port's database in the metrics. */
-    watch: WatchConnections;
-    use<Value>(part: Part<Value>): Value;
-  }
-  /**
-   * Sends a webhook from a simulated port, in the background, as its provider would: again if it is refused, and sometimes twice.
-   * @param headers a function gets the time of each attempt in epoch milliseconds, for a signature that expires.
-   */
-  export type DeliverWebhook = (path: string, body: string | Uint8Array, headers?: Record<string, string> | ((now: number) => Record<string, string>), options?: {
-    after?: Duration;
-  }) => void;
-  export interface SimulateContext {
-    runtime: ServiceRuntime;
-    /** Returns state that survives a simulated crash. `create` is called once for all processes of the service. */
-    durable<State>(create: () => State): State;
-    use<Value>(part: Part<Value>): Value;
-  }
-}
-
-declare module 'tradewind/declaration/parts/aggregate.ts' {
-  import { type CommandType, type Contract, type DataOf, type EventIn } from 'tradewind/messages/contract.ts';
-  import type { RunningAggregate } from 'tradewind/internal/declaration/commands/execution.ts';
-  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
-  import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
-  import type { Readable } from 'tradewind/declaration/routes/route.ts';
-  import type { AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
-  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import { type Unique } from 'tradewind/internal/declaration/unique/rule.ts';
-  type Decisions<C extends Contract, State> = {
-    [Name in keyof C['commands']]?: (command: DataOf<C['commands'][Name]>, state: State, world: {
-      now: number;
-    }) => Decided<EventIn<C>>;
-  };
-  /** The text fields that at least one command of a contract has. */
-  type IdField<C extends Contract> = {
-    [Name in keyof C['commands']]: TextField<DataOf<C['commands'][Name]>>;
-  }[keyof C['commands']];
-  /** Gives each entry of `decide` that cannot work a type that no function has, whose field says why. */
-  type Decidable<C extends Contract, D, Id extends string> = {
-    [Name in keyof D]: Name extends keyof C['commands'] ? Id extends TextField<DataOf<C['commands'][Name]>> ? unknown : {
-      'this command lacks the id of the aggregate': Id;
-    } : {
-      'the contract has no such command': Name;
-    };
-  };
-  /**
-   * The type of an `evolve` function. The conditional type is resolved before the function's body is checked, which keeps
-   * a literal such as 'open' from widening to string.
-   */
-  type Evolution<State, Data> = [State] extends [unknown] ? (state: State, event: Data) => State : never;
-  type Evolutions<C extends Contract, State> = {
-    [Name in keyof C['events']]?: Evolution<State, DataOf<C['events'][Name]>>;
-  };
-  type Emitted<D> = {
-    [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never;
-  }[keyof D];
-  export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> extends Renamable {
-    /** The field in each command that holds the aggregate's id. */
-    id: Id;
-    initial: State;
-    /**
-     * A function for each command that returns the resulting events, or throws a `Refusal` if the state does not allow
-     * it.
-     */
-    decide: D & NoInfer<Decidable<C, D, Id>>;
-    /** A function for each event that changes the state. It returns the new state. */
-    evolve: Evolutions<C, NoInfer<State>>;
-    /**
-     * Turns on snapshots, which store the state every 200 events. Change this name whenever `evolve` or the shape
-     * of the state changes.
-     */
-    snapshots?: string;
-    /**
-     * Values that only one aggregate of a tenant may have, each computed from the state. A command that would give one to a
-     * second aggregate is refused with `value-taken`. `undefined`, `null`, `false` and `''` are no values.
-     * An entry is a function, or `{ value, version, acrossTenants }`.
-     */
-    unique?: Unique<NoInfer<State>>;
-    /** Whether the aggregate's life is over. With `retention`, it is deleted once it has been closed and unchanged for that long. */
-    closed?(state: NoInfer<State>, world: {
-      now: number;
-    }): boolean;
-    /**
-     * Says that a hand-written handler had the aggregate's commands and streams before, and has committed its `inbox`. The aggregate
-     * then repeats none of its commands, and undoes its steps.
-     */
-    replaces?: 'handler';
-    /**
-     * Keeps personal values sealed in the state, so that no command waits for a key. `evolve` must keep each under the name of its
-     * field, and `decide` cannot read it. Routes get the state in clear.
-     */
-    leavesSealed?: boolean;
-    /** The field of a command whose value is the correlation id of its events, in the place of the sender's. */
-    correlatedBy?: IdField<C>;
-  }
-  export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<RunningAggregate<State>, Emits>, Readable<State> {
-    readonly kind: 'aggregate';
-    readonly name: string;
-    readonly contract: C;
-    readonly rules: AggregateRules;
-    readonly commands: readonly CommandType[];
-    /** A phantom field that is never set. It only carries the type of the state and the names of the commands. */
-    readonly types?: {
-      state: State;
-      decides: Decides;
-    };
-  }
-  /**
-   * Declares an event-sourced aggregate, as pure functions. Each instance has the stream `NAME-ID`.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>, Id extends IdField<C> = IdField<C>>(contract: C, name: string, definition: AggregateDefinition<C, State, D, Id>): Aggregate<Emitted<D>, C, State, keyof D & string>;
-  export function isAggregate(part: {
-    kind: string;
-  }): part is Aggregate;
-  export {};
-}
-
-declare module 'tradewind/declaration/parts/custom.ts' {
-  import { type CreatedPart, type Needs, type Part, type PartContext } from 'tradewind/declaration/part.ts';
-  interface CustomPart<Value> extends Needs {
-    uses?: readonly Part[];
-    create(context: PartContext): CreatedPart<Value>;
-  }
-  /** Declares a part that is written by hand on the ports: routes, a consumer, a worker in the background. */
-  export function part<Value = undefined>({ uses, create, ...needs }: CustomPart<Value>): Part<Value>;
-  export {};
-}
-
-declare module 'tradewind/declaration/parts/handler.ts' {
-  import type { CommandType } from 'tradewind/messages/contract.ts';
-  import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
-  import type { Consumer, Delivery } from 'tradewind/tasks/port.ts';
-  import type { ConvertedAttribute } from 'tradewind/declaration/commands/engine-events.ts';
-  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
-  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  export const commandSettings: import("tradewind/declaration/part.ts").Settings<{
-    PREFETCH: import("zod").ZodDefault<import("zod").ZodCoercedNumber<unknown>>;
-  }>;
-  /** The metadata of a command that its handler gets besides the data. */
-  export interface CommandContext {
-    /** The correlation and causation ids for the events that the command produces. */
-    lineage: Lineage;
-    /**
-     * The inbox entry for the command. Commit it, with the events if there are any, so that the command takes effect
-     * once.
-     */
-    inbox: {
-      consumer: string;
-      messageId: string;
-    };
-    /** The command may have been handled before, at least in part. */
-    redelivered: boolean;
-    /** A process died or was cut off while it had this message. A redrive forgets that. */
-    wasUnsettled?: boolean;
-  }
-  export type Handle<Command extends CommandType> = (command: ReturnType<Command>, context: CommandContext, envelope: Envelope) => Promise<unknown>;
-  /**
-   * Declares a hand-written command handler. Unlike an aggregate or a worker, it must itself handle duplicate commands,
-   * and commands that arrive after their compensation.
-   */
-  export function handler<Command extends CommandType>(commands: readonly Command[], { uses, create, ...others }: {
-    uses?: readonly Part[];
-    create(context: PartContext): Handle<Command>;
-  }): Part<undefined>;
-  /** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
-  export function consumeCommands<Command extends CommandType>(context: PartContext, commands: readonly Command[], handle: Handle<Command>, withdrawals?: {
-    record?(withdrawal: Withdrawal): Promise<void>;
-    covers?(delivery: Delivery): Promise<boolean>;
-  }): Promise<Consumer[]>;
-  /** Creates the function that validates a delivered command, and converts its values unless the sender has. */
-  export function commandDecoder<Command extends CommandType>(commands: readonly Command[]): (envelope: Envelope & ConvertedAttribute) => ReturnType<Command>;
-  /** Returns the lineage of the events that a command produces. */
-  export function lineageOf({ id, correlationid, traceparent, tenant }: Envelope): Lineage;
-}
-
-declare module 'tradewind/declaration/parts/port.ts' {
-  import type { Port, PortDefinition } from 'tradewind/declaration/part.ts';
-  /**
-   * Declares a port to an external system, such as a payment provider or tables of your own. `context.use(it)` gives its
-   * adapter.
-   */
-  export function port<Adapter>(name: string, definition: PortDefinition<Adapter>): Port<Adapter>;
-  export function isPort(part: {
-    kind: string;
-  }): part is Port;
-}
-
-declare module 'tradewind/declaration/parts/settings.ts' {
-  import type { z } from 'zod';
-  import type { Settings } from 'tradewind/declaration/part.ts';
-  /** Declares environment variables of a service. `context.use(it)` gives their values. */
-  export function settings<Shape extends z.ZodRawShape>(shape: Shape): Settings<Shape>;
-  export function isSettings(part: {
-    kind: string;
-  }): part is Settings;
-}
-
-declare module 'tradewind/declaration/parts/worker.ts' {
-  import type { CommandType, DataOf, Named } from 'tradewind/messages/contract.ts';
-  import { type Duration } from 'tradewind/messages/duration.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { RetryPolicy } from 'tradewind/tasks/port.ts';
-  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
-  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  import { type Limits } from 'tradewind/internal/declaration/workers/limits.ts';
-  import { type Retries } from 'tradewind/internal/declaration/workers/retries.ts';
-  import type { Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
-  export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
-    /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
-    key: string;
-    /** The tenant that the command belongs to, in a system that has tenants. */
-    tenant: string | undefined;
-    /** For a compensation, the `key` of the command that it undoes. */
-    undoes: string | undefined;
-    /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
-    signal: AbortSignal;
-    /** The command's correlation id and trace context, to pass on to the external system. */
-    lineage?: Pick<Lineage, 'correlationid' | 'traceparent'>;
-  }
-  export type Worked = Decided<Named> | void;
-  export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
-    /** Ports and settings that `run` gets from `use`. */
-    uses?: readonly Part[];
-    /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
-    deadline?: Duration;
-    /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
-    limits?: Limits<DataOf<Command>>;
-    /** How often a call that throws is tried, and the waits between. */
-    retries?: Retries;
-    /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
-    transaction?: Transactional<Db, StandIn>;
-    /**
-     * Says what had the command before, and that the worker's outside system knows its keys. After a handler, a compensation can get a
-     * key in `undoes` that was never used.
-     */
-    replaces?: 'handler' | 'program';
-    /** With `transaction`: what a simulation calls in the place of `run`. Its `db` is the stand-in of the tenant's tables. */
-    simulate?(command: DataOf<Command>, context: Pick<WorkContext, 'key' | 'tenant' | 'undoes'> & {
-      db: NoInfer<StandIn>;
-    }): Worked;
-    /**
-     * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it, or `RetryAfter` to
-     * have it tried later. Any other error is retried.
-     */
-    run(command: DataOf<Command>, context: WorkContext & {
-      db: NoInfer<Db>;
-    }): Result;
-  }
-  /** A worker with its checked options. */
-  export interface DeclaredWorker<Command extends CommandType, Db, StandIn> {
-    name: string;
-    storedAs: string;
-    command: Command;
-    definition: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>;
-    deadlineMs: number | undefined;
-    keyIn: ((data: DataOf<Command>) => string) | undefined;
-    retry: RetryPolicy | undefined;
-  }
-  /**
-   * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
-   * `COMMAND:SAGA-ID`.
-   */
-  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>, Db = undefined, StandIn = never>(command: Command, definition: WorkerDefinition<Command, Result, Db, StandIn>): Part<undefined, NamesIn<Awaited<Result>>>;
-}
-
-declare module 'tradewind/declaration/public-route.ts' {
-  import { type Route } from 'tradewind/chassis/http/route.ts';
-  import type { Service } from 'tradewind/chassis/service.ts';
-  /** A public operation and the service that handles it. */
-  export interface PublicRoute {
-    method: Route['method'];
-    /** The path in OpenAPI syntax, such as `/rooms/{roomId}`. */
-    path: string;
-    service: string;
-    /** Whether the route can be called without a token. A token that is sent must still be valid. */
-    tokenOptional?: boolean;
-    /** Whether the service answers a repeated `Idempotency-Key` as it did the first time. */
-    idempotent?: boolean;
-    /** Whether it does so for a request that has such a key, and takes requests without one too. */
-    keyOptional?: boolean;
-    /** Whether the route's errors have the shape that the system declares. */
-    ownShape?: boolean;
-    /** When there are too many requests, those of a lower priority are refused first. Default 0. */
-    priority?: number;
-    /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
-    headers?: string[];
-    /** The largest body that the route takes, in bytes. Default 100 KB. */
-    bodyLimit?: number;
-    /** The name of the webhook that the route belongs to. */
-    webhook?: string;
-    /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
-    live?: string;
-  }
-  /** @throws CodedError `declaration-invalid` for a header that the gateway must not forward */
-  export function toPublicRoute({ service, route }: {
-    service: string;
-    route: Route;
-  }): PublicRoute;
-  /** The path at which a service lists its public routes, for a gateway whose manifest does not have the service. */
-  export const ANNOUNCEMENT_PATH = "/.well-known/tradewind/routes";
-  export function announceRoutes({ name: service, routes }: Pick<Service, 'name' | 'routes'>): Route;
-}
-
-declare module 'tradewind/declaration/recovery.ts' {
-  import type { LevelAmounts, RecoveredBatch } from 'tradewind/event-store/port.ts';
-  import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  /** The hooks by which a part takes part in a recovery from the log. The part is created for it, but not started. */
-  export interface PartRecovery {
-    /**
-     * Returns what an event's original commit wrote besides events, such as inbox rows and timers. It is called for every
-     * event that the recovery copies from the log into the store, also those of other parts, and perhaps more than once,
-     * so it must do no I/O.
-     */
-    implied?(event: Envelope, cause: EventCause): Implied;
-    /**
-     * Called with a saga's command that has no answer: the service may have handled it in a commit that was lost.
-     * @returns whether the command may have had an external effect that the part did not know of.
-     */
-    doubt?(command: DoubtfulCommand): Promise<boolean>;
-    /**
-     * Compares the part's data that is not in the log, such as its own tables, with the events. It runs once the
-     * stores are up to date. Unless the recovery compares everything, it is left out for a service that is known not to
-     * have been restored, and may run beside the service's processes.
-     */
-    review?(review: Review): Promise<void>;
-  }
-  export interface EventCause {
-    /** The id of the message that caused the event; absent if the event has the idempotency key of an HTTP request. */
-    commandId?: string;
-    /** The wire type of that message without the version, if it is the command of a saga's step. */
-    commandType?: string;
-    /** For a compensation, the command that it undoes: its id, and its wire type without the version. */
-    undoes?: {
-      id: string;
-      type: string;
-    };
-  }
-  /** The writes that commit with a recovered event. Tasks are sent again, so their receivers must deduplicate them. */
-  export interface Implied extends Partial<Pick<RecoveredBatch, 'inbox' | 'timers' | 'tasks'>> {
-    levels?: ImpliedLevel[];
-    /** Names those who wrote rows in that commit which cannot be brought back. The recovery reports them as losses. */
-    lostWrites?: string[];
-  }
-  /** One change of a level: the amounts to add or take, and its new data. It raises the level's revision by one. */
-  export interface ImpliedLevel extends Partial<LevelAmounts> {
-    name: string;
-    /** Computes the level's new data from its previous data, which is undefined if this change creates the level. */
-    data?(before: unknown): unknown;
-  }
-  export interface DoubtfulCommand {
-    id: string;
-    /** The command's wire type without the version. */
-    type: string;
-    /** The command, unless its data was lost with its saga. */
-    message?: WireMessage | undefined;
-  }
-  export interface Review {
-    /** Whether the part must only report, and write nothing. */
-    readonly dryRun: boolean;
-    /** A time in epoch milliseconds. Running services may still be handling events with a later timestamp. */
-    readonly settledBefore: number;
-    /**
-     * From when on data may be lost, in epoch milliseconds: the time of the service's backup, or a day ago if that is not
-     * known. It is absent if the recovery compares everything.
-     */
-    readonly since?: number | undefined;
-    /**
-     * Yields the stored events of a service, oldest first, in pages. It throws once the recovery is interrupted.
-     * @param since skips most events before this time, without reading them.
-     */
-    events(service: string, since?: number): AsyncIterable<Envelope[]>;
-    /** Whether `use` gives the real adapter of one of the service's ports. Otherwise it gives a simulated one. */
-    isOpen(port: object): boolean;
-    /**
-     * Reports how many lost items the part has recreated, or would recreate in a dry run.
-     * @param what a plural noun, such as `notifications`.
-     */
-    rebuilt(what: string, count: number): void;
-    /** Reports something that a person must settle. `detail` is a sentence without personal data. */
-    disagrees(subject: string, detail: string): void;
-  }
-}
-
-declare module 'tradewind/declaration/routes/keep-refusal.ts' {
-  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
-  import type { RouteResponse } from 'tradewind/chassis/http/route.ts';
-  import type { EventStore, StoredResponse } from 'tradewind/event-store/port.ts';
-  interface Keeping {
-    store: EventStore;
-    keep(response: RouteResponse): StoredResponse;
-    problems: ProblemKinds;
-    requestId: string;
-    /** The codes of refusals that depend on the state, so that a later attempt could succeed. */
-    codes: readonly string[];
-  }
-  /**
-   * Stores a refusal as the response for the request's idempotency key. Otherwise an earlier attempt with that key, still
-   * waiting in a stalled replica, could succeed after the client was told that nothing was done.
-   * @throws any other error as it is.
-   */
-  export function keepRefusal(error: unknown, { store, keep, problems, requestId, codes }: Keeping): Promise<RouteResponse>;
-  export {};
-}
-
-declare module 'tradewind/declaration/routes/post.ts' {
-  import type { CommandType } from 'tradewind/messages/contract.ts';
-  import type { Chosen, Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import { type Emitting, type RouteTo, type Writable } from 'tradewind/declaration/routes/route.ts';
-  import type { FieldOptions, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
-  /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
-  export function post<Emits extends string = never, Thing = unknown, State = unknown, Path extends string = string, Target = unknown, Owner extends string = never, Takes extends string = string, Fixed extends string = never, Shows extends string = string>(path: Path, target: Target & ((CommandType & ((data: never) => {
-    data: Thing;
-  })) | (Writable<Thing> & Emitting<Emits>)), options?: RuledOptions<NoInfer<Thing>, State> & {
-    owner?: Owner;
-  } & FieldOptions<Takes, Record<Fixed, unknown>, Shows>): RouteTo<Emits> & Offering<'POST', Path, Target, Owner, Chosen<Takes, Fixed, Shows>>;
-}
-
-declare module 'tradewind/declaration/routes/route.ts' {
-  import type { Part } from 'tradewind/declaration/part.ts';
-  import type { Chosen, Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import type { FieldOptions, RouteOptions, RouteSpec, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
-  export type { RouteOptions, RouteSpec };
-  /** A part that can serve a `GET` route: a view, an aggregate or a saga. */
-  export interface Readable<Thing = unknown> {
-    /** A phantom field that is never set. It only carries the type of what a route's rule sees. */
-    readonly thing?: Thing;
-    get(route: RouteSpec): Part<unknown, never>;
-  }
-  /** A part that can serve a `POST` route, such as a saga. */
-  export interface Writable<Thing = unknown> extends Pick<Readable<Thing>, 'thing'> {
-    post(route: RouteSpec): Part<unknown, never>;
-  }
-  export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>;
-  /** A route brings its target into the service, so the events that the target is known to emit count as published. */
-  export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
-  /** Declares a `GET` of a view, an aggregate or a saga. */
-  export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown, Shows extends string = string, Owner extends string = string>(path: Path, target: Target & Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined> & {
-    owner?: Owner;
-  } & Pick<FieldOptions<never, never, Shows>, 'shows'>): RouteTo<Emits> & Offering<'GET', Path, Target, Target extends {
-    kind: 'query';
-  } ? (string extends Owner ? never : Owner) : never, Chosen<string, never, Shows>>;
-  /**
-   * Checks the options of a `get` or a `post`, and lets its target make the part.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function declareRoute(verb: 'get' | 'post', path: string, options: RouteOptions & FieldOptions, toPart: (route: RouteSpec) => Part): Part;
-  /** Makes the id of a user's operation, such as `getRoomsByRoomId`. The runtime's own routes keep their released ids, which have a slash. */
-  export function operationIdOf(method: string, path: string): string;
-  /** Refuses options that a kind of route could not keep. */
-  export function refuseFieldOptions(route: RouteSpec, options: (keyof FieldOptions)[], reason: string): void;
-  /**
-   * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
-   * @param reach what a customer reaches, such as `every row of the view status`.
-   */
-  export function warnOfSharedData({ path, roles, owner, shared, allow }: RouteSpec, reach: string, method?: string): string[];
-  /** Describes a route that reaches the data of one tenant only, in a system that has tenants. */
-  export function toTenantedSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
-  export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
-  /**
-   * Refuses an `owner` that names no field of what the route shows.
-   * @param what has these fields, such as `the view status`.
-   */
-  export function checkOwner({ path, owner }: RouteSpec, fields: readonly string[], what: string): void;
-}
-
-declare module 'tradewind/declaration/routes/write-request.ts' {
-  import type { Caller, RouteRequest, RouteResponse } from 'tradewind/chassis/http/route.ts';
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import { z } from 'zod';
-  import type { RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
-  import type { RouteSpec } from 'tradewind/declaration/routes/route.ts';
-  export const streamId: z.ZodString & z.ZodType<string, string, z.core.$ZodTypeInternals<string, string>>;
-  /** The schema of the response to every write request. */
-  export const writtenSchema: z.ZodObject<{
-    id: z.ZodString;
-    after: z.ZodString;
-  }, z.core.$strict>;
-  /** Reads a command, or the input of a saga, from a request: from its path, its body and its caller. */
-  export class WriteRequest {
-    #private;
-    /** The schemas that validate the route's path parameters and body. */
-    readonly schemas: {
-      params?: z.ZodType;
-      body: z.ZodType;
-    };
-    /** @throws CodedError `declaration-invalid` */
-    constructor(schema: z.ZodType, route: RouteSpec, idField: string);
-    /**
-     * Reads the scoped id and the data from a request. If the request has no id, one is generated.
-     * @throws Problem `request-invalid` · `forbidden`
-     */
-    read({ params, body, caller, tenant }: RouteRequest, random: Random): {
-      id: string;
-      data: unknown;
-    };
-  }
-  /** A field that is no text, such as a number, is read from the text in the path. */
-  export function toPathSchema(field: z.ZodType): z.ZodType;
-  /** Whether the caller may read or change a record with these fields, by the route's `owner` option. */
-  export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, fields: unknown): boolean;
-  /**
-   * Whether a route's own rule lets the caller reach a thing. Only `true` allows, so that a promise does not.
-   * @param state for a command: the state of its aggregate.
-   */
-  export function isAllowed(caller: Caller, route: Pick<RouteSpec, 'allow'>, thing: unknown, state?: unknown): boolean;
-  export function toRuleCaller(caller: Caller): RuleCaller;
-  /** Whether the caller may see a thing, by the route's `owner` and its own rule. */
-  export function isVisible(caller: Caller, route: Pick<RouteSpec, 'owner' | 'allow'>, thing: unknown): boolean;
-  /** @throws Problem `forbidden` unless the route's own rule allows a write. */
-  export function checkAllowed(...asked: Parameters<typeof isAllowed>): void;
-  /**
-   * Returns the schema of a path whose only parameter is an id.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function idParam({ path, params }: RouteSpec): {
-    schema: z.ZodType;
-    read(params: unknown): string;
-  };
-  export function toLineage(correlationid: string, { requestId, traceparent, tenant }: RouteRequest): Lineage;
-  /** Turns a `Refusal` from the user's code into a 409 response with the refusal's code. */
-  export function answerRefusals(request: RouteRequest, work: Promise<RouteResponse>): Promise<RouteResponse>;
-}
-
 declare module 'tradewind/declaration/runtime/create-service.ts' {
-  export { createParts, createService, derivedEventsOf, readSettings } from 'tradewind/internal/engine/create-service.ts';
-  export { defaultsOf, type ServicePorts, type SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
+  import { type Service, type ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
+  import type { CreatedPart } from 'tradewind/internal/declaration/part.ts';
+  import { type ServicePorts, type SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
+  import { type DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import { type RelayOptions } from 'tradewind/internal/event-store/relay/relay.ts';
+  /**
+   * Parses a service's settings from environment variables.
+   * @throws CodedError `config-invalid`
+   */
+  export function readSettings(declared: DeclaredService, env: Record<string, string | undefined>): SettingValues;
+  /**
+   * Compiles a declaration into the `Service` that every topology runs. It does no I/O.
+   * @param settings as `readSettings` gives them. What is left out has its default.
+   */
+  export function createService(declared: DeclaredService, given: ServicePorts, runtime: ServiceRuntime, settings?: SettingValues): Service;
+  /** Joins the events that the parts of a service derive from a stored one, in the order of the parts. */
+  export function derivedEventsOf(parts: readonly (CreatedPart | undefined)[]): RelayOptions['partsOf'];
+  /** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity check holds their calls back. */
+  export function createParts(declared: DeclaredService, unsealed: ServicePorts, runtime: ServiceRuntime, settings: SettingValues): CreatedPart[];
 }
 
 declare module 'tradewind/declaration/runtime/memory-ports.ts' {
   import type { HttpClient } from 'tradewind/chassis/http/client.ts';
-  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
-  import { DurableState } from 'tradewind/event-store/memory/durable.ts';
-  import { DurableLog } from 'tradewind/log/memory/durable.ts';
-  import { DurableParkingLot } from 'tradewind/log/parking/memory/lot.ts';
-  import { DurableTasks } from 'tradewind/tasks/memory/durable.ts';
-  import type { Port } from 'tradewind/declaration/part.ts';
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
+  import { DurableState } from 'tradewind/internal/event-store/memory/durable.ts';
+  import { DurableLog } from 'tradewind/internal/log/memory/durable.ts';
+  import { DurableParkingLot } from 'tradewind/internal/log/parking/memory/lot.ts';
+  import { DurableTasks } from 'tradewind/internal/tasks/memory/durable.ts';
+  import type { Port } from 'tradewind/internal/declaration/part.ts';
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
   import { type ServicePorts, type SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
   /** The in-memory storage of one service. */
   interface ServiceMemory {
@@ -2472,8 +218,8 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
     #private;
     readonly log: DurableLog;
     readonly tasks: DurableTasks;
-    readonly keys: import("tradewind/privacy/keys/port.ts").KeyStore;
-    readonly wakeup: import("tradewind/chassis/wakeup.ts").Wakeup;
+    readonly keys: import("tradewind/internal/privacy/keys/port.ts").KeyStore;
+    readonly wakeup: import("tradewind/internal/chassis/wakeup.ts").Wakeup;
     of(service: string): ServiceMemory;
     /** Returns the state that a port's simulated adapter gets from `durable`. `create` must build it as the port does. */
     keptBy<State>(service: string, port: Port, create: () => State): State;
@@ -2486,309 +232,11 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
   export {};
 }
 
-declare module 'tradewind/declaration/service.ts' {
-  import { type Contract, type EventIn } from 'tradewind/messages/contract.ts';
-  import type { Duration } from 'tradewind/messages/duration.ts';
-  import { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
-  import type { z } from 'zod';
-  import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
-  import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
-  import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
-  import type { Program } from 'tradewind/internal/declaration/programs/program.ts';
-  import type { Endpoints } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
-  import type { Limits } from 'tradewind/internal/declaration/workers/limits.ts';
-  import type { Retries } from 'tradewind/internal/declaration/workers/retries.ts';
-  /** The needs of all parts of a service, merged without duplicates. */
-  export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows' | 'asks' | 'answers'>> & Pick<Needs, 'storeMigration' | 'asks'>;
-  export interface ServiceOptions {
-    /** The path parameter, such as `bookingId`, whose value is logged as a request's `correlation_id`. */
-    readonly correlatedBy?: string;
-    /** The names of aggregates, sagas, views, ports and messages that are gone, and whose stored data is given up. */
-    readonly abandoned?: readonly string[];
-    /** The `tenants` of the service's system. */
-    readonly tenants?: Tenants;
-    /** The `retention` of the service's system. */
-    readonly retention?: Duration;
-  }
-  /** What `remote` adds to a service: its program, and the options that all its workers have. */
-  export interface Remote {
-    program: Program;
-    handling?: Handling;
-    calls: {
-      deadline?: Duration;
-      limits?: Limits<Record<string, string | number>>;
-      retries?: Retries;
-    };
-  }
-  /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
-  export interface DeclaredService extends ServiceOptions {
-    readonly kind: 'service';
-    readonly name: string;
-    readonly contract: Contract;
-    /** All parts of the service, including those that are only used by others. Each comes after its dependencies. */
-    readonly parts: readonly Part[];
-    readonly needs: ServiceNeeds;
-    readonly ports: readonly Port[];
-    readonly remote?: Remote;
-    /** The `defaults` of the system that the service was loaded with. */
-    readonly defaults?: Defaults;
-    /** The schemas of the environment variables that the service's parts declare. */
-    readonly settings: z.ZodRawShape;
-    /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
-    readonly personal?: PersonalMessages;
-    /** What is probably a mistake in the options of the service and of its messages. `warningsIn` adds those of its parts. */
-    readonly warnings?: readonly string[];
-  }
-  type Retired<Events> = {
-    [Name in keyof Events]: Events[Name] extends {
-      retired: true;
-    } ? Name : never;
-  }[keyof Events];
-  type Unsent<C extends Contract, P extends Part> = Exclude<keyof C['events'], NonNullable<P['emits']> | Retired<C['events']>>;
-  type AllEventsSent<C extends Contract, P extends Part> = [Unsent<C, P>] extends [never] ? unknown : {
-    'no part of this service publishes': Unsent<C, P>;
-  };
-  /**
-   * Declares a service: its contract, and the parts that fulfil it. An event that no part publishes is a type error.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function service<C extends Contract, Parts extends readonly Part[] | []>(contract: C, listed: Parts & AllEventsSent<C, Parts[number]>, options?: ServiceOptions): DeclaredService & Endpoints<Parts[number], EventIn<C>>;
-  /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
-  export function warningsIn(declared: Pick<DeclaredService, 'parts' | 'warnings'> & {
-    contract?: Contract;
-  }): string[];
-  /** Whether a command is sent through the shared command exchange, to a queue named after the command. */
-  export function hasOwnQueue({ exchange }: {
-    exchange: {
-      name: string;
-    };
-  }): boolean;
-  export {};
-}
-
-declare module 'tradewind/declaration/system.ts' {
-  import { type Contract } from 'tradewind/messages/contract.ts';
-  import type { Duration } from 'tradewind/messages/duration.ts';
-  import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
-  import type { Objective } from 'tradewind/declaration/objective.ts';
-  import type { Upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
-  import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import { type ErrorShape } from 'tradewind/internal/declaration/routes/error-shape.ts';
-  import { type DeclaredService } from 'tradewind/declaration/service.ts';
-  import type { StandIn } from 'tradewind/internal/declaration/stand-in.ts';
-  import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
-  import type { Workload } from 'tradewind/declaration/workload.ts';
-  /** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
-  export interface SystemInvariant {
-    readonly kind: string;
-    /** The contracts of the services whose events the invariant reads. */
-    readonly from: readonly Contract[];
-    readonly folds?: Folds;
-    /** What is probably a mistake in the invariant's options. */
-    readonly warnings?: readonly string[];
-  }
-  export interface SystemDefinition {
-    /**
-     * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
-     */
-    services: readonly (string | DeclaredService)[];
-    /**
-     * The release whose defaults the system has. With `'0.8'`, an outage delays a saga and never cancels it. Default: `'0.7'`.
-     */
-    defaults?: Defaults;
-    /** The existing HTTP services that stand behind the gateway, each made by `upstream(…)`. */
-    upstreams?: readonly Upstream[];
-    invariants?: readonly SystemInvariant[];
-    /** The roles that routes may name besides `customer` and `operator`, spelled as tokens spell them. */
-    roles?: readonly string[];
-    /** Gives all data to tenants, and keeps them apart. Each service needs the same option. */
-    tenants?: Tenants;
-    /** How long ended sagas, closed aggregates and the log are kept, such as `90d`. Each service needs the same option. Default: for ever. */
-    retention?: Duration;
-    /**
-     * The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Without this
-     * option, a token reaches all tenants by naming none.
-     */
-    platformRole?: string;
-    /** Requires the option `strict` of each `tables(…)`. A pod loads its own service only, so the tables must say it too. Default: true with the defaults 0.8. */
-    strictTables?: boolean;
-    /**
-     * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
-     * from the routes' schemas.
-     */
-    workload?: string | Workload;
-    /** The title in the OpenAPI document. Default: the system's name. */
-    title?: string;
-    /** The API version in the OpenAPI document. */
-    version?: string;
-    /** The description in the OpenAPI document. */
-    description?: string;
-    /** The body of errors, for the routes of `route(…)` and for unknown paths, such as `{ message: '{detail}' }`. Default: RFC 9457. */
-    errors?: ErrorShape;
-    /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
-    counts?: string;
-    /** The file whose default export adds pages to the console, relative to the system's file. */
-    console?: string;
-    /**
-     * The contracts of services that are deployed separately. This system's services may send them commands, read their
-     * events and call them.
-     */
-    external?: readonly Contract[];
-    /**
-     * What takes the place of external and remote services in a simulation, and of external ones under `start` with `STAND_INS=on`: `standIn(…)`, a
-     * service, or the path or package that default-exports one. Default: a service that is derived from the sagas' steps.
-     */
-    standIns?: readonly (string | DeclaredService | StandIn)[];
-    /**
-     * The name of another system whose servers and gateway this one shares in a cluster. Its chart then has only its own
-     * services.
-     */
-    partOf?: string;
-    /** Service level objectives, in addition to the gateway's availability. Each gets alerts in a cluster. */
-    objectives?: readonly Objective[];
-    /** The services that get several processes with `REPLICAS`. Default: all. */
-    replicated?: readonly string[];
-    /** The names of services that are gone, and whose stored data is given up. */
-    abandoned?: readonly string[];
-  }
-  /** The default export of a system's file. */
-  export interface SystemDeclaration extends SystemDefinition {
-    readonly kind: 'system';
-    readonly name: string;
-    /** What is probably a mistake in the options of the system and of its invariants. */
-    readonly warnings?: readonly string[];
-  }
-  /** A system whose services are loaded and have been checked against each other. */
-  export interface System extends Omit<SystemDeclaration, 'services'> {
-    /** The services in start order: where possible, each comes after those that it sends commands to. */
-    services: readonly DeclaredService[];
-    /** The names of the services that are stand-ins. Their contracts are not in `external` any more. */
-    stoodInFor?: readonly string[];
-    /** The remote services that stand-ins have replaced, as they were declared. */
-    remotes?: readonly DeclaredService[];
-  }
-  /** Declares a system: a list of services. */
-  export function system(name: string, definition: SystemDefinition): SystemDeclaration;
-  /**
-   * Checks that services fit together. `manifestOf` checks their routes.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function assembleSystem(declaration: Omit<System, 'services'> & SystemDeclaration, services: readonly DeclaredService[]): System;
-  /** Gives a service the defaults of its system. */
-  export function withDefaultsOf({ defaults }: {
-    defaults?: Defaults | undefined;
-  }, service: DeclaredService): DeclaredService;
-}
-
-declare module 'tradewind/declaration/workload.ts' {
-  import type { EventType, DataOf } from 'tradewind/messages/contract.ts';
-  import { type Duration } from 'tradewind/messages/duration.ts';
-  import type { Port } from 'tradewind/declaration/part.ts';
-  /** An HTTP response from the gateway. */
-  export interface Answer {
-    status: number;
-    headers: Record<string, string>;
-    /** The parsed JSON body; an empty object if the response has none. */
-    body: ReturnType<typeof JSON.parse>;
-    /** The raw response body. */
-    text: string;
-  }
-  export interface RequestOptions {
-    /** Sends the request as the customer with this id. Default: as an operator. */
-    customer?: string;
-    /** The roles of that user. Default: `customer`. */
-    roles?: readonly string[];
-    /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */
-    key?: string;
-    /** Further headers, such as `If-Match`. */
-    headers?: Record<string, string>;
-  }
-  /** Random choices that are determined by the simulation's seed. */
-  export interface Choices {
-    /** A whole number from `least` to `most`, both included. */
-    int(least: number, most: number): number;
-    pick<const Item>(items: readonly Item[]): Item;
-    /** True with this probability, from 0 to 1. */
-    chance(probability: number): boolean;
-    uuid(): string;
-  }
-  /** A simulated client of the gateway. It retries a request as long as the status is 429, 503 or 504. */
-  export interface Visitor {
-    /** An id that is unique in a run, such as `guest-3`. Ids derived from it make a failure report easy to read. */
-    readonly id: string;
-    /** In a system with tenants: the one that all requests of this visitor are for. */
-    readonly tenant: string | undefined;
-    readonly random: Choices;
-    get(path: string, options?: RequestOptions): Promise<Answer>;
-    post(path: string, body?: object, options?: RequestOptions): Promise<Answer>;
-    send(method: 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
-    /** Posts to a webhook as its provider does: these bytes and headers, without a token or an idempotency key. */
-    deliver(path: string, body: string | Uint8Array, headers?: Record<string, string>): Promise<Answer>;
-    /** Writes a record to the topic of a source, sometimes twice. An object is written as JSON. */
-    feed(source: string, record: object | string, options?: {
-      key?: string;
-      headers?: Record<string, string>;
-    }): Promise<void>;
-    /** Publishes an event as the program of its remote service does by itself. */
-    publish<Event extends EventType>(event: Event, data: DataOf<Event>): Promise<Answer>;
-    /** Returns the virtual time in epoch milliseconds, as a signature may need it. */
-    now(): number;
-    /** Waits in virtual time. A number is milliseconds. */
-    sleep(duration: Duration | number): Promise<void>;
-  }
-  /** The read access that a check gets once the system has settled. */
-  export interface Inspector extends Pick<Visitor, 'get' | 'tenant' | 'now'> {
-    /** Returns the simulated adapter of a port, without injected faults. */
-    use<Adapter>(port: Port<Adapter>): Adapter;
-  }
-  export interface WorkloadDefinition {
-    /**
-     * Prepares data before the visits and the faults begin. A response with a status of 400 or more ends the simulation.
-     * In a system with tenants it runs for each of them, as the checks do.
-     */
-    setUp?(visitor: Visitor): Promise<unknown>;
-    /**
-     * The users' sessions, by name. Each seed plays its own mix of them, concurrently, while faults happen. A visit
-     * that throws fails the run.
-     */
-    visits: Record<string, (visitor: Visitor) => Promise<unknown>>;
-    /** How many visits a seed plays, from 1 to 1,000. Default: 10 to 14. */
-    count?: number;
-    /**
-     * Final checks, keyed by a sentence that says what must be true. Each returns true, or else false or what is wrong.
-     */
-    checks?: Record<string, (inspector: Inspector) => boolean | string | Promise<boolean | string>>;
-    /** What must be true of the ports at every moment. Each is asked after each call of a port, and again with the checks. */
-    always?: Record<string, (inspector: Omit<Inspector, 'get'>) => boolean | string | Promise<boolean | string>>;
-    /**
-     * What must happen in at least one seed, so that the visits are known to get there, keyed by a sentence. Each is asked
-     * after the checks, and returns whether it has happened in this seed.
-     */
-    sometimes?: Record<string, (inspector: Inspector) => boolean | Promise<boolean>>;
-    /** When each seed begins: a date such as `2026-03-28`, which is midnight in UTC, or a time with its offset. Default: `2026-01-01`. */
-    begins?: string;
-    /** In some seeds, a service or port stays away for up to this long, such as `3d`. Default: no outage lasts over seconds. */
-    away?: Duration;
-    /** Values of settings, as the environment would give them. All others have their defaults. */
-    settings?: Record<string, string>;
-    /** Names of invariants whose breaches are not reported. */
-    ignore?: readonly string[];
-  }
-  export interface Workload extends WorkloadDefinition {
-    readonly kind: 'workload';
-    /** What is probably a mistake in the workload's options. */
-    readonly warnings?: readonly string[];
-  }
-  /** Declares what users do in the simulation. @throws CodedError `declaration-invalid` */
-  export function workload(definition: WorkloadDefinition): Workload;
-}
-
 declare module 'tradewind/event-store/aggregates.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import { type Decider } from 'tradewind/messages/decider.ts';
-  import type { Envelope, NewEvent } from 'tradewind/messages/envelope.ts';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
+  import { type Decider } from 'tradewind/internal/messages/decider.ts';
+  import type { Envelope, NewEvent } from 'tradewind/internal/messages/envelope.ts';
   import type { AppendEffects, EventStore, Version } from 'tradewind/event-store/port.ts';
   /** An aggregate's state with the stream version that it was folded from, which the next append expects. */
   export interface VersionedState<State> {
@@ -2878,53 +326,9 @@ declare module 'tradewind/event-store/aggregates.ts' {
   export {};
 }
 
-declare module 'tradewind/event-store/continuity/port.ts' {
-  import type { Outbox } from 'tradewind/event-store/outbox.ts';
-  import type { EventStore } from 'tradewind/event-store/port.ts';
-  /** Identifies a database, so that a restored or promoted copy can be told from the original. */
-  export interface DatabaseIdentity {
-    /** Names the database. A restore or a promotion changes it, a restart does not. Undefined if the server hides it. */
-    identity: string | undefined;
-    /**
-     * Identifies one uninterrupted run of the database. It changes with `identity`, and also when the server restarts.
-     */
-    run: string;
-    /** When the server started, in epoch milliseconds by its own clock. */
-    startedAt?: number;
-    /** Whether the database lacks the tables of an event store. */
-    isBlank: boolean;
-    /** Set if the server acknowledges a commit only once a standby has it. */
-    isSynchronous?: true;
-    /** The `identity` of the primary that this server has followed as a running standby, until it was promoted. */
-    promotedFrom?: string;
-    /**
-     * Set if the next event would get a position that is not beyond those of the stored events, as after a move that
-     * copied no sequences. The relay would never publish it.
-     */
-    reusesPositions?: boolean;
-  }
-  /** The port by which a service notices that its database is no longer the one that it has checked. */
-  export interface Continuity {
-    /** The time between two checks while all is well, and so the greatest age of a bookmark. Default 10 s. */
-    checkEveryMs?: number | undefined;
-    /** @throws CodedError `store-unavailable` */
-    identify(): Promise<DatabaseIdentity>;
-    /**
-     * Returns a store that is tied to one `DatabaseIdentity.run`. After a restart or restore of the database, its calls
-     * have no effect, and throw `store-unchecked`.
-     */
-    bind(run: string): EventStore & Outbox;
-    /**
-     * Ends `DatabaseIdentity.reusesPositions`. An adapter that never reports that needs no such method.
-     * @throws CodedError `store-unavailable`
-     */
-    advancePositions?(): Promise<void>;
-  }
-}
-
 declare module 'tradewind/event-store/idempotent-responses.ts' {
-  import type { IdempotencyKey, RouteResponse } from 'tradewind/chassis/http/route.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { IdempotencyKey, RouteResponse } from 'tradewind/internal/chassis/http/route.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import { type EventStore, type StoredResponse, type Version } from 'tradewind/event-store/port.ts';
   /** What a request wrote to its first stream, as it was recovered from the log. */
   export interface RecoveredRequest {
@@ -2957,154 +361,9 @@ declare module 'tradewind/event-store/idempotent-responses.ts' {
   }
 }
 
-declare module 'tradewind/event-store/memory/continuity.ts' {
-  import type { Continuity, DatabaseIdentity } from 'tradewind/event-store/continuity/port.ts';
-  import type { Outbox } from 'tradewind/event-store/outbox.ts';
-  import { type EventStore } from 'tradewind/event-store/port.ts';
-  /** The identity of a database in memory. A test or the simulation says when it is restarted or replaced. */
-  export class MemoryIdentity {
-    #private;
-    get current(): DatabaseIdentity;
-    restart(): void;
-    replace(): void;
-  }
-  export function memoryContinuity(store: EventStore & Outbox, identity: MemoryIdentity): Continuity;
-}
-
-declare module 'tradewind/event-store/memory/durable.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { OutboxLane, OutboxRow } from 'tradewind/event-store/outbox.ts';
-  import type { Level, StoredResponse, Snapshot, Timer } from 'tradewind/event-store/port.ts';
-  interface Lease {
-    holder: string;
-    epoch: number;
-    expiresAt: number;
-  }
-  export interface StoredEvent {
-    position: number;
-    event: Envelope;
-    at: number;
-  }
-  /** The data of an in-memory store, which survives a simulated crash. All values in it are frozen. */
-  export class DurableState {
-    readonly streams: Map<string, Envelope<unknown>[]>;
-    readonly events: StoredEvent[];
-    /** When each message was handled, by consumer and message id as JSON. */
-    readonly inbox: Map<string, number>;
-    /** The stored responses, by scope and idempotency key as JSON. */
-    readonly responses: Map<string, StoredResponse>;
-    readonly timers: Map<string, Timer>;
-    readonly levels: Map<string, Level>;
-    readonly tombstones: Set<string>;
-    readonly snapshots: Map<string, Snapshot>;
-    /** The rows of the outbox by id, in order. An event gets a row only if `relayPosition` moved past it unpublished. */
-    readonly outbox: {
-      log: Map<number, StoredEvent>;
-      tasks: Map<number, {
-        row: OutboxRow;
-        at: number;
-      }>;
-    };
-    /** Every event beyond this position has yet to be published to the log. */
-    relayPosition: number;
-    readonly leases: Map<OutboxLane, Lease>;
-    pinnedPartitions: number | undefined;
-    /** The last value of the sequence that events and outbox rows share. */
-    position: number;
-    version(stream: string): number;
-    /** Returns the events beyond a position, in order. */
-    eventsAfter(position: number, limit?: number): StoredEvent[];
-    /** Returns the events beyond a position that have yet to be published to the log, in order. */
-    waitingEvents(after?: number, limit?: number): StoredEvent[];
-  }
-  export {};
-}
-
-declare module 'tradewind/event-store/outbox.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  /**
-   * The part of the outbox for one broker. Each broker has its own lane, so that an outage of one does not stop the
-   * other.
-   */
-  export type OutboxLane = 'log' | 'tasks';
-  /**
-   * Returns the `Wakeup` channel that tells a lane's relay of new rows.
-   * @param name of the store.
-   */
-  export function outboxChannel(name: string, lane: OutboxLane): string;
-  /**
-   * Some events are also published split into parts, such as one event for each product. `made`: the relay derives the
-   * parts when it publishes. `stored`: the store has them as events already. If unset, the service decides.
-   */
-  export type EventParts = 'made' | 'stored';
-  export type OutboxRow = {
-    id: number;
-    lane: 'log';
-    topic: string;
-    key: string;
-    envelope: Envelope;
-    parts?: EventParts;
-  } | {
-    id: number;
-    lane: 'tasks';
-    exchange: string;
-    routingKey: string;
-    envelope: Envelope;
-    redelivered?: true;
-  };
-  /**
-   * What the relay needs from a database: the rows that wait, and a lease that decides which relay may remove them. A store
-   * need not keep a row for each event: it may keep the position up to which events are published.
-   */
-  export interface Outbox {
-    /**
-     * Acquires or renews the lease of a lane for `ttlMs`. The epoch rises with each new holder.
-     * @returns the epoch, or undefined while another relay holds the lease.
-     */
-    acquireLease(lane: OutboxLane, holder: string, ttlMs: number): Promise<number | undefined>;
-    /**
-     * Returns the milliseconds that are left of another relay's lease: less than 0 once it has expired, and undefined if no
-     * other relay has it. An adapter may lack the method. A stall of its database then moves the lease.
-     */
-    leaseLeftMs?(lane: OutboxLane, asker: string): Promise<number | undefined>;
-    /** Releases the lease, if `holder` has it. */
-    releaseLease(lane: OutboxLane, holder: string): Promise<void>;
-    /**
-     * Returns unpublished rows with an id above `floor`, in the order of ids. Rows that were passed to `removePublished`
-     * just before are left out, even if that call was not awaited.
-     */
-    scan(lane: OutboxLane, floor: number, limit: number): Promise<OutboxRow[]>;
-    /**
-     * Returns the id up to which no new row can appear: every transaction that was given a lower one has ended. A scan
-     * that begins there skips nothing. It never decreases.
-     */
-    highWaterMark(lane: OutboxLane): Promise<number>;
-    /**
-     * Removes published rows from the outbox, provided that `epoch` is still the epoch of the lane's lease.
-     * @returns whether it is
-     */
-    removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
-    /**
-     * Stores the number of log partitions over which event keys are spread, unless a number is stored already.
-     * @param options with `raise`, a lower stored number is replaced.
-     * @returns the stored number.
-     */
-    pinPartitions(partitions: number, options?: {
-      raise: boolean;
-    }): Promise<number>;
-    /** Returns the `parts` setting that applies to events appended now. A store without that setting lacks the method. */
-    defaultParts?(): Promise<EventParts | undefined>;
-    /** How many rows wait, and the age of the oldest in ms: for metrics and the console. */
-    backlog(lane: OutboxLane): Promise<{
-      rows: number;
-      oldestMs: number;
-    }>;
-  }
-}
-
 declare module 'tradewind/event-store/port.ts' {
-  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
-  import type { NewEvent, Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
+  import type { NewEvent, Envelope } from 'tradewind/internal/messages/envelope.ts';
   /** Number of events in a stream, and so the position of its last event; 0 if it has none. */
   export type Version = number;
   /** The port to one service's event store: its streams, and the effects that commit together with them. */
@@ -3391,45 +650,11 @@ declare module 'tradewind/event-store/port.ts' {
     state: unknown;
   }
   export const storeErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"stream-conflict" | "level-short" | "already-handled" | "key-used" | "event-invalid" | "store-unavailable" | "store-behind-log" | "log-behind-store" | "store-unchecked">;
-  /** Releases offer this type under its former name. */
-  export type { TimerPaths as TimerPlaces };
-}
-
-declare module 'tradewind/event-store/postgres/migrate.ts' {
-  /** Brings the tables of an event store up to date. */
-  export function migrate(url: string): Promise<void>;
-}
-
-declare module 'tradewind/event-store/relay/publish.ts' {
-  import type { Tracer } from 'tradewind/chassis/tracer.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { Log } from 'tradewind/log/port.ts';
-  import type { Tasks } from 'tradewind/tasks/port.ts';
-  import type { OutboxRow } from 'tradewind/event-store/outbox.ts';
-  /** Publishes rows in order; resolves once the broker has stored all. */
-  export type PublishRows = (rows: OutboxRow[]) => Promise<void>;
-  /**
-   * Derives further events from a stored event, to be published right after it. If the stored event is published again,
-   * so are the derived ones, with the same ids.
-   */
-  export type PartsOf = (row: LogRow) => Envelope[];
-  type LogRow = Extract<OutboxRow, {
-    lane: 'log';
-  }>;
-  /** Publishes to the log, consecutive rows of one topic in one call. */
-  export function publishToLog(log: Pick<Log, 'publish'>, partsOf?: PartsOf): PublishRows;
-  /** Publishes to the work queues. */
-  export function publishToTasks(tasks: Pick<Tasks, 'publish' | 'offer'>): PublishRows;
-  /** Records a span for each trace whose messages are published together. @param system the broker's adapter */
-  export function tracePublishing(publish: PublishRows, tracer: Tracer, system: string): PublishRows;
-  /** Whether a publish was refused for good, rather than failed by an outage. */
-  export function isRefused(error: unknown): boolean;
-  export {};
 }
 
 declare module 'tradewind/event-store/retry-on-conflict.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Random } from 'tradewind/chassis/random.ts';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
   /**
    * Retries `work` (load, decide, append) while its append fails with `stream-conflict` or `level-short`, with jitter
    * between attempts.
@@ -3442,15 +667,72 @@ declare module 'tradewind/event-store/retry-on-conflict.ts' {
   }, work: (fresh: boolean) => Promise<T>): Promise<T | 'already-handled'>;
 }
 
+declare module 'tradewind/internal/chassis/clock.ts' {
+  /** Port for time: the system clock in real topologies, virtual time in the simulation. */
+  export interface Clock {
+    /** Returns the current time in milliseconds since the epoch. */
+    now(): number;
+    /**
+     * Monotonic milliseconds: a change of the system clock does not affect them. For timeouts and leases within a
+     * process.
+     */
+    elapsed(): number;
+    /** Resolves after `ms`, or as soon as `signal` aborts; never rejects. */
+    sleep(ms: number, signal?: AbortSignal): Promise<void>;
+    /** Runs `task` once after `ms`; the returned function cancels it. */
+    after(ms: number, task: () => void): () => void;
+    /** The clock for polls and heartbeats, if this process can hold them back while there is nothing to do: see `Rest`. */
+    polling?: Clock & {
+      keepsLeases?: boolean;
+      partOf?(kind: PartKind, name?: string): RestingPart;
+    };
+  }
+  /** The kinds of parts that rest by themselves. A `service` stands for all polls of a service that name no other part. */
+  export type PartKind = 'service' | 'roster' | 'outbox-log' | 'outbox-tasks' | 'timers' | 'parking' | 'group' | 'records' | 'queue' | 'dead-letters';
+  /** A part of a process, such as the timers of one service, whose polls are held back while it has no work. */
+  export interface RestingPart {
+    /** The clock for the part's polls and heartbeats. */
+    clock: Clock;
+    /** Notes that the part has work. */
+    stir(): void;
+    /** Whether a poll may find something. */
+    isAwake(): boolean;
+  }
+  /** Returns the clock for a poll or a heartbeat, whose timers may be late for as long as the system has nothing to do. */
+  export function pollingClock(clock: Clock): Clock;
+  /**
+   * Returns a part of this process. Where nothing rests, it is always awake.
+   * @param name Default: the service whose clock this is
+   */
+  export function restingPart(clock: Clock, kind: PartKind, name?: string): RestingPart;
+}
+
+declare module 'tradewind/internal/chassis/connections.ts' {
+  import { type Registry } from 'prom-client';
+  /** The connection counts of one client of a server. */
+  export interface ConnectionCounts {
+    busy: number;
+    idle: number;
+    /** The number of callers that wait for a free connection. */
+    waiting: number;
+    /** The number of connections that broke so far. The client replaces them by itself. */
+    lost: number;
+  }
+  /** Registers a client whose connections are to be shown in the metrics. */
+  export type WatchConnections = (server: 'postgres' | 'kafka' | 'rabbitmq', read: () => ConnectionCounts) => void;
+  /** Registers metrics for the connections of a service's clients, summed by server. */
+  export function watchConnections(registry: Registry): WatchConnections;
+}
+
 declare module 'tradewind/internal/chassis/hints/outlet.ts' {
   import { z } from 'zod';
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
   /** The `Wakeup` of a service in a process of its own. It streams the keyed hints of a family to each gateway that asks for them. */
   export class HintOutlet implements Wakeup {
     #private;
     readonly listen: Wakeup['listen'];
-    readonly route: import("tradewind/chassis/http/route.ts").Route<z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>>;
+    readonly route: import("tradewind/internal/chassis/http/route.ts").Route<z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>>;
     constructor(local: Wakeup, clock: Clock);
     wake(channel: string): void;
     /** Ends all streams, so that the server can close. */
@@ -3458,9 +740,37 @@ declare module 'tradewind/internal/chassis/hints/outlet.ts' {
   }
 }
 
-declare module 'tradewind/internal/chassis/http/keys-kept.ts' {
-  /** How long the response to a request is kept under its key, unless a setting says otherwise. */
-  export const DEFAULT_KEYS_KEPT = "24h";
+declare module 'tradewind/internal/chassis/http/express/serve-in-memory.ts' {
+  import type { IncomingMessage } from 'node:http';
+  import type { RequestHandler } from 'express';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { RawRequest, RawResponse } from 'tradewind/internal/chassis/http/raw.ts';
+  import type { Caller, RouteRequest } from 'tradewind/internal/chassis/http/route.ts';
+  /**
+   * Returns the caller of a request that a service's Express router handles. Token and role have been checked by then.
+   */
+  export function callerOf(request: IncomingMessage): Caller;
+  /**
+   * Runs an Express router on requests that have no socket. Each gets a connection in memory to a server that listens
+   * nowhere, so that middleware finds the real request and response of Node.js.
+   * @returns a function that throws Problem `route-unknown` · `deadline-exceeded`, or what the router throws
+   */
+  export function serveInMemory(path: string, router: RequestHandler, clock: Clock): (raw: RawRequest, admitted: Pick<RouteRequest, 'caller' | 'deadline'>) => Promise<RawResponse>;
+}
+
+declare module 'tradewind/internal/chassis/http/fields.ts' {
+  import { z } from 'zod';
+  /**
+   * Requires a string to have a visible character. The OpenAPI document omits this pattern, because not every language
+   * supports it.
+   */
+  export function visible(text: z.ZodString): z.ZodString;
+  /** The schema of a single line of text. */
+  export function textLine(maxLength: number): z.ZodString;
+  /** The schema of the display name of a person or a thing. */
+  export const name: z.ZodString;
+  /** The schema of a pagination cursor. */
+  export const cursor: z.ZodString;
 }
 
 declare module 'tradewind/internal/chassis/http/openapi/document.ts' {
@@ -3533,8 +843,129 @@ declare module 'tradewind/internal/chassis/http/openapi/document.ts' {
   export type JsonSchema = Record<string, unknown>;
 }
 
+declare module 'tradewind/internal/chassis/http/preconditions.ts' {
+  import type { RawRequest, RawResponse } from 'tradewind/internal/chassis/http/raw.ts';
+  /**
+   * Checks the request's `If-Match` and `If-None-Match` against a resource's current version.
+   * @throws Problem `precondition-failed`
+   */
+  export type VersionCheck = (version: number) => void;
+  /**
+   * Adds an entity tag to the response and evaluates the conditions of a GET (RFC 9110, section 13). The tag is a digest
+   * of the body, so that different bodies have different tags. If the route gives the version of the state in `etag`, the
+   * tag starts with it: `"7"` becomes `"7.GmXh…"`.
+   * @throws Problem `precondition-failed`
+   */
+  export function applyPreconditions({ method, headers }: RawRequest, response: RawResponse): RawResponse;
+  /**
+   * Reads the preconditions of a write. They are not applied to a missing resource (version 0), for which the route
+   * returns its own error, usually a 404.
+   * @throws Problem `precondition-failed` if `If-Match` has entity tags, and the route cannot check them
+   */
+  export function readVersionCheck({ method, conditional }: {
+    method: string;
+    conditional?: boolean;
+  }, headers: Record<string, string>): {
+    checkVersion?: VersionCheck;
+  };
+}
+
+declare module 'tradewind/internal/chassis/http/problem.ts' {
+  /** Status and texts of a problem code. `help` says what the caller can do; docs/reference/errors.md prints it. */
+  export interface ProblemKind {
+    status: number;
+    title: string;
+    help: string;
+  }
+  export type ProblemKinds = Record<string, ProblemKind>;
+  /** RFC 9457 problem details, with the platform's stable `code`. */
+  export interface ProblemDetails {
+    type: string;
+    title: string;
+    status: number;
+    code: string;
+    detail?: string;
+    instance?: string;
+    /** For invalid fields: a JSON pointer into the request, and what is wrong there. */
+    errors?: {
+      pointer: string;
+      detail: string;
+    }[];
+  }
+  /** An error that a route's `handle` throws to respond with an RFC 9457 problem. */
+  export class Problem extends Error {
+    readonly name = "Problem";
+    readonly code: string;
+    readonly headers: Record<string, string>;
+    readonly errors?: ProblemDetails['errors'];
+    constructor(code: string, detail: string, more?: {
+      headers?: Record<string, string>;
+      errors?: ProblemDetails['errors'];
+      cause?: unknown;
+    });
+  }
+  /** Problems that any route can return. */
+  export const generalProblems: ProblemKinds;
+}
+
+declare module 'tradewind/internal/chassis/http/raw.ts' {
+  import type { Readable } from 'node:stream';
+  import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
+  import type { TraceContext } from 'tradewind/internal/chassis/http/trace-context.ts';
+  /** A request and its response as bytes and headers: the interface between handlers and sockets or the simulation. */
+  export interface RawRequest {
+    method: string;
+    /** The request path with its query string, not decoded. */
+    path: string;
+    /** The request headers, with lower-case names. */
+    headers: Record<string, string>;
+    body: Buffer;
+    /** IP address of the client, if the request came over a socket. */
+    remote?: string;
+    /** Aborts when the client leaves before it has the whole answer. */
+    signal?: AbortSignal;
+    /** Set for the handshake of a WebSocket that the server can hand over. The answer may then be 101, with a Duplex as `rest`. */
+    opensWebSocket?: true;
+    /** Set if the request repeats one of this process: the `again` of its response. */
+    again?: RoutedRequest | undefined;
+  }
+  export interface RawResponse {
+    status: number;
+    headers: Record<string, string>;
+    /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
+    cookies?: string[];
+    /** The lines of each other header that came more than once. `headers` has them joined. */
+    repeated?: Record<string, string[]>;
+    /** Set if the response gets no default headers, and none of its own is replaced. */
+    isVerbatim?: true;
+    body: Buffer | string;
+    /** The streamed remainder, after `body`, of a large or endless response. The receiver must read or destroy it. */
+    rest?: Readable;
+    /** Lets a caller in this process repeat the request, which is then not routed, parsed and checked a second time. */
+    again?: RoutedRequest;
+  }
+  /** The result of routing a request: the function that answers it, and the matched operation, if any. */
+  export interface RoutedRequest {
+    operation?: {
+      method: string;
+      path: string;
+      ownProblems?: ProblemKinds;
+    };
+    /** The correlation id from the request's path, if it has one. */
+    correlationId?: string | undefined;
+    /**
+     * Produces the response.
+     * @param now epoch milliseconds at which the request came.
+     */
+    respond(trace: TraceContext, now: number): Promise<RawResponse>;
+    /** Headers to add to the response, even if that is a problem. They may be filled in until it is sent. */
+    headers?: Record<string, string>;
+  }
+  export type Handler = (request: RawRequest) => Promise<RawResponse>;
+}
+
 declare module 'tradewind/internal/chassis/http/request-failed.ts' {
-  import type { ProblemDetails } from 'tradewind/chassis/http/problem.ts';
+  import type { ProblemDetails } from 'tradewind/internal/chassis/http/problem.ts';
   /** The codes that callers most often tell apart. docs/reference/errors.md has all, and a `Refusal` has one of your own. */
   export type ProblemCode = `${'aggregate' | 'row' | 'route' | 'saga'}-unknown` | `saga-${'exists' | 'confirmed'}` | `token-${'missing' | 'invalid'}` | 'forbidden' | 'request-invalid' | 'idempotency-key-reused' | 'rate-limited' | 'view-behind' | 'service-unavailable' | 'deadline-exceeded' | (string & {});
   /** The problem with which a route has answered a call of the typed client, or of an embedded system. */
@@ -3558,8 +989,225 @@ declare module 'tradewind/internal/chassis/http/request-failed.ts' {
   }
 }
 
+declare module 'tradewind/internal/chassis/http/route.ts' {
+  import type { Readable } from 'node:stream';
+  import type { z } from 'zod';
+  import type { VersionCheck } from 'tradewind/internal/chassis/http/preconditions.ts';
+  import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
+  import type { RawRequest } from 'tradewind/internal/chassis/http/raw.ts';
+  /**
+   * The identity of a request's sender. `service` is another service of the platform; `listener` is a program that reads
+   * the log.
+   */
+  export type Caller = Membership & ({
+    role: 'anonymous';
+  }
+  /** A customer is any user of the product, also one who has only roles of the system's own. */
+   | {
+    role: 'customer';
+    customerId: string;
+  }
+  /** `actor` names the person when several people share one operator account, such as that of the command line. */
+   | {
+    role: 'operator';
+    name: string;
+    actor?: string;
+  } | {
+    role: 'listener';
+    name: string;
+  } | {
+    role: 'service';
+    name: string;
+  });
+  /** What a token says of its bearer in a system that declares roles or tenants. */
+  export interface Membership {
+    tenant?: string;
+    /** All roles of a caller who has some of the system's own. Other callers have their `role` alone. */
+    roles?: readonly string[];
+    /** Set at the gateway if the caller reaches all tenants only because their token names none. */
+    byOmission?: true;
+    /** Set at the gateway if the caller's id or tenant is encoded: those claims as the identity provider wrote them. */
+    claimed?: {
+      subject: string;
+      tenant?: string;
+    };
+  }
+  export type Role = Caller['role'];
+  export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown> {
+    params: Params;
+    query: Query;
+    body: Body;
+    /** The request headers, with lower-case names. */
+    headers: Record<string, string>;
+    caller: Caller;
+    /** On a `tenanted` route: the tenant that the request acts for, as messages name it. */
+    tenant?: string;
+    /** The time at which the caller stops waiting, in epoch milliseconds. */
+    deadline: number;
+    /** Set on routes that take an `Idempotency-Key`, if the request has one: key, scope and fingerprint of the request. */
+    idempotency?: IdempotencyKey;
+    /**
+     * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version of
+     * the state that it has loaded, and must then append with that expected version.
+     */
+    checkVersion?: VersionCheck;
+    /**
+     * Set if a gateway in this process repeats the request for `Prefer: wait`: the 202 that it got first. The route then need
+     * not look that up by the key.
+     */
+    accepted?: RouteResponse;
+    /** The unparsed request. It is set on routes with `raw: true`. */
+    raw?: RawRequest;
+    /** The request's id, which becomes the causation id of the events and messages that it leads to. */
+    requestId: string;
+    traceparent?: string;
+    /** The W3C `tracestate`. Pass it on with `traceparent` when you call another system. */
+    tracestate?: string;
+  }
+  /**
+   * A request's idempotency key. It is unique within its scope, which is caller and operation. `fingerprint` identifies
+   * the request.
+   */
+  export interface IdempotencyKey {
+    scope: string;
+    /** The key, without the quotes that the header may have. */
+    key: string;
+    /** The header's raw value, if it had quotes. Releases up to 0.2.0 store and look up that form. */
+    alias?: string;
+    fingerprint: string;
+  }
+  export interface RouteResponse {
+    status: number;
+    /**
+     * The response body. It is sent as JSON, or unchanged if it is a string or a Buffer (`content-type` then defaults to
+     * text/plain).
+     */
+    body?: unknown;
+    /** The streamed remainder of a text or a Buffer in `body`. Such a response has no entity tag. */
+    rest?: Readable;
+    /** The response headers. Put the state's version in `etag`, such as `"7"`: the handler adds a digest of the body. */
+    headers?: Record<string, string>;
+  }
+  /** One operation: its request, its responses, and who may call it. OpenAPI is generated from it. */
+  export interface Route<P extends import('tradewind/internal/schema.ts').Schema = z.ZodType, Q extends import('tradewind/internal/schema.ts').Schema = z.ZodType, B extends import('tradewind/internal/schema.ts').Schema = z.ZodType> {
+    method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+    /** The path in OpenAPI syntax, such as `/orders/{orderId}`. */
+    path: string;
+    operationId: string;
+    /** The name under which idempotency keys are stored, if that is not `operationId`. */
+    keyScope?: string | undefined;
+    summary: string;
+    tag: string;
+    /** `internal` routes are not offered by the gateway. */
+    audience: 'public' | 'internal';
+    /** The roles that may call the route; if empty, everyone may, without a token. Other services always may. */
+    roles: (Role | (string & {}))[];
+    /**
+     * Says that the route keeps tenants apart. With `true` it runs for the request's tenant; with `'by-content'` it finds
+     * the tenant itself, as a webhook does. No other route takes a caller who has a tenant.
+     */
+    tenanted?: boolean | 'by-content';
+    /** Makes the gateway require a token even though `roles` is empty. */
+    needsToken?: boolean;
+    /** Tells OpenAPI that a route without `roles` also answers by the caller's token, if there is one. */
+    takesToken?: boolean | undefined;
+    /** The route's priority for load shedding: the gateway refuses lower priorities first. Default 0. */
+    priority?: number;
+    /** Whether the route requires an `Idempotency-Key` header. */
+    idempotent?: boolean;
+    /** Whether the route takes that header without requiring it. The gateway repeats only the requests that have it. */
+    keyOptional?: boolean;
+    /**
+     * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
+     */
+    conditional?: boolean;
+    /** Whether the route reads the request's bytes itself, and handles entity tags and preconditions itself. */
+    raw?: boolean;
+    /** For a route with `raw`: describes its body, of any media type, for OpenAPI. */
+    rawBody?: string;
+    /** Headers that a request must have, and that the gateway forwards besides its usual ones. `handle` checks them. */
+    headers?: readonly string[];
+    /** Further headers that the gateway forwards, and that a request may lack. */
+    optionalHeaders?: readonly string[];
+    /** The largest body that the route takes, in bytes. Default 100 KB. */
+    bodyLimit?: number;
+    /** The field of the body or the path that names the thing which the route changes. */
+    idField?: string;
+    /** Whether a caller's requests without that field all change the same thing. Otherwise each makes a new one. */
+    impliesId?: boolean;
+    /** The name of the webhook that the route belongs to. The gateway counts and logs its refused requests. */
+    webhook?: string;
+    /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
+    live?: string;
+    params?: P;
+    query?: Q;
+    body?: B;
+    responses: Record<number, ResponseSpec>;
+    /** The codes of the route's own problems. The general ones are added. */
+    problems: string[];
+    /** The kinds of problems that hold for this route alone. They go before those of its service, and the general ones. */
+    ownProblems?: ProblemKinds;
+    /** Whether the user has chosen the route's whole shape. Its errors then have the shape that the system declares, if any. */
+    ownShape?: boolean;
+    handle(request: RouteRequest<z.infer<P>, z.infer<Q>, z.infer<B>>): Promise<RouteResponse>;
+  }
+  export interface ResponseSpec {
+    description: string;
+    schema?: z.ZodType;
+    contentTypes?: string[];
+    headers?: Record<string, string>;
+  }
+  /** Defines a route, with `handle` typed by the route's schemas. */
+  export function defineRoute<P extends import('tradewind/internal/schema.ts').Schema, Q extends import('tradewind/internal/schema.ts').Schema, B extends import('tradewind/internal/schema.ts').Schema>(definition: Route<P, Q, B>): Route;
+}
+
+declare module 'tradewind/internal/chassis/http/router.ts' {
+  import type { RawResponse } from 'tradewind/internal/chassis/http/raw.ts';
+  /**
+   * An operation by method and path template, as in OpenAPI: `/orders/{orderId}`. A last parameter with a plus is a tail,
+   * which stands for one or more segments: `/reports/{path+}`.
+   */
+  export interface RoutePattern {
+    method: string;
+    path: string;
+  }
+  export type RouteMatch<T> = {
+    type: 'found';
+    entry: T;
+    params: Record<string, string>;
+  }
+  /** The path exists, but not with this method. */
+   | {
+    type: 'method';
+    allow: string[];
+  } | {
+    type: 'none';
+  };
+  /**
+   * Finds the operation of a request. Paths match exactly: no trailing slash, no empty or dot segment, no encoded
+   * literal; a parameter is percent-decoded and has no slash. So gateway and services always read a path in the same way.
+   * If several templates match, the most literal one wins, whatever the method (OpenAPI 3.1, path templating).
+   * Templates with a tail come last, the longest first. HEAD counts as GET.
+   * @returns a function of method and path, without the query string
+   */
+  export function createRouter<T extends RoutePattern>(entries: readonly T[]): (method: string, path: string) => RouteMatch<T>;
+  export function hasTail({ path }: Pick<RoutePattern, 'path'>): boolean;
+  /** Splits a request target into its path and its query string, without the question mark. */
+  export function splitTarget(target: string): {
+    path: string;
+    query: string;
+  };
+  /**
+   * Answers a request that has no route: OPTIONS with the methods of the resource, any other with a problem.
+   * @throws Problem `route-unknown` · `method-not-allowed`
+   */
+  export function answerUnrouted<T>(match: Exclude<RouteMatch<T>, {
+    type: 'found';
+  }>, method: string): Promise<RawResponse>;
+}
+
 declare module 'tradewind/internal/chassis/http/trace-context.ts' {
-  import type { Random } from 'tradewind/chassis/random.ts';
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
   /** The trace flag that marks a random trace id (Trace Context level 2). It is passed on along with the trace id. */
   export const RANDOM_TRACE_ID = 2;
   export interface TraceContext {
@@ -3583,11 +1231,167 @@ declare module 'tradewind/internal/chassis/http/trace-context.ts' {
   export function newTraceparent(random: Random): string;
 }
 
+declare module 'tradewind/internal/chassis/jose/issuer.ts' {
+  import { type JSONWebKeySet } from 'jose';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  /** Issuer and audience of the tokens. */
+  export interface IssuerIdentity {
+    issuer: string;
+    audience: string;
+    clock: Clock;
+  }
+  export interface LocalIssuerOptions extends IssuerIdentity {
+    /** The folder that holds the key pair. Only its owner can read it. */
+    folder: string;
+  }
+  /** Whom a token is for. `actor` names the person when several people share one operator account. */
+  export type TokenSubject = {
+    tenant?: string | undefined;
+  } & ({
+    customer: string; /** The roles in the place of `customer`. */
+    roles?: string[] | undefined;
+  } | {
+    operator: string;
+    actor?: string | undefined;
+  } | {
+    listener: string;
+  });
+  /** Issues tokens for local use; in production an identity provider does. */
+  export interface LocalIssuer {
+    /** Public keys that verify the tokens. */
+    jwks: JSONWebKeySet;
+    /**
+     * Issues a signed token.
+     * @param ttlMs how long the token is valid; default one hour.
+     */
+    issue(subject: TokenSubject, ttlMs?: number): Promise<string>;
+  }
+  /**
+   * Opens the issuer whose key pair is in `folder`, and creates the key pair if there is none. Several processes may
+   * start at once. Tokens of the key in `issuer-key.previous.json` stay valid.
+   * @throws CodedError `issuer-key-unreadable`
+   */
+  export function openLocalIssuer({ folder, ...identity }: LocalIssuerOptions): Promise<LocalIssuer>;
+  /**
+   * Creates an issuer from a private key that is stored elsewhere.
+   * @param pem Ed25519 keys in PKCS #8, one after the other. The first signs; during a rotation, the others are published too.
+   * @throws CodedError `issuer-key-unreadable`
+   */
+  export function createIssuerFromPem(pem: string, identity: IssuerIdentity): Promise<LocalIssuer>;
+}
+
+declare module 'tradewind/internal/chassis/keyed-queue.ts' {
+  /**
+   * Runs tasks of the same key one after another, and tasks of different keys concurrently. A task with several keys
+   * waits for all of them. It joins all queues in one step, so two such tasks cannot deadlock.
+   */
+  export class KeyedQueue {
+    #private;
+    run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
+    isBusy(key: string): boolean;
+    /** Waits for the turn of a key. @returns the function that ends the turn */
+    acquire(key: string): Promise<() => void>;
+    /** Resolves when the currently queued tasks of these keys have ended. */
+    settled(keys: readonly string[]): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/chassis/logger.ts' {
+  export type { Logger } from 'pino';
+}
+
+declare module 'tradewind/internal/chassis/postgres/client.ts' {
+  import pg from 'pg';
+  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
+  import { type Primary } from 'tradewind/internal/chassis/postgres/primary.ts';
+  import { type SessionSettings } from 'tradewind/internal/chassis/postgres/standard.ts';
+  export type { SessionSettings };
+  export interface PostgresClientOptions {
+    /** With a list of hosts, the client connects to the primary among them. */
+    url: string;
+    /** Statements that take longer fail; 0 for no limit. */
+    queryTimeoutMs: number;
+    /** The timeout for opening a connection. Default 5 s. */
+    connectTimeoutMs?: number;
+    types?: pg.CustomTypesConfig;
+    /** The schemas that the statements name, such as `views`. If the URL stands for a schema, `schemaNamed` renames them. */
+    schemas?: readonly string[] | undefined;
+  }
+  type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
+  /**
+   * The driver's client, but it ignores PGSSLMODE, PGPORT and similar environment variables, and `pg.defaults`, which may be
+   * meant for another server. Only PGUSER, PGPASSWORD and PGDATABASE still complete the URL.
+   */
+  export class PostgresClient extends pg.Client {
+    #private;
+    readonly connectionParameters: Record<string, unknown>;
+    readonly readyForQuery: boolean;
+    binary: boolean;
+    /** @param locate returns the URL of the primary. Without it, the client searches the URL's hosts itself. */
+    constructor({ url, queryTimeoutMs, connectTimeoutMs, types, schemas }: PostgresClientOptions, locate?: () => Promise<string>);
+    connect(): Promise<pg.Client>;
+    connect(callback: ConnectCallback): void;
+    end(): Promise<void>;
+    end(callback: (error: Error) => void): void;
+    /** Cuts the connection without a word to the server. Statements in flight fail with `reason`. */
+    abort(reason: Error): void;
+  }
+  /**
+   * Asks the server at a single-host URL whether it is a primary, on a new connection.
+   * @returns undefined for a standby
+   */
+  export function askHost(url: string): Promise<Primary | undefined>;
+  /**
+   * Applies settings to the rest of a session. They override those of the URL's `options`, the user and the database.
+   * They are not startup parameters, because a pooler such as PgBouncer would refuse or drop those.
+   */
+  export function applySessionSettings(connection: Connection, settings: SessionSettings): Promise<void>;
+}
+
+declare module 'tradewind/internal/chassis/postgres/connection.ts' {
+  import type pg from 'pg';
+  /** The driver's message for a statement that got no answer in time. */
+  export const TIMED_OUT = "Query read timeout";
+  /** Runs statements, one after another, in one session. */
+  export interface Connection {
+    /**
+     * Runs one statement.
+     * @throws the driver's error, or an Error if there is no answer in time
+     */
+    query<Row extends pg.QueryResultRow>(statement: string | pg.QueryConfig | pg.QueryArrayConfig): Promise<pg.QueryResult<Row>>;
+  }
+  /**
+   * Limits the time of each statement, in place of the driver's `query_timeout` and promises. For both, the driver assigns
+   * a closure to a property of the query. V8 allocates such a closure in the old generation, from where it keeps all
+   * values and rows alive until the next full collection.
+   * @param client has no `query_timeout`; close it after a timeout, since its statement may still run.
+   * @param timeoutMs 0 for no limit
+   */
+  export function withQueryTimeout(client: pg.ClientBase, timeoutMs: number): Connection;
+}
+
+declare module 'tradewind/internal/chassis/postgres/migration-watch.ts' {
+  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
+  /**
+   * Notices that a restore has taken migrations back under a running process, and runs them again. The pools of one adapter
+   * share it, and ask it whenever they have a new connection.
+   */
+  export class MigrationWatch {
+    #private;
+    /** @param table records the migrations that `migrate` has run. It is written as in SQL. */
+    constructor(table: string, migrate: () => Promise<unknown>);
+    /** `incomplete`: the database is empty, or a restore is still filling it. */
+    check(connection: Connection): Promise<'current' | 'older' | 'incomplete'>;
+    /** Runs the migrations, once for all who ask meanwhile. */
+    migrate(): Promise<void>;
+  }
+}
+
 declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
-  import type { WatchConnections } from 'tradewind/chassis/connections.ts';
-  import { PostgresClient, type PostgresClientOptions, type SessionSettings } from 'tradewind/chassis/postgres/client.ts';
-  import { type Connection } from 'tradewind/chassis/postgres/connection.ts';
-  import type { MigrationWatch } from 'tradewind/chassis/postgres/migration-watch.ts';
+  import type { WatchConnections } from 'tradewind/internal/chassis/connections.ts';
+  import { PostgresClient, type PostgresClientOptions, type SessionSettings } from 'tradewind/internal/chassis/postgres/client.ts';
+  import { type Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
+  import type { MigrationWatch } from 'tradewind/internal/chassis/postgres/migration-watch.ts';
   import type { Precondition } from 'tradewind/internal/chassis/postgres/shared/preface.ts';
   export interface PostgresPoolOptions<Note = unknown> extends PostgresClientOptions {
     /** Maximum number of connections. */
@@ -3647,8 +1451,41 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/chassis/postgres/primary.ts' {
+  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
+  /** A server that is no standby. */
+  export interface Primary {
+    /** When the server was started. It identifies the server process. */
+    startedAt: string;
+    /** PostgreSQL's timeline, which each promotion raises; 0 if the server does not report it. */
+    timeline: number;
+    readOnly: boolean;
+  }
+  /** A primary, and the URL with one host that leads to it. */
+  export type LocatedPrimary = Primary & {
+    url: string;
+  };
+  /**
+   * Asks the server at a single-host URL whether it is a primary.
+   * @returns undefined for a standby
+   */
+  export type AskHost = (url: string) => Promise<Primary | undefined>;
+  /**
+   * Asks a server for its start time and timeline.
+   * @returns undefined if the connection leads to a standby
+   */
+  export function readPrimary(connection: Connection): Promise<Primary | undefined>;
+  /**
+   * Asks all hosts at once, so that a silent host delays no other. Of several primaries it takes the one that was promoted
+   * last, then one that takes writes, then the first in the list.
+   * @param minTimeline a primary on a lower timeline is known to have been replaced.
+   * @throws Error that says what each host answered. It has a `code` if all hosts failed with that code.
+   */
+  export function findPrimary(urls: string[], ask: AskHost, minTimeline?: number): Promise<LocatedPrimary>;
+}
+
 declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
-  import type { SessionSettings } from 'tradewind/chassis/postgres/client.ts';
+  import type { SessionSettings } from 'tradewind/internal/chassis/postgres/client.ts';
   /** An SQL condition without which a transaction must not run. `reason` is a sentence that no other condition has. */
   export interface Precondition {
     holds: string;
@@ -3666,6 +1503,102 @@ declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
   export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
 }
 
+declare module 'tradewind/internal/chassis/postgres/standard.ts' {
+  import type pg from 'pg';
+  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
+  /** PostgreSQL settings by name. */
+  export type SessionSettings = Record<string, string>;
+  /** The server ends a session whose client holds locks and is silent for this long. The manual promises this time. */
+  export const SILENCE_LIMIT_MS = 8000;
+  /**
+   * The settings that the platform's SQL relies on, whatever the server, the database or the role have as defaults.
+   * Statements have their time limits in the client. `default_transaction_read_only` is left alone, since that is how a
+   * server says that it must take no writes.
+   */
+  export const STATEMENT_SETTINGS: SessionSettings;
+  /** The settings of a connection as a whole. With them, the server notices within 25 s that a client's machine is gone. */
+  export const CONNECTION_SETTINGS: SessionSettings;
+  /** Applies the platform's settings, and then these, to the rest of a session. A setting that the server lacks is left out. */
+  export function applyStandardSettings(connection: Connection, own?: SessionSettings): Promise<void>;
+  /** Returns all settings of a session of the platform's, with these above the standard ones. */
+  export function withStandardSettings(own: SessionSettings): SessionSettings;
+  /** The driver's own parsers. Those of `pg.types` are global, so an application in this process may have changed them. */
+  export const standardTypes: pg.CustomTypesConfig;
+}
+
+declare module 'tradewind/internal/chassis/random.ts' {
+  /** Port for randomness: the system's in real topologies, seeded in the simulation. */
+  export interface Random {
+    /** Returns a number that is at least 0 and less than 1. */
+    next(): number;
+    /** Returns a new UUID. Later ids sort after earlier ones, if the adapter supports it. */
+    id(): string;
+    /**
+     * Returns random bytes for a key or a nonce, unpredictable outside the simulation. Only encryption of personal data
+     * needs this method.
+     */
+    bytes?(count: number): Uint8Array;
+  }
+}
+
+declare module 'tradewind/internal/chassis/service.ts' {
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
+  import type { Registry } from 'prom-client';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
+  import type { Route } from 'tradewind/internal/chassis/http/route.ts';
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
+  import type { Tracer } from 'tradewind/internal/chassis/tracer.ts';
+  /** The clock, randomness, logger, metrics and tracer that every service gets besides its own ports. */
+  export interface ServiceRuntime {
+    clock: Clock;
+    random: Random;
+    logger: Logger;
+    metrics: Registry;
+    /** The tracer that records spans. Default: `noTracer`. */
+    tracer?: Tracer | undefined;
+    /** The name under which this process holds leases, if others can see it die and then release them. Default: a random one. */
+    holder?: string | undefined;
+  }
+  /** A service as the topologies run it. */
+  export interface Service {
+    name: string;
+    routes: Route[];
+    /** The problems that the service's routes can answer with, by code. */
+    problems: ProblemKinds;
+    /** The path parameter whose value is logged as a request's `correlation_id`. */
+    correlatedBy?: string | undefined;
+    /** How long the service keeps idempotency keys, for its OpenAPI document. Default `24h`. */
+    keysKept?: string;
+    /**
+     * Subscribes and starts background work. Rejects if a port does not answer.
+     * @param retry runs each step that needs a server, and may repeat a step that fails. By default a step runs once.
+     */
+    start(retry?: <T>(what: string, step: () => Promise<T>) => Promise<T>): Promise<void>;
+    /** Accepts no new work, finishes what is in progress, and releases leases. */
+    stop(): Promise<void>;
+    /**
+     * Lets the workers take no more commands, and waits for their running calls. Those that take longer than `withinMs` are
+     * aborted. A process calls this for all its services before it stops any, since a call may need another service.
+     */
+    finishCalls?(withinMs: number): Promise<void>;
+    /** Ends pending long polls, so that they do not delay closing the service's port. */
+    interruptWaits?(): void;
+    /** Returns the reasons why the service is not ready; empty if it is. */
+    unreadyReasons(): Promise<string[]>;
+    /** More fields for the response of `/health/ready`. Never rejects. */
+    readinessDetails?(): Promise<object>;
+  }
+  /** Something that runs until it is stopped: a subscription, a relay, a server. */
+  export interface Stoppable {
+    stop(): Promise<void>;
+  }
+  /** Implements `unreadyReasons` for a service that cannot take requests without its database. */
+  export function storeUnreadyReasons(store: {
+    ping(): Promise<void>;
+  }): Promise<string[]>;
+}
+
 declare module 'tradewind/internal/chassis/share.ts' {
   /** How far one step of long work has come, in any unit. The step ends when `done` reaches `of`. */
   export interface Share {
@@ -3674,12 +1607,203 @@ declare module 'tradewind/internal/chassis/share.ts' {
   }
 }
 
+declare module 'tradewind/internal/chassis/tracer.ts' {
+  /** A span's attributes, named by OpenTelemetry's semantic conventions. Undefined values are left out. */
+  export type SpanAttributes = Record<string, string | number | boolean | undefined>;
+  export interface SpanStart {
+    /** The span's kind. Default: `internal`. */
+    kind?: 'internal' | 'server' | 'client' | 'producer' | 'consumer';
+    /** The `traceparent` of the parent span. Without one, the span begins a new trace. */
+    parent?: string | undefined;
+    /** The `tracestate` that came with `parent`. Samplers and collectors read it. */
+    tracestate?: string | undefined;
+    /** The `traceparent` of each other span that this one follows from. */
+    links?: string[];
+    attributes?: SpanAttributes;
+  }
+  export interface SpanEnd {
+    /** The error that ended the span, or the name of its kind. */
+    error?: unknown;
+    attributes?: SpanAttributes;
+  }
+  /** One timed operation in a trace. */
+  export interface Span {
+    /**
+     * The `traceparent` for everything sent or stored under this span. It is undefined if tracing is off and the span has
+     * no parent.
+     */
+    readonly traceparent: string | undefined;
+    end(end?: SpanEnd): void;
+  }
+  /** Port for traces. A span's parent is always passed explicitly: no context propagates through asynchronous calls. */
+  export interface Tracer {
+    start(name: string, start?: SpanStart): Span;
+    /** Whether a span under this parent may be recorded, so that a caller can skip expensive preparation. */
+    mayRecord(parent: string | undefined): boolean;
+  }
+  /**
+   * Ends a span when `work` is done, with the error if it fails.
+   * @param describe returns the span's attributes for the result.
+   */
+  export function endWith<Result>(span: Pick<Span, 'end'>, work: () => Promise<Result>, describe?: (result: Result) => SpanEnd): Promise<Result>;
+  /** A span that is not recorded. Its children attach to its parent. */
+  export class UnrecordedSpan implements Span {
+    readonly traceparent: string | undefined;
+    constructor(traceparent: string | undefined);
+    end(): void;
+  }
+  /** A tracer that records nothing. */
+  export const noTracer: Tracer;
+}
+
+declare module 'tradewind/internal/chassis/wakeup.ts' {
+  /**
+   * Hints that there is work on a channel, such as `outbox:orders:log` or `queue:payments.take-payment`. A hint may be
+   * lost, merged with others, or early, so listeners also poll.
+   */
+  export interface Wakeup {
+    wake(channel: string): void;
+    /** Calls `task` on each hint. The returned function unsubscribes. */
+    listen(channel: string, task: () => void): () => void;
+    /**
+     * Asks the other processes for the hints of a channel. A waiter calls it before each pause.
+     * @returns whether every process gives them, so that a slow look is enough. Without this method, none is relied on.
+     */
+    expect?(channel: string): boolean;
+    /** The time between two slow looks, if that is not the usual one. */
+    readonly slowLookMs?: number;
+  }
+  /** Creates a `Wakeup` that works within one process. */
+  export function localWakeup(): Wakeup;
+}
+
+declare module 'tradewind/internal/declaration/access.ts' {
+  import type { TopicSpec } from 'tradewind/log/port.ts';
+  import type { Topology } from 'tradewind/tasks/port.ts';
+  import type { Port } from 'tradewind/internal/declaration/part.ts';
+  import { type DeclaredService, type ServiceNeeds } from 'tradewind/internal/declaration/service.ts';
+  /**
+   * The databases, topics, queues and services that a service may access. Its credentials, permissions and process
+   * settings are derived from this.
+   */
+  export interface ServiceAccess {
+    /** The service's database names, keyed by the environment variable that holds each URL. */
+    databases: Record<string, string>;
+    /** The log topics that the service writes and reads, and the name prefixes of its consumer groups. */
+    log?: {
+      writes: string[];
+      reads: string[];
+      groups: string[];
+    };
+    /** `queues` is the name prefix of the service's own queues. `publishes` and `binds` list exchanges. */
+    tasks?: {
+      queues: string;
+      publishes: string[];
+      binds: string[];
+    };
+    /** The services that this service calls over HTTP. */
+    calls: string[];
+  }
+  export function accessOf(declared: DeclaredService): ServiceAccess;
+  /** Returns the name of the database of a service, or of a port that has its own. */
+  export function databaseName(name: string): string;
+  /** Returns the environment variable with the URL of a port's database. */
+  export function databaseVariable(port: Port): string;
+  /** Whether a saga of the service sends a command to that same service. */
+  export function takesOwnSteps({ name, needs }: DeclaredService): boolean;
+  /** Whether a service has steps that could share a commit: a saga sends it a command, or reads one of its events. */
+  export function canShareCommits(declared: DeclaredService): boolean;
+  export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean;
+  /**
+   * Returns the topics that a service writes or reads.
+   * @param partitions the number of partitions for topics that do not exist yet.
+   */
+  export function topicsOf(declared: DeclaredService, partitions?: number): TopicSpec[];
+  /** Returns the exchanges that a service uses, and the queues of its commands. */
+  export function taskTopologyOf({ needs }: DeclaredService): Topology;
+  /**
+   * Returns the durable queues of a service: one for each command that it gets through the shared command exchange, and
+   * those that its parts declare in `queues`.
+   */
+  export function queuesOf({ handles, queues }: ServiceNeeds): ServiceNeeds['queues'];
+}
+
+declare module 'tradewind/internal/declaration/commands/engine-events.ts' {
+  import { z } from 'zod';
+  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
+  /** A message embedded in another message, in the version in which it was written. */
+  export const wireMessage: z.ZodObject<{
+    type: z.ZodString;
+    data: z.ZodUnknown;
+  }, z.core.$strip>;
+  /** The event by which the runtime answers a command that produced no event. Its `causationid` is the command's id. */
+  export const CommandAnswered: import("tradewind/internal/messages/contract.ts").EventType<"CommandAnswered", {
+    outcome: "done";
+  } | {
+    outcome: "accepted";
+  } | {
+    outcome: "rejected";
+    detail: string;
+  } | {
+    outcome: "events";
+    events: {
+      type: string;
+      data: unknown;
+    }[];
+  }, "engine"> & {
+    readonly definition: {
+      schema: z.ZodDiscriminatedUnion<[z.ZodObject<{
+        outcome: z.ZodLiteral<"done">;
+      }, z.core.$strip>, z.ZodObject<{
+        outcome: z.ZodLiteral<"accepted">;
+      }, z.core.$strip>, z.ZodObject<{
+        outcome: z.ZodLiteral<"rejected">;
+        detail: z.ZodString;
+      }, z.core.$strip>, z.ZodObject<{
+        outcome: z.ZodLiteral<"events">;
+        events: z.ZodArray<z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>>;
+      }, z.core.$strip>], "outcome">;
+    };
+  };
+  /** The reason for which a recovery cancels a saga whose events were lost. */
+  export const SAGA_LOST = "saga-lost";
+  /** Turns any text into the detail of a rejection: shortened, and without characters that a store refuses. */
+  export function toDetail(text: string): string;
+  /** The extension attribute of a command whose schema has conversions, if its sender has run them. */
+  export interface ConvertedAttribute {
+    converted?: boolean;
+  }
+  /** The extension attribute of an answer that its saga has taken in the answer's own commit. */
+  export interface TakenAttribute {
+    taken?: boolean;
+  }
+  /** The extension attribute of the answer to a compensation. By it, a recovery finds the receipt without knowing the saga. */
+  export interface UndidAttribute {
+    /** The id of the command that was to be undone. */
+    undid?: string;
+  }
+  /** Extension attributes by which a compensation names the command that it undoes. */
+  export interface UndoAttributes {
+    /** The id of the command to undo. */
+    undoes?: string;
+    /** The wire type of the command to undo, without its version. */
+    undoestype?: string;
+    /** Wire types of the events that mean the original command had no effect, without versions, separated by spaces. */
+    undoesunless?: string;
+    /** Set if an operator has ended the original command's step by hand: what the operator says of its effect. */
+    undoeseffect?: Withdrawal['effect'];
+  }
+}
+
 declare module 'tradewind/internal/declaration/commands/execution.ts' {
   import type { VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { LevelChange, StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { Named } from 'tradewind/messages/contract.ts';
-  import type { Refusal } from 'tradewind/messages/decider.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Refusal } from 'tradewind/internal/messages/decider.ts';
+  import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
   import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
   import type { OpenTransaction } from 'tradewind/internal/declaration/workers/transactional.ts';
   export interface ExecutionContext {
@@ -3734,7 +1858,7 @@ declare module 'tradewind/internal/declaration/commands/execution.ts' {
 }
 
 declare module 'tradewind/internal/declaration/commands/handling.ts' {
-  import type { CommandType, Contract } from 'tradewind/messages/contract.ts';
+  import type { CommandType, Contract } from 'tradewind/internal/messages/contract.ts';
   /** Says which part handles a command. Receipts and records store it, so that a move of the command shows. */
   export interface Handling {
     /** `aggregate NAME`, `worker`, `program` or `handler`. All workers of a service count as one part, and so do its handlers. */
@@ -3769,14 +1893,77 @@ declare module 'tradewind/internal/declaration/commands/handling.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/declaration/commands/own-events.ts' {
+  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
+  import { type KnownMessage } from 'tradewind/messages/codec.ts';
+  import type { Contract, EventType, Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Lineage, NewEvent } from 'tradewind/internal/messages/envelope.ts';
+  /** The result of a user's decision function: one event, several, or none. */
+  export type Decided<Event> = Event | readonly Event[] | undefined;
+  /** The names of the events in a function's return type. */
+  export type NamesIn<Result> = Result extends readonly (infer Event)[] ? NamesIn<Event> : Result extends Named ? Result['type'] : never;
+  /**
+   * Validates the events that the user's code returned against the contract, since readers trust stored events.
+   * @param sources the messages that the code got, besides the commands of the contract.
+   * @returns the events as a store gives them back: as JSON, without fields that their schemas do not know
+   * @throws CodedError `message-type-unknown` · `message-invalid`
+   */
+  export function checkEvents(contract: Contract, decided: Decided<Named>, sources?: readonly KnownMessage[]): Named[];
+  /**
+   * Validates the data that the user's code has made for a message, and returns it as it is stored or sent.
+   * @throws as `parseMadeData` and `asStored`
+   */
+  export function checkMadeData({ type, definition }: KnownMessage, data: unknown, sources: readonly KnownMessage[]): unknown;
+  /**
+   * Copies a message's data as JSON. A field of `z.unknown()` lets anything pass, and must not look different before it
+   * is stored and after.
+   * @throws CodedError `message-invalid` for a Set or a Map, whose items JSON would drop
+   */
+  export function asStored(message: string, data: unknown): unknown;
+  export function eventTypeOf({ service, events }: Contract, event: Named): EventType;
+  /** Builds the envelopes for the events of one decision, which all have the same partition key and cause. */
+  export class EventWriter {
+    #private;
+    constructor({ contract, runtime }: {
+      contract: Contract;
+      runtime: Pick<ServiceRuntime, 'clock' | 'random'>;
+    }, partitionkey: string, lineage: Lineage);
+    /** Wraps events of the service's own contract in envelopes. */
+    events(events: readonly Named[]): NewEvent[];
+    message({ definition }: Pick<EventType, 'definition'>, data: unknown, id?: string): NewEvent;
+  }
+}
+
+declare module 'tradewind/internal/declaration/commands/stream-id.ts' {
+  /**
+   * Maximum size of an id. Ids become part of the names of streams, commands and receipts, which brokers and stores
+   * limit.
+   */
+  export const MAX_ID_BYTES = 128;
+  export const ID_RULE = "An id is a text of 1 to 128 bytes without slashes and control characters.";
+  export function isStreamId(id: unknown): id is string;
+  /** Returns the scoped id of a tenant's thing; undefined if `id` is no id. The tenant's name counts towards the size. */
+  export function toStreamId(tenant: string | undefined, id: unknown): string | undefined;
+  /**
+   * Reads and validates the stream id in a field of a message.
+   * @returns the id, scoped by the tenant.
+   * @throws Refusal `id-invalid`
+   */
+  export function readStreamId(data: unknown, field: string, tenant?: string): string;
+  /** The names of the fields of `Data` that hold a string. One may be optional, since a route makes an id that is left out. */
+  export type TextField<Data> = {
+    [Field in keyof Data & string]: NonNullable<Data[Field]> extends string ? Field : never;
+  }[keyof Data & string];
+}
+
 declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
-  import { type DataOf } from 'tradewind/messages/contract.ts';
+  import { type DataOf } from 'tradewind/internal/messages/contract.ts';
   import { z } from 'zod';
   /**
    * The notice by which a saga takes back a command, since an operator has ended its step by hand or the saga is cancelled. It
    * travels through the command's own queue, and is stored in no stream.
    */
-  export const CommandWithdrawn: import("tradewind/messages/contract.ts").EventType<"CommandWithdrawn", {
+  export const CommandWithdrawn: import("tradewind/internal/messages/contract.ts").EventType<"CommandWithdrawn", {
     commandId: string;
     commandType: string;
     effect: "unknown" | "done" | "none";
@@ -3855,9 +2042,655 @@ declare module 'tradewind/internal/declaration/defaults.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/declaration/express/router.ts' {
+  import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
+  import type { RequestHandler } from 'express';
+  import { type Needs, type Part, type PartContext } from 'tradewind/internal/declaration/part.ts';
+  import { type RouteOptions } from 'tradewind/internal/declaration/routes/route.ts';
+  export { callerOf } from 'tradewind/internal/chassis/http/express/serve-in-memory.ts';
+  interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
+    uses?: readonly Part[];
+    /** Says that the router keeps tenants apart, by the `tenant` of `callerOf(request)`. Views and aggregates do so by themselves. */
+    tenanted?: boolean;
+    /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
+    problems?: ProblemKinds;
+  }
+  type CreateRouter = (context: PartContext) => RequestHandler;
+  /**
+   * Declares an Express router that answers a path and all beneath it. It becomes ordinary routes, so the gateway checks
+   * the token and the service checks the role before it runs. `callerOf(request)` says who calls.
+   */
+  export function router(path: string, create: CreateRouter, options: RouterOptions & {
+    store: true;
+  }): Part<undefined>;
+  export function router(path: string, create: CreateRouter, options?: RouterOptions): Part<undefined, never>;
+}
+
+declare module 'tradewind/internal/declaration/handled-events.ts' {
+  import { type Contract, type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
+  /** The metadata of an event that the functions of a view or an invariant get besides its data. */
+  export interface EventFacts {
+    service: string;
+    /** The event's name in its contract, such as `Held`. */
+    type: string;
+    stream: string;
+    /** When the event happened, in RFC 3339 format. */
+    time: string;
+  }
+  type EventsOf<C extends Contract> = C extends Contract ? C['events'][keyof C['events']] : never;
+  type Qualified<E> = E extends EventType ? `${E['service']}.${E['type']}` : never;
+  type Unambiguous<E, All = E> = E extends EventType ? E['type'] extends Extract<Exclude<All, {
+    service: E['service'];
+  }>, EventType>['type'] ? never : E['type'] : never;
+  /** The name by which a handler refers to an event: `rooms.Held`, or just `Held` if that is unambiguous. */
+  export type EventName<C extends Contract> = Qualified<EventsOf<C>> | Unambiguous<EventsOf<C>>;
+  type DataWithName<E, Name> = E extends EventType ? [Extract<Name, E['type'] | Qualified<E>>] extends [never] ? never : DataOf<E> : never;
+  /** The data types of those events in the contracts `C` that have one of the names `Name`. */
+  export type DataNamed<C extends Contract, Name> = DataWithName<EventsOf<C>, Name>;
+  /** The fields that every member of `Data` has, with a value of the type `Value`. */
+  export type FieldsOf<Data, Value> = {
+    [F in keyof Data & string]: Data[F] extends Value ? F : never;
+  }[keyof Data & string];
+  /**
+   * Pairs each handler of `on` with the event that it names.
+   * @param subject the declaring part, for error messages, such as `the view status`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function handledEvents<Handle>(subject: string, from: readonly Contract[], on: Record<string, Handle>): {
+    event: EventType;
+    handle: Handle;
+  }[];
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/objective.ts' {
+  /** A service level objective over 30 days. The Helm chart gets Prometheus recording rules, alerts and values for it. */
+  export interface Objective {
+    /** The value of the label `objective`, in lower-case words with hyphens. */
+    name: string;
+    /** A sentence that explains what `percent` measures. */
+    description: string;
+    /** The default target: the percentage of events that must succeed. */
+    percent: number;
+    /** A latency threshold above which an event counts as a failure. `choices` are the histogram's bucket bounds. */
+    within?: {
+      seconds: number;
+      description: string;
+      choices?: number[];
+    };
+    /** The name of the alert that fires when the error budget burns too fast. */
+    alert: string;
+    /** The first words of that alert's summary. */
+    summary: string;
+    /** Whether the objective counts seconds rather than events, so that no minimum number of failures applies. */
+    measuresTime?: boolean;
+    /**
+     * Returns two Prometheus queries over 5 minutes: the rate of all events, and the rate of failures. The arguments may
+     * be Helm templates.
+     */
+    measure(given: {
+      namespace: string;
+      withinSeconds: string;
+    }): {
+      events: string;
+      errors: string;
+    };
+  }
+}
+
+declare module 'tradewind/internal/declaration/outline-types.ts' {
+  /**
+   * A JSON description of a system for the console: its services, who sends and reads which messages, and its sagas and
+   * views. A browser can import this file.
+   */
+  export interface Outline {
+    name: string;
+    description?: string;
+    hasTenants?: true;
+    /** The tenant that is meant where none is named. */
+    firstTenant?: string;
+    routes: {
+      method: string;
+      path: string;
+      service: string;
+    }[];
+    services: ServiceOutline[];
+    links: Link[];
+    sagas: SagaOutline[];
+    views: ViewOutline[];
+    /** An outline of release 0.3.0 lacks the schedules and reactions. */
+    schedules?: ScheduleOutline[];
+    reactions?: ReactionOutline[];
+  }
+  export interface ServiceOutline {
+    name: string;
+    /** The service's topic; absent if it publishes no events. */
+    topic?: string;
+    parts: {
+      kind: string;
+      name: string;
+    }[];
+    commands: MessageOutline[];
+    events: MessageOutline[];
+    queues: string[];
+    groups: {
+      name: string;
+      parks: boolean;
+    }[];
+  }
+  export interface MessageOutline {
+    /** The message's name in its contract, such as `Held`. */
+    name: string;
+    /** The wire type without its version: `tradewind.rooms.held`. */
+    type: string;
+  }
+  /** The messages of one kind that go from one service to another, or to itself. */
+  export interface Link {
+    kind: 'commands' | 'events' | 'calls';
+    from: string;
+    to: string;
+    messages: string[];
+    /** Wire types of the events that show this traffic in the log: the events themselves, or the answers to the commands. */
+    countedBy: string[];
+    /** The queues in which the link's commands wait. */
+    queues: string[];
+  }
+  export type PartOutline = SagaOutline | ViewOutline | ScheduleOutline | ReactionOutline;
+  export interface ScheduleOutline {
+    kind: 'schedule';
+    service: string;
+    name: string;
+    /** The cron pattern, or a period such as `every month`. */
+    when: string;
+    zone: string;
+    missed: string;
+    retired?: true;
+    /** The saga that each tick starts. */
+    starts?: string;
+    /** The command that each tick sends, as `SERVICE.NAME`. */
+    sends?: string;
+    /** For a schedule for each id: the field with the id, and the events as `SERVICE.NAME`. */
+    each?: {
+      key: string;
+      startsOn: string;
+      endsOn: string[];
+    };
+  }
+  export interface ReactionOutline {
+    kind: 'reaction';
+    service: string;
+    name: string;
+    /** The event, as `SERVICE.NAME`. */
+    on: string;
+    /** The command, as `SERVICE.NAME`; absent if the reaction runs a function. */
+    sends?: string;
+  }
+  export interface SagaOutline {
+    kind: 'saga';
+    service: string;
+    name: string;
+    /** The steps before the saga is confirmed. The steps of one inner list run in parallel. */
+    steps: StepOutline[][];
+    /** The steps after the saga is confirmed. */
+    afterwards: StepOutline[][];
+    /** The events that start the saga, as `SERVICE.NAME`. */
+    startsOn: string[];
+    cancelsOn: string[];
+    /** The steps that give up after some time, those of child sagas too. An outline of release 0.4.0 lacks them. */
+    limits?: TimeLimit[];
+  }
+  /** A command with a limited number of attempts, or a wait for an event with a deadline. */
+  export interface TimeLimit {
+    step: string;
+    /** The child saga that has the step, at any depth. */
+    child?: string;
+    /** Absent for a wait. */
+    attempts?: number;
+    /** Absent if a command waits for `STEP_TIMEOUT_MS`, or if a deadline is computed. */
+    timeoutMs?: number;
+    /** Set if the step declares no limit. It then has none under the defaults 0.8. */
+    isDefault?: true;
+    /** What becomes of the saga when the step gives up. */
+    outcome: 'cancelled' | 'child-cancelled' | 'goes-on';
+  }
+  export interface StepOutline {
+    name: string;
+    /** A `decision` is a branch, a `cancelIf`, or the end of a round. */
+    kind: 'command' | 'event' | 'time' | 'child' | 'decision';
+    /** The command that the step sends, or the event that it waits for. */
+    message?: {
+      service: string;
+      name: string;
+    };
+    done: string[];
+    rejected: string[];
+    timeoutMs?: number;
+    /** What sets the step apart, in words for a reader, such as `for each item, 10 at once`. */
+    notes?: string[];
+    /** The branches and repeats around the step, outermost first. */
+    blocks?: {
+      name: string;
+      arm: 'then' | 'otherwise' | 'round';
+    }[];
+    undo?: StepOutline;
+  }
+  export interface ViewOutline {
+    kind: 'view';
+    service: string;
+    name: string;
+    version: number;
+    group: string;
+    /** The field that keys the view's rows; absent if a function computes the key. */
+    key?: string;
+    fields: string[];
+    /** The fields that rows can be filtered by. */
+    by: string[];
+    /** The events that the view reads, as `SERVICE.NAME`. */
+    reads: string[];
+    /** For a projection: the user's tables that it fills. It has no rows of its own. */
+    tables?: string[];
+  }
+}
+
+declare module 'tradewind/internal/declaration/part.ts' {
+  import type { WatchConnections } from 'tradewind/internal/chassis/connections.ts';
+  import type { HttpClient } from 'tradewind/chassis/http/client.ts';
+  import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
+  import type { Route } from 'tradewind/internal/chassis/http/route.ts';
+  import type { ServiceRuntime, Stoppable } from 'tradewind/internal/chassis/service.ts';
+  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
+  import type { Continuity } from 'tradewind/internal/event-store/continuity/port.ts';
+  import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  import type { PartsOf } from 'tradewind/internal/event-store/relay/publish.ts';
+  import type { ParkingLot } from 'tradewind/internal/log/parking/port.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { CommandType, Contract, EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { KnownOptions } from 'tradewind/internal/messages/options.ts';
+  import type { PersonalField } from 'tradewind/internal/messages/personal.ts';
+  import type { QuestionType } from 'tradewind/internal/messages/question.ts';
+  import type { Personal } from 'tradewind/internal/privacy/personal-data.ts';
+  import type { Tasks } from 'tradewind/tasks/port.ts';
+  import type { z } from 'zod';
+  import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
+  import type { Defaults } from 'tradewind/internal/declaration/defaults.ts';
+  import type { PartOutline } from 'tradewind/internal/declaration/outline-types.ts';
+  import type { PartRecovery } from 'tradewind/internal/declaration/recovery.ts';
+  import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
+  import type { Expiries } from 'tradewind/internal/declaration/retention/history.ts';
+  import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
+  import type { ChangeSource } from 'tradewind/internal/declaration/runtime/live/change-source.ts';
+  import type { SagaDirectory } from 'tradewind/internal/declaration/runtime/saga-directory.ts';
+  import type { SharedProcess } from 'tradewind/internal/declaration/runtime/shared-process.ts';
+  import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
+  import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
+  import type { Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
+  import type { WatchCall } from 'tradewind/internal/declaration/workers/limits.ts';
+  /**
+   * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
+   * and a service gets no port that none of its parts asks for.
+   */
+  export interface Needs {
+    /**
+     * Whether the part needs the service's event store and relay. A service whose contract has events always has them.
+     */
+    store?: boolean;
+    /** Replaces the event store's standard migration. It must call that migration itself. */
+    storeMigration?: (url: string) => Promise<void>;
+    /** The part owns the streams named `NAME-ID` in the event store. No other part may have a name that overlaps them. */
+    streams?: string;
+    /** Commands that the part consumes. The runtime declares their queues, unless they have an exchange of their own. */
+    handles?: readonly CommandType[];
+    /**
+     * Durable queues for commands that have an exchange of their own. Each queue is bound to its command's exchange by
+     * `patterns`, and its name starts with `SERVICE.`. The runtime declares the queues, and reports metrics for them.
+     */
+    queues?: readonly {
+      name: string;
+      command: CommandType;
+      patterns: readonly string[];
+    }[];
+    sends?: readonly CommandType[];
+    /** Events of the runtime that the part publishes on the service's topic, besides those of the contract. */
+    publishes?: readonly EventType[];
+    /** Events that the part reads from the log. */
+    reads?: readonly EventType[];
+    /** Events that the part must get in answer to its commands. */
+    awaits?: readonly {
+      command: CommandType;
+      answer: EventType;
+    }[];
+    /**
+     * The part's consumer groups, each named `SERVICE` or `SERVICE.SUFFIX`. With `parks`, the service gets a parking lot.
+     * With `topics`, a position that another release has left in any other topic does not count as lag.
+     */
+    groups?: readonly {
+      name: string;
+      parks?: boolean;
+      topics?: readonly string[];
+    }[];
+    /** Set if the part uses no personal field of the events that it reads, so that its service needs no keys for them. */
+    leavesSealed?: boolean;
+    /** The type of a saga's input. Events in the part's streams embed the input, with its personal fields encrypted. */
+    input?: EventType;
+    /** The personal fields of the rows that the part keeps. */
+    personalRows?: readonly PersonalField[];
+    /** Services that the part calls over HTTP. With `optional`, a process also starts without their addresses. */
+    calls?: readonly {
+      service: string;
+      optional?: boolean;
+    }[];
+    /** Questions that the part asks. Their services must be among its `calls`. */
+    asks?: readonly QuestionType[];
+    /** Questions of the service's contract that the part answers. */
+    answers?: readonly QuestionType[];
+  }
+  /** The needs, which hand-written parts take as options. */
+  export const NEEDS: KnownOptions<Needs>;
+  /**
+   * A piece of a service: an aggregate, a saga, a view, some routes, or anything written by hand on the ports.
+   * `Value` is what other parts get from `context.use`. `Emits` names the events of the contract that it can publish.
+   */
+  export interface Part<Value = unknown, Emits extends string = string> {
+    /** The kind of part, such as `saga`, for tools. A hand-written part has `custom`. */
+    readonly kind: string;
+    /** The part's name, unique among the service's parts of the same kind. */
+    readonly name?: string;
+    /** The name in the part's streams, rows or database, if that is not `name`. The option `formerly` sets it. */
+    readonly storedAs?: string;
+    /** For an aggregate or a worker: how receipts and records name the part. */
+    readonly handling?: Handling;
+    /** For a worker: whether it declares `retries` or `limits`, for which a simulation allows longer waits. */
+    readonly isPaced?: boolean;
+    /**
+     * Other parts that this part gets from `context.use`. They belong to the service without being listed, and start
+     * first.
+     */
+    readonly uses?: readonly Part[];
+    /** For a declared route: what it serves, so that a program in the same process can find the route of a part. */
+    readonly serves?: Served;
+    /**
+     * Returns the resources that the part needs.
+     * @param contract of the service that the part belongs to.
+     * @throws CodedError `declaration-invalid`
+     */
+    needs?(contract: Contract): Needs;
+    /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
+    warnings?(): string[];
+    /** Set for a saga or an aggregate that retention deletes. `idField` has its id, and a saga's `writers` make its own events. */
+    readonly expires?: {
+      idField: string;
+      writers?: readonly unknown[];
+    } | undefined;
+    /** For a view or a projection: its events, and what becomes of its rows when those expire. */
+    readonly folds?: Folds | undefined;
+    /** Names the code of the part that a simulation cannot run, such as `the projection desk`, for its summary. */
+    readonly unplayed?: string | undefined;
+    /** Describes a saga, view, schedule or reaction for the console's diagrams. */
+    outline?(contract: Contract): PartOutline;
+    /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
+    create(context: PartContext): CreatedPart<Value>;
+    /** A phantom field that is never set. It only carries the type `Emits`. */
+    readonly emits?: Emits;
+  }
+  export interface CreatedPart<Value = unknown> {
+    value?: Value;
+    routes?: Route[];
+    /** The problems that the part's routes can answer with, by code. */
+    problems?: ProblemKinds;
+    /** Starts the part's subscriptions and workers. The service stops them in reverse order. */
+    start?(): Promise<Stoppable[]> | Stoppable[];
+    /** See `Service.finishCalls`. */
+    finishCalls?(withinMs: number): Promise<void>;
+    /** Returns the reasons why the service is not ready; empty if it is. The event store is always checked. */
+    unreadyReasons?(): Promise<string[]>;
+    /** The messages that the relay derives from a stored event, and publishes with it. */
+    derivedEvents?: PartsOf;
+    /** For a consumer that stores its log offsets with its own data: lets `tradewind recover` read and reset them. */
+    positions?: StoredPositions;
+    /** Tells what has changed in the part's data, for routes that are served as event streams. */
+    changes?: ChangeSource;
+    /** What the part does when databases are brought up to date from the log. */
+    recovery?: PartRecovery;
+    /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
+    aroundAppend?(append: EventStore['append']): EventStore['append'];
+    /** Says that `aroundAppend` calls `append` once, with all the effects that it got, so that the service can still share commits. */
+    allowsSharedCommits?: boolean;
+  }
+  /** The log offsets that a consumer stores in its own database, instead of relying on its consumer group's offsets. */
+  export interface StoredPositions {
+    group: string;
+    /** Returns the next offset to read in each partition that has one. */
+    list(): Promise<{
+      topic: string;
+      partition: number;
+      next: number;
+    }[]>;
+    /** Returns since when the consumer has kept offsets, in epoch milliseconds. */
+    builtAt?(): Promise<number | undefined>;
+    /**
+     * Deletes the offsets and all data that was built from the log up to them, so that the next start reads the log from
+     * its beginning. No process of the service runs meanwhile.
+     */
+    forget(): Promise<void>;
+  }
+  /**
+   * The ports and helpers that a part is created with. Reading a port that no part of the service declared in `needs`
+   * throws.
+   */
+  export interface PartContext {
+    readonly contract: Contract;
+    /** Clock, randomness, logger, metrics and tracer. */
+    readonly runtime: ServiceRuntime;
+    readonly store: EventStore;
+    /** The event log. Its subscriptions are instrumented with metrics. */
+    readonly log: Log;
+    /** Opens the Kafka cluster that the variables of a source name. A simulation has none. */
+    readonly openKafka?: ((source: string) => Promise<Log>) | undefined;
+    /** Tells the service's database from its copies. */
+    readonly continuity?: Pick<Continuity, 'identify'> | undefined;
+    readonly tasks: Tasks;
+    readonly lot: ParkingLot;
+    /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
+    readonly http: HttpClient | undefined;
+    /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
+    readonly personal?: Personal | undefined;
+    /** The set of defaults that applies to the service. */
+    readonly defaults?: Defaults | undefined;
+    /** The tenants that the service declares, if any. */
+    readonly tenants?: Tenants | undefined;
+    /** The retention that the service declares, if any. Only then has it `expiries`. */
+    readonly retention?: Duration | undefined;
+    readonly expiries?: Expiries | undefined;
+    /** Set by a simulation, which checks the limits of workers. */
+    readonly watchCall?: WatchCall | undefined;
+    /** Tells whether a tenant is deleted, for a part that reads tenants from its input. The first tenant is undefined. */
+    readonly isTenantDeleted?: ((tenant: string | undefined) => Promise<boolean>) | undefined;
+    /** Carries hints within this process and, on one database, to the processes that wait for them. */
+    readonly wakeup?: Wakeup | undefined;
+    /** Lets sagas, aggregates and workers share commits: those of this service, or on one database those of all. */
+    readonly sharedCommits?: SharedCommits | undefined;
+    /** Tells the services what has become of a saga's commands, if all services run in this process. */
+    readonly sagaDirectory?: SagaDirectory | undefined;
+    /** Finds the outbox of this service, or of another one that runs in this process. */
+    readonly outboxOf?: ((service: string) => Pick<Outbox, 'backlog'> | undefined) | undefined;
+    /** What the service shares with the others of its process. */
+    readonly sharedProcess?: SharedProcess | undefined;
+    /** All parts of the service, for a part that serves others. */
+    readonly parts: readonly Part[];
+    /** Returns the value of another part, such as a port's adapter or the values of settings. */
+    use<Value>(part: Part<Value>): Value;
+  }
+  /** A part that declares environment variables of a service, each with a schema. */
+  export interface Settings<Shape extends z.ZodRawShape = z.ZodRawShape> extends Part<z.output<z.ZodObject<Shape>>, never> {
+    readonly kind: 'settings';
+    readonly shape: Shape;
+  }
+  /** A part that connects to an external system, with a real adapter and a simulated one. */
+  export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'uses'>, PortDefinition<Adapter> {
+    readonly kind: 'port';
+    readonly name: string;
+    /** Returns what to call in the place of `migrate`, for a port whose tables depend on the service's tenants. */
+    migrationFor?(tenants: Tenants | undefined, waiting?: Pick<ServiceRuntime, 'logger'> & Pick<OpenContext, 'signal'>): (url: string) => Promise<void>;
+    /** Set for a service's own tables without the option `strict`. */
+    readonly isLenient?: boolean;
+    simulate(context: SimulateContext & {
+      deliver?: DeliverWebhook | undefined;
+    }): Adapter;
+  }
+  export interface PortDefinition<Adapter> extends Renamable {
+    /** The settings and other ports that this port's adapters get from `use`. */
+    readonly uses?: readonly (Settings | Port)[];
+    /** The adapter's database: `service` shares that of the service, and `own` gets one that is named after the port. */
+    readonly database?: 'service' | 'own';
+    /** Migrates the port's database before a release starts. `open` must migrate it too. */
+    migrate?(url: string): Promise<void>;
+    /** Opens the real adapter. If the adapter has a `close` method, that is called at shutdown. */
+    open(context: OpenContext): Adapter | Promise<Adapter>;
+    /** Makes an adapter that does no I/O, for tests and for the simulation. */
+    simulate(context: SimulateContext & {
+      deliver: DeliverWebhook;
+    }): Adapter;
+    /**
+     * The errors that the real adapter throws when a call was `refused` and had no effect, and when its response was
+     * `lost`. The simulation throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
+     */
+    readonly errors?: {
+      refused(): Error;
+      lost(): Error;
+    };
+  }
+  export interface OpenContext {
+    runtime: ServiceRuntime;
+    /** The URL of the port's database; empty if it has none. */
+    url: string;
+    /** The tenants that the service declares, if any. */
+    tenants?: Tenants | undefined;
+    /** Is aborted if the process is to stop while it starts. */
+    signal?: AbortSignal | undefined;
+    /** Reports the connections to the port's database in the metrics. */
+    watch: WatchConnections;
+    use<Value>(part: Part<Value>): Value;
+  }
+  /**
+   * Sends a webhook from a simulated port, in the background, as its provider would: again if it is refused, and sometimes twice.
+   * @param headers a function gets the time of each attempt in epoch milliseconds, for a signature that expires.
+   */
+  export type DeliverWebhook = (path: string, body: string | Uint8Array, headers?: Record<string, string> | ((now: number) => Record<string, string>), options?: {
+    after?: Duration;
+  }) => void;
+  export interface SimulateContext {
+    runtime: ServiceRuntime;
+    /** Returns state that survives a simulated crash. `create` is called once for all processes of the service. */
+    durable<State>(create: () => State): State;
+    use<Value>(part: Part<Value>): Value;
+  }
+}
+
+declare module 'tradewind/internal/declaration/parts/aggregate.ts' {
+  import { type CommandType, type Contract, type DataOf, type EventIn } from 'tradewind/internal/messages/contract.ts';
+  import type { RunningAggregate } from 'tradewind/internal/declaration/commands/execution.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
+  import type { TextField } from 'tradewind/internal/declaration/commands/stream-id.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
+  import type { Readable } from 'tradewind/internal/declaration/routes/route.ts';
+  import type { AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
+  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
+  import { type Unique } from 'tradewind/internal/declaration/unique/rule.ts';
+  type Decisions<C extends Contract, State> = {
+    [Name in keyof C['commands']]?: (command: DataOf<C['commands'][Name]>, state: State, world: {
+      now: number;
+    }) => Decided<EventIn<C>>;
+  };
+  /** The text fields that at least one command of a contract has. */
+  type IdField<C extends Contract> = {
+    [Name in keyof C['commands']]: TextField<DataOf<C['commands'][Name]>>;
+  }[keyof C['commands']];
+  /** Gives each entry of `decide` that cannot work a type that no function has, whose field says why. */
+  type Decidable<C extends Contract, D, Id extends string> = {
+    [Name in keyof D]: Name extends keyof C['commands'] ? Id extends TextField<DataOf<C['commands'][Name]>> ? unknown : {
+      'this command lacks the id of the aggregate': Id;
+    } : {
+      'the contract has no such command': Name;
+    };
+  };
+  /**
+   * The type of an `evolve` function. The conditional type is resolved before the function's body is checked, which keeps
+   * a literal such as 'open' from widening to string.
+   */
+  type Evolution<State, Data> = [State] extends [unknown] ? (state: State, event: Data) => State : never;
+  type Evolutions<C extends Contract, State> = {
+    [Name in keyof C['events']]?: Evolution<State, DataOf<C['events'][Name]>>;
+  };
+  type Emitted<D> = {
+    [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never;
+  }[keyof D];
+  export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> extends Renamable {
+    /** The field in each command that holds the aggregate's id. */
+    id: Id;
+    initial: State;
+    /**
+     * A function for each command that returns the resulting events, or throws a `Refusal` if the state does not allow
+     * it.
+     */
+    decide: D & NoInfer<Decidable<C, D, Id>>;
+    /** A function for each event that changes the state. It returns the new state. */
+    evolve: Evolutions<C, NoInfer<State>>;
+    /**
+     * Turns on snapshots, which store the state every 200 events. Change this name whenever `evolve` or the shape
+     * of the state changes.
+     */
+    snapshots?: string;
+    /**
+     * Values that only one aggregate of a tenant may have, each computed from the state. A command that would give one to a
+     * second aggregate is refused with `value-taken`. `undefined`, `null`, `false` and `''` are no values.
+     * An entry is a function, or `{ value, version, acrossTenants }`.
+     */
+    unique?: Unique<NoInfer<State>>;
+    /** Whether the aggregate's life is over. With `retention`, it is deleted once it has been closed and unchanged for that long. */
+    closed?(state: NoInfer<State>, world: {
+      now: number;
+    }): boolean;
+    /**
+     * Says that a hand-written handler had the aggregate's commands and streams before, and has committed its `inbox`. The aggregate
+     * then repeats none of its commands, and undoes its steps.
+     */
+    replaces?: 'handler';
+    /**
+     * Keeps personal values sealed in the state, so that no command waits for a key. `evolve` must keep each under the name of its
+     * field, and `decide` cannot read it. Routes get the state in clear.
+     */
+    leavesSealed?: boolean;
+    /** The field of a command whose value is the correlation id of its events, in the place of the sender's. */
+    correlatedBy?: IdField<C>;
+  }
+  export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<RunningAggregate<State>, Emits>, Readable<State> {
+    readonly kind: 'aggregate';
+    readonly name: string;
+    readonly contract: C;
+    readonly rules: AggregateRules;
+    readonly commands: readonly CommandType[];
+    /** A phantom field that is never set. It only carries the type of the state and the names of the commands. */
+    readonly types?: {
+      state: State;
+      decides: Decides;
+    };
+  }
+  /**
+   * Declares an event-sourced aggregate, as pure functions. Each instance has the stream `NAME-ID`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>, Id extends IdField<C> = IdField<C>>(contract: C, name: string, definition: AggregateDefinition<C, State, D, Id>): Aggregate<Emitted<D>, C, State, keyof D & string>;
+  export function isAggregate(part: {
+    kind: string;
+  }): part is Aggregate;
+  export {};
+}
+
 declare module 'tradewind/internal/declaration/parts/counter.ts' {
-  import { type DataOf, type EventType } from 'tradewind/messages/contract.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
+  import { type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
   export interface CounterDefinition {
     name: string;
     event: EventType;
@@ -3877,6 +2710,154 @@ declare module 'tradewind/internal/declaration/parts/counter.ts' {
     help?: string;
     by?: keyof DataOf<Event> & string;
   }): Part<undefined, never>;
+}
+
+declare module 'tradewind/internal/declaration/parts/custom.ts' {
+  import { type CreatedPart, type Needs, type Part, type PartContext } from 'tradewind/internal/declaration/part.ts';
+  interface CustomPart<Value> extends Needs {
+    uses?: readonly Part[];
+    create(context: PartContext): CreatedPart<Value>;
+  }
+  /** Declares a part that is written by hand on the ports: routes, a consumer, a worker in the background. */
+  export function part<Value = undefined>({ uses, create, ...needs }: CustomPart<Value>): Part<Value>;
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/parts/handler.ts' {
+  import type { CommandType } from 'tradewind/internal/messages/contract.ts';
+  import type { Envelope, Lineage } from 'tradewind/internal/messages/envelope.ts';
+  import type { Consumer, Delivery } from 'tradewind/tasks/port.ts';
+  import type { ConvertedAttribute } from 'tradewind/internal/declaration/commands/engine-events.ts';
+  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
+  import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
+  export const commandSettings: import("tradewind/internal/declaration/part.ts").Settings<{
+    PREFETCH: import("zod").ZodDefault<import("zod").ZodCoercedNumber<unknown>>;
+  }>;
+  /** The metadata of a command that its handler gets besides the data. */
+  export interface CommandContext {
+    /** The correlation and causation ids for the events that the command produces. */
+    lineage: Lineage;
+    /**
+     * The inbox entry for the command. Commit it, with the events if there are any, so that the command takes effect
+     * once.
+     */
+    inbox: {
+      consumer: string;
+      messageId: string;
+    };
+    /** The command may have been handled before, at least in part. */
+    redelivered: boolean;
+    /** A process died or was cut off while it had this message. A redrive forgets that. */
+    wasUnsettled?: boolean;
+  }
+  export type Handle<Command extends CommandType> = (command: ReturnType<Command>, context: CommandContext, envelope: Envelope) => Promise<unknown>;
+  /**
+   * Declares a hand-written command handler. Unlike an aggregate or a worker, it must itself handle duplicate commands,
+   * and commands that arrive after their compensation.
+   */
+  export function handler<Command extends CommandType>(commands: readonly Command[], { uses, create, ...others }: {
+    uses?: readonly Part[];
+    create(context: PartContext): Handle<Command>;
+  }): Part<undefined>;
+  /** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
+  export function consumeCommands<Command extends CommandType>(context: PartContext, commands: readonly Command[], handle: Handle<Command>, withdrawals?: {
+    record?(withdrawal: Withdrawal): Promise<void>;
+    covers?(delivery: Delivery): Promise<boolean>;
+  }): Promise<Consumer[]>;
+  /** Creates the function that validates a delivered command, and converts its values unless the sender has. */
+  export function commandDecoder<Command extends CommandType>(commands: readonly Command[]): (envelope: Envelope & ConvertedAttribute) => ReturnType<Command>;
+  /** Returns the lineage of the events that a command produces. */
+  export function lineageOf({ id, correlationid, traceparent, tenant }: Envelope): Lineage;
+}
+
+declare module 'tradewind/internal/declaration/parts/port.ts' {
+  import type { Port, PortDefinition } from 'tradewind/internal/declaration/part.ts';
+  /**
+   * Declares a port to an external system, such as a payment provider or tables of your own. `context.use(it)` gives its
+   * adapter.
+   */
+  export function port<Adapter>(name: string, definition: PortDefinition<Adapter>): Port<Adapter>;
+  export function isPort(part: {
+    kind: string;
+  }): part is Port;
+}
+
+declare module 'tradewind/internal/declaration/parts/settings.ts' {
+  import type { z } from 'zod';
+  import type { Settings } from 'tradewind/internal/declaration/part.ts';
+  /** Declares environment variables of a service. `context.use(it)` gives their values. */
+  export function settings<Shape extends z.ZodRawShape>(shape: Shape): Settings<Shape>;
+  export function isSettings(part: {
+    kind: string;
+  }): part is Settings;
+}
+
+declare module 'tradewind/internal/declaration/parts/worker.ts' {
+  import type { CommandType, DataOf, Named } from 'tradewind/internal/messages/contract.ts';
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
+  import type { RetryPolicy } from 'tradewind/tasks/port.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
+  import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
+  import { type Limits } from 'tradewind/internal/declaration/workers/limits.ts';
+  import { type Retries } from 'tradewind/internal/declaration/workers/retries.ts';
+  import type { Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
+  export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
+    /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
+    key: string;
+    /** The tenant that the command belongs to, in a system that has tenants. */
+    tenant: string | undefined;
+    /** For a compensation, the `key` of the command that it undoes. */
+    undoes: string | undefined;
+    /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
+    signal: AbortSignal;
+    /** The command's correlation id and trace context, to pass on to the external system. */
+    lineage?: Pick<Lineage, 'correlationid' | 'traceparent'>;
+  }
+  export type Worked = Decided<Named> | void;
+  export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
+    /** Ports and settings that `run` gets from `use`. */
+    uses?: readonly Part[];
+    /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
+    deadline?: Duration;
+    /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
+    limits?: Limits<DataOf<Command>>;
+    /** How often a call that throws is tried, and the waits between. */
+    retries?: Retries;
+    /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
+    transaction?: Transactional<Db, StandIn>;
+    /**
+     * Says what had the command before, and that the worker's outside system knows its keys. After a handler, a compensation can get a
+     * key in `undoes` that was never used.
+     */
+    replaces?: 'handler' | 'program';
+    /** With `transaction`: what a simulation calls in the place of `run`. Its `db` is the stand-in of the tenant's tables. */
+    simulate?(command: DataOf<Command>, context: Pick<WorkContext, 'key' | 'tenant' | 'undoes'> & {
+      db: NoInfer<StandIn>;
+    }): Worked;
+    /**
+     * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it, or `RetryAfter` to
+     * have it tried later. Any other error is retried.
+     */
+    run(command: DataOf<Command>, context: WorkContext & {
+      db: NoInfer<Db>;
+    }): Result;
+  }
+  /** A worker with its checked options. */
+  export interface DeclaredWorker<Command extends CommandType, Db, StandIn> {
+    name: string;
+    storedAs: string;
+    command: Command;
+    definition: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>;
+    deadlineMs: number | undefined;
+    keyIn: ((data: DataOf<Command>) => string) | undefined;
+    retry: RetryPolicy | undefined;
+  }
+  /**
+   * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
+   * `COMMAND:SAGA-ID`.
+   */
+  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>, Db = undefined, StandIn = never>(command: Command, definition: WorkerDefinition<Command, Result, Db, StandIn>): Part<undefined, NamesIn<Awaited<Result>>>;
 }
 
 declare module 'tradewind/internal/declaration/programs/program.ts' {
@@ -3925,8 +2906,8 @@ declare module 'tradewind/internal/declaration/programs/program.ts' {
 }
 
 declare module 'tradewind/internal/declaration/programs/remote.ts' {
-  import { type Contract } from 'tradewind/messages/contract.ts';
-  import { type DeclaredService, type Remote, type ServiceOptions } from 'tradewind/declaration/service.ts';
+  import { type Contract } from 'tradewind/internal/messages/contract.ts';
+  import { type DeclaredService, type Remote, type ServiceOptions } from 'tradewind/internal/declaration/service.ts';
   import { type ProgramOptions } from 'tradewind/internal/declaration/programs/program.ts';
   type RemoteOptions = ProgramOptions & Remote['calls'] & Pick<ServiceOptions, 'tenants' | 'retention' | 'abandoned'> & {
     /** Lets the program publish events of its own: their field with the id of the thing that they are about. */
@@ -3944,7 +2925,7 @@ declare module 'tradewind/internal/declaration/programs/remote.ts' {
 }
 
 declare module 'tradewind/internal/declaration/programs/upstream.ts' {
-  import { type Duration } from 'tradewind/messages/duration.ts';
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
   import type { z } from 'zod';
   import { type Program, type ProgramOptions } from 'tradewind/internal/declaration/programs/program.ts';
   interface UpstreamOptions extends ProgramOptions {
@@ -3988,11 +2969,49 @@ declare module 'tradewind/internal/declaration/programs/upstream.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/declaration/public-route.ts' {
+  import { type Route } from 'tradewind/internal/chassis/http/route.ts';
+  import type { Service } from 'tradewind/internal/chassis/service.ts';
+  /** A public operation and the service that handles it. */
+  export interface PublicRoute {
+    method: Route['method'];
+    /** The path in OpenAPI syntax, such as `/rooms/{roomId}`. */
+    path: string;
+    service: string;
+    /** Whether the route can be called without a token. A token that is sent must still be valid. */
+    tokenOptional?: boolean;
+    /** Whether the service answers a repeated `Idempotency-Key` as it did the first time. */
+    idempotent?: boolean;
+    /** Whether it does so for a request that has such a key, and takes requests without one too. */
+    keyOptional?: boolean;
+    /** Whether the route's errors have the shape that the system declares. */
+    ownShape?: boolean;
+    /** When there are too many requests, those of a lower priority are refused first. Default 0. */
+    priority?: number;
+    /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
+    headers?: string[];
+    /** The largest body that the route takes, in bytes. Default 100 KB. */
+    bodyLimit?: number;
+    /** The name of the webhook that the route belongs to. */
+    webhook?: string;
+    /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
+    live?: string;
+  }
+  /** @throws CodedError `declaration-invalid` for a header that the gateway must not forward */
+  export function toPublicRoute({ service, route }: {
+    service: string;
+    route: Route;
+  }): PublicRoute;
+  /** The path at which a service lists its public routes, for a gateway whose manifest does not have the service. */
+  export const ANNOUNCEMENT_PATH = "/.well-known/tradewind/routes";
+  export function announceRoutes({ name: service, routes }: Pick<Service, 'name' | 'routes'>): Route;
+}
+
 declare module 'tradewind/internal/declaration/questions/answer.ts' {
-  import { type Contract } from 'tradewind/messages/contract.ts';
+  import { type Contract } from 'tradewind/internal/messages/contract.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
-  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  import { type Aggregate } from 'tradewind/declaration/parts/aggregate.ts';
+  import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
+  import { type Aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
   interface AnswerDefinition<Question, Answer> {
     /** The views, ports and settings that `run` gets from `use`. */
     uses?: readonly Part[];
@@ -4010,9 +3029,9 @@ declare module 'tradewind/internal/declaration/questions/answer.ts' {
 }
 
 declare module 'tradewind/internal/declaration/questions/ask.ts' {
-  import { type Duration } from 'tradewind/messages/duration.ts';
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
   /**
    * Declares that a service asks a question of another. A part that `uses` the result gets the function that asks. That
    * function throws the `Refusal` of the answering code, or CodedError `answer-unavailable` (canRetry) · `answer-failed` ·
@@ -4026,10 +3045,10 @@ declare module 'tradewind/internal/declaration/questions/ask.ts' {
 }
 
 declare module 'tradewind/internal/declaration/reactions/on.ts' {
-  import { type CommandType, type DataOf, type EventType, type Named } from 'tradewind/messages/contract.ts';
-  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
-  import { worker, type WorkContext } from 'tradewind/declaration/parts/worker.ts';
+  import { type CommandType, type DataOf, type EventType, type Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
+  import { worker, type WorkContext } from 'tradewind/internal/declaration/parts/worker.ts';
   interface ReactionOptions {
     /**
      * Names the reaction's consumer group and commands. With another name it is a new reaction. Default: the name of the
@@ -4061,9 +3080,90 @@ declare module 'tradewind/internal/declaration/reactions/on.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/declaration/recovery.ts' {
+  import type { LevelAmounts, RecoveredBatch } from 'tradewind/event-store/port.ts';
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  /** The hooks by which a part takes part in a recovery from the log. The part is created for it, but not started. */
+  export interface PartRecovery {
+    /**
+     * Returns what an event's original commit wrote besides events, such as inbox rows and timers. It is called for every
+     * event that the recovery copies from the log into the store, also those of other parts, and perhaps more than once,
+     * so it must do no I/O.
+     */
+    implied?(event: Envelope, cause: EventCause): Implied;
+    /**
+     * Called with a saga's command that has no answer: the service may have handled it in a commit that was lost.
+     * @returns whether the command may have had an external effect that the part did not know of.
+     */
+    doubt?(command: DoubtfulCommand): Promise<boolean>;
+    /**
+     * Compares the part's data that is not in the log, such as its own tables, with the events. It runs once the
+     * stores are up to date. Unless the recovery compares everything, it is left out for a service that is known not to
+     * have been restored, and may run beside the service's processes.
+     */
+    review?(review: Review): Promise<void>;
+  }
+  export interface EventCause {
+    /** The id of the message that caused the event; absent if the event has the idempotency key of an HTTP request. */
+    commandId?: string;
+    /** The wire type of that message without the version, if it is the command of a saga's step. */
+    commandType?: string;
+    /** For a compensation, the command that it undoes: its id, and its wire type without the version. */
+    undoes?: {
+      id: string;
+      type: string;
+    };
+  }
+  /** The writes that commit with a recovered event. Tasks are sent again, so their receivers must deduplicate them. */
+  export interface Implied extends Partial<Pick<RecoveredBatch, 'inbox' | 'timers' | 'tasks'>> {
+    levels?: ImpliedLevel[];
+    /** Names those who wrote rows in that commit which cannot be brought back. The recovery reports them as losses. */
+    lostWrites?: string[];
+  }
+  /** One change of a level: the amounts to add or take, and its new data. It raises the level's revision by one. */
+  export interface ImpliedLevel extends Partial<LevelAmounts> {
+    name: string;
+    /** Computes the level's new data from its previous data, which is undefined if this change creates the level. */
+    data?(before: unknown): unknown;
+  }
+  export interface DoubtfulCommand {
+    id: string;
+    /** The command's wire type without the version. */
+    type: string;
+    /** The command, unless its data was lost with its saga. */
+    message?: WireMessage | undefined;
+  }
+  export interface Review {
+    /** Whether the part must only report, and write nothing. */
+    readonly dryRun: boolean;
+    /** A time in epoch milliseconds. Running services may still be handling events with a later timestamp. */
+    readonly settledBefore: number;
+    /**
+     * From when on data may be lost, in epoch milliseconds: the time of the service's backup, or a day ago if that is not
+     * known. It is absent if the recovery compares everything.
+     */
+    readonly since?: number | undefined;
+    /**
+     * Yields the stored events of a service, oldest first, in pages. It throws once the recovery is interrupted.
+     * @param since skips most events before this time, without reading them.
+     */
+    events(service: string, since?: number): AsyncIterable<Envelope[]>;
+    /** Whether `use` gives the real adapter of one of the service's ports. Otherwise it gives a simulated one. */
+    isOpen(port: object): boolean;
+    /**
+     * Reports how many lost items the part has recreated, or would recreate in a dry run.
+     * @param what a plural noun, such as `notifications`.
+     */
+    rebuilt(what: string, count: number): void;
+    /** Reports something that a person must settle. `detail` is a sentence without personal data. */
+    disagrees(subject: string, detail: string): void;
+  }
+}
+
 declare module 'tradewind/internal/declaration/retention/expires-with.ts' {
-  import type { EventType } from 'tradewind/messages/contract.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   /** The sagas or aggregates whose ids are the keys of a view or an invariant, each as `SERVICE.NAME`. */
   export type ExpiresWith = `${string}.${string}` | readonly `${string}.${string}`[];
   /** A kind of saga or aggregate, by the name in its streams. */
@@ -4098,7 +3198,7 @@ declare module 'tradewind/internal/declaration/retention/expires-with.ts' {
 
 declare module 'tradewind/internal/declaration/retention/history.ts' {
   import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { FindTombstones, Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
   /**
    * Under this partition, the log of a service with retention has the stored events that a topic has dropped. Their offsets are
@@ -4158,7 +3258,7 @@ declare module 'tradewind/internal/declaration/routes/endpoint.ts' {
 
 declare module 'tradewind/internal/declaration/routes/error-shape.ts' {
   import type { JsonSchema } from 'tradewind/internal/chassis/http/openapi/document.ts';
-  import type { ProblemDetails } from 'tradewind/chassis/http/problem.ts';
+  import type { ProblemDetails } from 'tradewind/internal/chassis/http/problem.ts';
   /**
    * The body of a system's errors, as JSON with placeholders such as `{detail}`. It is data, since the gateway loads no code of
    * the system.
@@ -4175,9 +3275,9 @@ declare module 'tradewind/internal/declaration/routes/error-shape.ts' {
 }
 
 declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
-  import type { Contract, EventIn } from 'tradewind/messages/contract.ts';
+  import type { Contract, EventIn } from 'tradewind/internal/messages/contract.ts';
   import type { z } from 'zod';
-  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
   import type { RouteOptions, RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
   export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** What a route can name in `uses`: any part, or a query. */
@@ -4374,7 +3474,7 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
 
 declare module 'tradewind/internal/declaration/routes/own-route.ts' {
   import { z } from 'zod';
-  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
   import type { OwnOffering } from 'tradewind/internal/declaration/routes/endpoint.ts';
   import type { Answers, Method, OwnRequest, OwnRoute, OwnRouteDefinition, ParamsIn, Reply, Usable, WriteTo } from 'tradewind/internal/declaration/routes/own-route-types.ts';
   type Empty = z.ZodObject<Record<never, never>>;
@@ -4420,6 +3520,67 @@ declare module 'tradewind/internal/declaration/routes/pending-read.ts' {
   export const READ_PENDING = "x-read-pending";
   /** The header of that 202 which says how much longer the read may wait, in milliseconds. */
   export const READ_PATIENCE = "x-read-patience";
+}
+
+declare module 'tradewind/internal/declaration/routes/post.ts' {
+  import type { CommandType } from 'tradewind/internal/messages/contract.ts';
+  import type { Chosen, Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
+  import { type Emitting, type RouteTo, type Writable } from 'tradewind/internal/declaration/routes/route.ts';
+  import type { FieldOptions, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
+  /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
+  export function post<Emits extends string = never, Thing = unknown, State = unknown, Path extends string = string, Target = unknown, Owner extends string = never, Takes extends string = string, Fixed extends string = never, Shows extends string = string>(path: Path, target: Target & ((CommandType & ((data: never) => {
+    data: Thing;
+  })) | (Writable<Thing> & Emitting<Emits>)), options?: RuledOptions<NoInfer<Thing>, State> & {
+    owner?: Owner;
+  } & FieldOptions<Takes, Record<Fixed, unknown>, Shows>): RouteTo<Emits> & Offering<'POST', Path, Target, Owner, Chosen<Takes, Fixed, Shows>>;
+}
+
+declare module 'tradewind/internal/declaration/routes/route.ts' {
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
+  import type { Chosen, Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
+  import type { FieldOptions, RouteOptions, RouteSpec, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
+  export type { RouteOptions, RouteSpec };
+  /** A part that can serve a `GET` route: a view, an aggregate or a saga. */
+  export interface Readable<Thing = unknown> {
+    /** A phantom field that is never set. It only carries the type of what a route's rule sees. */
+    readonly thing?: Thing;
+    get(route: RouteSpec): Part<unknown, never>;
+  }
+  /** A part that can serve a `POST` route, such as a saga. */
+  export interface Writable<Thing = unknown> extends Pick<Readable<Thing>, 'thing'> {
+    post(route: RouteSpec): Part<unknown, never>;
+  }
+  export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>;
+  /** A route brings its target into the service, so the events that the target is known to emit count as published. */
+  export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
+  /** Declares a `GET` of a view, an aggregate or a saga. */
+  export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown, Shows extends string = string, Owner extends string = string>(path: Path, target: Target & Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined> & {
+    owner?: Owner;
+  } & Pick<FieldOptions<never, never, Shows>, 'shows'>): RouteTo<Emits> & Offering<'GET', Path, Target, Target extends {
+    kind: 'query';
+  } ? (string extends Owner ? never : Owner) : never, Chosen<string, never, Shows>>;
+  /**
+   * Checks the options of a `get` or a `post`, and lets its target make the part.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function declareRoute(verb: 'get' | 'post', path: string, options: RouteOptions & FieldOptions, toPart: (route: RouteSpec) => Part): Part;
+  /** Makes the id of a user's operation, such as `getRoomsByRoomId`. The runtime's own routes keep their released ids, which have a slash. */
+  export function operationIdOf(method: string, path: string): string;
+  /** Refuses options that a kind of route could not keep. */
+  export function refuseFieldOptions(route: RouteSpec, options: (keyof FieldOptions)[], reason: string): void;
+  /**
+   * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
+   * @param reach what a customer reaches, such as `every row of the view status`.
+   */
+  export function warnOfSharedData({ path, roles, owner, shared, allow }: RouteSpec, reach: string, method?: string): string[];
+  /** Describes a route that reaches the data of one tenant only, in a system that has tenants. */
+  export function toTenantedSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
+  export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
+  /**
+   * Refuses an `owner` that names no field of what the route shows.
+   * @param what has these fields, such as `the view status`.
+   */
+  export function checkOwner({ path, owner }: RouteSpec, fields: readonly string[], what: string): void;
 }
 
 declare module 'tradewind/internal/declaration/routes/served.ts' {
@@ -4525,8 +3686,8 @@ declare module 'tradewind/internal/declaration/runtime/call-gate.ts' {
 }
 
 declare module 'tradewind/internal/declaration/runtime/left-out.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
   /**
    * Remembers the events that the user's code has left out, as inbox rows. A recovery makes a consumer read events again,
    * and the code of a later release must not decide on them anew.
@@ -4571,7 +3732,7 @@ declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
 }
 
 declare module 'tradewind/internal/declaration/runtime/saga-directory.ts' {
-  import type { Outbox } from 'tradewind/event-store/outbox.ts';
+  import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
   /** What a saga knows of a command that it has sent. */
   export interface SentCommand {
     saga: {
@@ -4599,16 +3760,16 @@ declare module 'tradewind/internal/declaration/runtime/saga-directory.ts' {
 
 declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   import type { HttpClient } from 'tradewind/chassis/http/client.ts';
-  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
-  import type { Continuity } from 'tradewind/event-store/continuity/port.ts';
-  import type { Outbox } from 'tradewind/event-store/outbox.ts';
+  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
+  import type { Continuity } from 'tradewind/internal/event-store/continuity/port.ts';
+  import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
-  import type { ParkingLot } from 'tradewind/log/parking/port.ts';
+  import type { ParkingLot } from 'tradewind/internal/log/parking/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
-  import type { KeyStore } from 'tradewind/privacy/keys/port.ts';
+  import type { KeyStore } from 'tradewind/internal/privacy/keys/port.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
-  import type { PartContext, Port } from 'tradewind/declaration/part.ts';
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { PartContext, Port } from 'tradewind/internal/declaration/part.ts';
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
   import type { Closures } from 'tradewind/internal/declaration/tenants/closures.ts';
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
@@ -4660,27 +3821,11 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   export function defaultsOf({ settings }: DeclaredService): SettingValues;
 }
 
-declare module 'tradewind/internal/declaration/runtime/shared-commits/batching-queue.ts' {
-  import { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
-  /** The two ways to handle an item. */
-  export interface Ways<Item> {
-    alone(): Promise<unknown>;
-    /** Handles some of the first items. @returns how many */
-    together(items: Item[]): Promise<number>;
-  }
-  /** Lets the work on each key take turns. Items that wait next to each other share one turn, and overtake nothing. */
-  export class BatchingQueue<Item> extends KeyedQueue {
-    #private;
-    run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
-    runBatched(key: string, item: Item, { alone, together }: Ways<Item>): Promise<unknown>;
-  }
-}
-
 declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' {
-  import type { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
+  import type { KeyedQueue } from 'tradewind/internal/chassis/keyed-queue.ts';
   import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
   import type { AppendEffects, OutgoingTask } from 'tradewind/event-store/port.ts';
-  import type { NewEvent } from 'tradewind/messages/envelope.ts';
+  import type { NewEvent } from 'tradewind/internal/messages/envelope.ts';
   /** What one saga, aggregate or worker would commit by itself. */
   export interface Step extends PlannedAppend {
     /** Caches and counts the step, after its commit. */
@@ -4727,9 +3872,9 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' 
 }
 
 declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Stoppable } from 'tradewind/chassis/service.ts';
-  import type { Envelope, NewEvent } from 'tradewind/messages/envelope.ts';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Stoppable } from 'tradewind/internal/chassis/service.ts';
+  import type { Envelope, NewEvent } from 'tradewind/internal/messages/envelope.ts';
   import { Draft, type Step } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
   /** The aggregate or worker of a queue. */
   export interface Receiver {
@@ -4792,11 +3937,92 @@ declare module 'tradewind/internal/declaration/runtime/shared-process.ts' {
   }
 }
 
+declare module 'tradewind/internal/declaration/service.ts' {
+  import { type Contract, type EventIn } from 'tradewind/internal/messages/contract.ts';
+  import type { Duration } from 'tradewind/internal/messages/duration.ts';
+  import { PersonalMessages } from 'tradewind/internal/privacy/personal-messages.ts';
+  import type { z } from 'zod';
+  import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
+  import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
+  import type { Needs, Part, Port } from 'tradewind/internal/declaration/part.ts';
+  import type { Program } from 'tradewind/internal/declaration/programs/program.ts';
+  import type { Endpoints } from 'tradewind/internal/declaration/routes/endpoint.ts';
+  import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
+  import type { Limits } from 'tradewind/internal/declaration/workers/limits.ts';
+  import type { Retries } from 'tradewind/internal/declaration/workers/retries.ts';
+  /** The needs of all parts of a service, merged without duplicates. */
+  export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows' | 'asks' | 'answers'>> & Pick<Needs, 'storeMigration' | 'asks'>;
+  export interface ServiceOptions {
+    /** The path parameter, such as `bookingId`, whose value is logged as a request's `correlation_id`. */
+    readonly correlatedBy?: string;
+    /** The names of aggregates, sagas, views, ports and messages that are gone, and whose stored data is given up. */
+    readonly abandoned?: readonly string[];
+    /** The `tenants` of the service's system. */
+    readonly tenants?: Tenants;
+    /** The `retention` of the service's system. */
+    readonly retention?: Duration;
+  }
+  /** What `remote` adds to a service: its program, and the options that all its workers have. */
+  export interface Remote {
+    program: Program;
+    handling?: Handling;
+    calls: {
+      deadline?: Duration;
+      limits?: Limits<Record<string, string | number>>;
+      retries?: Retries;
+    };
+  }
+  /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
+  export interface DeclaredService extends ServiceOptions {
+    readonly kind: 'service';
+    readonly name: string;
+    readonly contract: Contract;
+    /** All parts of the service, including those that are only used by others. Each comes after its dependencies. */
+    readonly parts: readonly Part[];
+    readonly needs: ServiceNeeds;
+    readonly ports: readonly Port[];
+    readonly remote?: Remote;
+    /** The `defaults` of the system that the service was loaded with. */
+    readonly defaults?: Defaults;
+    /** The schemas of the environment variables that the service's parts declare. */
+    readonly settings: z.ZodRawShape;
+    /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
+    readonly personal?: PersonalMessages;
+    /** What is probably a mistake in the options of the service and of its messages. `warningsIn` adds those of its parts. */
+    readonly warnings?: readonly string[];
+  }
+  type Retired<Events> = {
+    [Name in keyof Events]: Events[Name] extends {
+      retired: true;
+    } ? Name : never;
+  }[keyof Events];
+  type Unsent<C extends Contract, P extends Part> = Exclude<keyof C['events'], NonNullable<P['emits']> | Retired<C['events']>>;
+  type AllEventsSent<C extends Contract, P extends Part> = [Unsent<C, P>] extends [never] ? unknown : {
+    'no part of this service publishes': Unsent<C, P>;
+  };
+  /**
+   * Declares a service: its contract, and the parts that fulfil it. An event that no part publishes is a type error.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function service<C extends Contract, Parts extends readonly Part[] | []>(contract: C, listed: Parts & AllEventsSent<C, Parts[number]>, options?: ServiceOptions): DeclaredService & Endpoints<Parts[number], EventIn<C>>;
+  /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
+  export function warningsIn(declared: Pick<DeclaredService, 'parts' | 'warnings'> & {
+    contract?: Contract;
+  }): string[];
+  /** Whether a command is sent through the shared command exchange, to a queue named after the command. */
+  export function hasOwnQueue({ exchange }: {
+    exchange: {
+      name: string;
+    };
+  }): boolean;
+  export {};
+}
+
 declare module 'tradewind/internal/declaration/sources/source.ts' {
-  import type { Contract } from 'tradewind/messages/contract.ts';
+  import type { Contract } from 'tradewind/internal/messages/contract.ts';
   import { z } from 'zod';
-  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
-  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
+  import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
   import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import type { WebhookMessage } from 'tradewind/internal/declaration/webhooks/webhook.ts';
   /** What Kafka has of a record besides its value. */
@@ -4854,7 +4080,7 @@ declare module 'tradewind/internal/declaration/sources/source.ts' {
 }
 
 declare module 'tradewind/internal/declaration/stand-in.ts' {
-  import type { Contract, DataOf } from 'tradewind/messages/contract.ts';
+  import type { Contract, DataOf } from 'tradewind/internal/messages/contract.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
   type AnyCommand<C extends Contract> = DataOf<C['commands'][keyof C['commands']]>;
   /** The fields that all commands have, and as optional ones those that only some have. */
@@ -4881,8 +4107,8 @@ declare module 'tradewind/internal/declaration/stand-in.ts' {
 }
 
 declare module 'tradewind/internal/declaration/state/fold.ts' {
-  import type { Named } from 'tradewind/messages/contract.ts';
-  import type { Decided } from 'tradewind/declaration/commands/own-events.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Decided } from 'tradewind/internal/declaration/commands/own-events.ts';
   import type { Unique } from 'tradewind/internal/declaration/unique/rule.ts';
   /** The definition of an aggregate, without the types of its messages and its state. */
   export interface AggregateRules {
@@ -4947,6 +4173,120 @@ declare module 'tradewind/internal/declaration/stored-names.ts' {
   export function abandonService(name: string): string;
 }
 
+declare module 'tradewind/internal/declaration/system.ts' {
+  import { type Contract } from 'tradewind/internal/messages/contract.ts';
+  import type { Duration } from 'tradewind/internal/messages/duration.ts';
+  import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
+  import type { Objective } from 'tradewind/internal/declaration/objective.ts';
+  import type { Upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
+  import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
+  import { type ErrorShape } from 'tradewind/internal/declaration/routes/error-shape.ts';
+  import { type DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { StandIn } from 'tradewind/internal/declaration/stand-in.ts';
+  import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
+  import type { Workload } from 'tradewind/internal/declaration/workload.ts';
+  /** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
+  export interface SystemInvariant {
+    readonly kind: string;
+    /** The contracts of the services whose events the invariant reads. */
+    readonly from: readonly Contract[];
+    readonly folds?: Folds;
+    /** What is probably a mistake in the invariant's options. */
+    readonly warnings?: readonly string[];
+  }
+  export interface SystemDefinition {
+    /**
+     * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
+     */
+    services: readonly (string | DeclaredService)[];
+    /**
+     * The release whose defaults the system has. With `'0.8'`, an outage delays a saga and never cancels it. Default: `'0.7'`.
+     */
+    defaults?: Defaults;
+    /** The existing HTTP services that stand behind the gateway, each made by `upstream(…)`. */
+    upstreams?: readonly Upstream[];
+    invariants?: readonly SystemInvariant[];
+    /** The roles that routes may name besides `customer` and `operator`, spelled as tokens spell them. */
+    roles?: readonly string[];
+    /** Gives all data to tenants, and keeps them apart. Each service needs the same option. */
+    tenants?: Tenants;
+    /** How long ended sagas, closed aggregates and the log are kept, such as `90d`. Each service needs the same option. Default: for ever. */
+    retention?: Duration;
+    /**
+     * The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Without this
+     * option, a token reaches all tenants by naming none.
+     */
+    platformRole?: string;
+    /** Requires the option `strict` of each `tables(…)`. A pod loads its own service only, so the tables must say it too. Default: true with the defaults 0.8. */
+    strictTables?: boolean;
+    /**
+     * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
+     * from the routes' schemas.
+     */
+    workload?: string | Workload;
+    /** The title in the OpenAPI document. Default: the system's name. */
+    title?: string;
+    /** The API version in the OpenAPI document. */
+    version?: string;
+    /** The description in the OpenAPI document. */
+    description?: string;
+    /** The body of errors, for the routes of `route(…)` and for unknown paths, such as `{ message: '{detail}' }`. Default: RFC 9457. */
+    errors?: ErrorShape;
+    /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
+    counts?: string;
+    /** The file whose default export adds pages to the console, relative to the system's file. */
+    console?: string;
+    /**
+     * The contracts of services that are deployed separately. This system's services may send them commands, read their
+     * events and call them.
+     */
+    external?: readonly Contract[];
+    /**
+     * What takes the place of external and remote services in a simulation, and of external ones under `start` with `STAND_INS=on`: `standIn(…)`, a
+     * service, or the path or package that default-exports one. Default: a service that is derived from the sagas' steps.
+     */
+    standIns?: readonly (string | DeclaredService | StandIn)[];
+    /**
+     * The name of another system whose servers and gateway this one shares in a cluster. Its chart then has only its own
+     * services.
+     */
+    partOf?: string;
+    /** Service level objectives, in addition to the gateway's availability. Each gets alerts in a cluster. */
+    objectives?: readonly Objective[];
+    /** The services that get several processes with `REPLICAS`. Default: all. */
+    replicated?: readonly string[];
+    /** The names of services that are gone, and whose stored data is given up. */
+    abandoned?: readonly string[];
+  }
+  /** The default export of a system's file. */
+  export interface SystemDeclaration extends SystemDefinition {
+    readonly kind: 'system';
+    readonly name: string;
+    /** What is probably a mistake in the options of the system and of its invariants. */
+    readonly warnings?: readonly string[];
+  }
+  /** A system whose services are loaded and have been checked against each other. */
+  export interface System extends Omit<SystemDeclaration, 'services'> {
+    /** The services in start order: where possible, each comes after those that it sends commands to. */
+    services: readonly DeclaredService[];
+    /** The names of the services that are stand-ins. Their contracts are not in `external` any more. */
+    stoodInFor?: readonly string[];
+    /** The remote services that stand-ins have replaced, as they were declared. */
+    remotes?: readonly DeclaredService[];
+  }
+  /** Declares a system: a list of services. */
+  export function system(name: string, definition: SystemDefinition): SystemDeclaration;
+  /**
+   * Checks that services fit together. `manifestOf` checks their routes.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function assembleSystem(declaration: Omit<System, 'services'> & SystemDeclaration, services: readonly DeclaredService[]): System;
+  /** Gives a service the defaults of its system. */
+  export function withDefaultsOf({ defaults }: {
+    defaults?: Defaults | undefined;
+  }, service: DeclaredService): DeclaredService;
+}
+
 declare module 'tradewind/internal/declaration/tenants/closures.ts' {
   /** The states of a tenant that is closed, in the order in which it passes them. Only `suspended` can be undone. */
   export const CLOSED_STATES: readonly ["suspended", "deleting", "deleted"];
@@ -4997,7 +4337,7 @@ declare module 'tradewind/internal/declaration/tenants/tenants.ts' {
 }
 
 declare module 'tradewind/internal/declaration/unique/rule.ts' {
-  import { Refusal } from 'tradewind/messages/decider.ts';
+  import { Refusal } from 'tradewind/internal/messages/decider.ts';
   type Scalar = string | number | bigint | boolean | Date | null | undefined;
   /** Computes a unique value. A list is one value that consists of several, such as a row and a seat. */
   type Compute<State> = (state: State) => Scalar | readonly Scalar[];
@@ -5047,7 +4387,7 @@ declare module 'tradewind/internal/declaration/unique/rule.ts' {
 }
 
 declare module 'tradewind/internal/declaration/webhooks/verification.ts' {
-  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
   /** A webhook's request, as its sender has sent it. */
   interface WebhookRequest<Header extends string> {
     body: Buffer;
@@ -5079,9 +4419,9 @@ declare module 'tradewind/internal/declaration/webhooks/verification.ts' {
 }
 
 declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
-  import type { Contract, EventIn } from 'tradewind/messages/contract.ts';
-  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { Contract, EventIn } from 'tradewind/internal/messages/contract.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
   import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import type { Verification } from 'tradewind/internal/declaration/webhooks/verification.ts';
   /** A command of a contract, or an event of it that has the field `Key`. */
@@ -5155,7 +4495,7 @@ declare module 'tradewind/internal/declaration/workers/limits.ts' {
 }
 
 declare module 'tradewind/internal/declaration/workers/retries.ts' {
-  import { type Duration } from 'tradewind/messages/duration.ts';
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
   export const LONGEST_WAIT_MS = 86400000;
   /** The retries of a worker as they are declared. */
   export interface Retries {
@@ -5187,7 +4527,7 @@ declare module 'tradewind/internal/declaration/workers/retries.ts' {
 
 declare module 'tradewind/internal/declaration/workers/transactional.ts' {
   import type { CallerTransaction } from 'tradewind/event-store/port.ts';
-  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
   /** A worker's code for one command, in its real and in its simulated form. */
   export interface StepWork<Db, StandIn, Result> {
     tenant: string | undefined;
@@ -5212,527 +4552,118 @@ declare module 'tradewind/internal/declaration/workers/transactional.ts' {
   }
 }
 
-declare module 'tradewind/internal/engine/aggregates/executor.ts' {
-  import type { Execution, ExecutionContext, AggregateExecution, RunningAggregate } from 'tradewind/internal/declaration/commands/execution.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import { type Ways } from 'tradewind/internal/declaration/runtime/shared-commits/batching-queue.ts';
-  import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
-  import { type AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
-  import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
-  import type { StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { CommandType, Named } from 'tradewind/messages/contract.ts';
-  import { Refusal } from 'tradewind/messages/decider.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { Delivered } from 'tradewind/internal/engine/commands/delivered.ts';
-  import type { Executor } from 'tradewind/internal/engine/commands/executor.ts';
-  import type { UniqueValues } from 'tradewind/internal/engine/unique/unique-values.ts';
-  /** The aggregate that a command is for, or the refusal of its id. */
-  type Loaded = {
-    id: string;
-    before: VersionedState<unknown>;
-  } | Refusal;
-  /** Loads aggregates and decides their commands. The user's code cannot change a cached state: see isolation.ts. */
-  export class AggregateExecutor implements Executor, RunningAggregate {
-    #private;
-    readonly actsOutside = false;
-    constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues, commands?: readonly CommandType[]);
-    load(id: string, { fresh }?: {
-      fresh: boolean;
-    }): Promise<VersionedState<unknown>>;
-    open(loaded: VersionedState<unknown>): Promise<VersionedState<unknown>>;
-    findId(field: string, value: unknown): Promise<string | undefined>;
-    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
-    /** Like `inTurn`, for a command that may share its turn. Unique values are reserved against the store, so their commands share none. */
-    inBatch(delivered: Delivered, ways: Ways<Delivered>): Promise<unknown>;
-    execute(command: Named, context: ExecutionContext): Promise<AggregateExecution>;
-    executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
-    /** @param uncommitted the state that an earlier step of the same commit leaves. */
-    loadFor({ data }: Named, { lineage, fresh }: ExecutionContext, uncommitted?: VersionedState<unknown>): Promise<Loaded>;
-    /** Calls the user's `decide`, and returns a write that expects the loaded version. */
-    decide({ type, data }: Named, loaded: Loaded, lineage: Lineage): Promise<AggregateExecution>;
-    /** Finds what an earlier command has written to the stream that `command` is for. */
-    findWriteOf(commandId: string, command: Named, lineage: Lineage): Promise<StreamWrite | undefined>;
+declare module 'tradewind/internal/declaration/workload.ts' {
+  import type { EventType, DataOf } from 'tradewind/internal/messages/contract.ts';
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { Port } from 'tradewind/internal/declaration/part.ts';
+  /** An HTTP response from the gateway. */
+  export interface Answer {
+    status: number;
+    headers: Record<string, string>;
+    /** The parsed JSON body; an empty object if the response has none. */
+    body: ReturnType<typeof JSON.parse>;
+    /** The raw response body. */
+    text: string;
   }
-  export {};
-}
-
-declare module 'tradewind/internal/engine/commands/cancellation.ts' {
-  import type { Cancelled } from 'tradewind/internal/declaration/commands/withdrawal.ts';
-  import { type Receipt } from 'tradewind/internal/engine/commands/receipt.ts';
-  /** What is known of a command that nothing will undo: it is `done`, or it has `begun` and its outcome is unknown. */
-  export type LeftEffect = 'done' | 'begun';
-  /**
-   * Returns the receipt of a command whose saga is cancelled; the same receipt if nothing changes. `left` is returned once.
-   * A command with a compensation gets no answer here, since an answer would tell the compensation that there is nothing to
-   * undo, even if a restore has lost the true receipt.
-   * @param isHandled whether a hand-written handler has left the command's inbox row
-   */
-  export function recordCancellation(receipt: Receipt, { at, hasUndo, unless }: Cancelled, isHandled: boolean): {
-    receipt: Receipt;
-    left?: LeftEffect;
-  };
-  /**
-   * Whether a copy of a command must not begin, since its compensation will come. A copy that was sent after the cancellation
-   * comes from a saga whose database was restored, and which waits for an answer again.
-   * @param sentAt the time of the copy's envelope
-   */
-  export function isCancelledBeforeUndo(receipt: Receipt, sentAt: string): boolean;
-  /** Whether it was the cancellation of its saga that has withdrawn a command, and not an operator. */
-  export function isWithdrawnByCancellation({ answer }: Receipt): boolean;
-  /** Whether a receipt has nothing but the mark of a cancellation, which does not show what a restore may have lost. */
-  export function isOnlyCancelled(receipt: Receipt): boolean;
-  /** Whether a receipt shows neither a call, nor an answer, nor a compensation. */
-  export function isUntouched({ begun, answer, undone }: Receipt): boolean;
-}
-
-declare module 'tradewind/internal/engine/commands/deaths.ts' {
-  import { type SlowCalls } from 'tradewind/internal/engine/workers/slow-calls.ts';
-  /** The code of the log line, and the beginning of the dead letter's reason. */
-  export const SET_ASIDE = "command-set-aside";
-  /** When each process began a call, in epoch milliseconds by the process's id. */
-  type Begins = Record<string, number>;
-  /** A message as it was delivered. `time` tells it from the other copies of its command. */
-  export interface Copy {
-    id: string;
-    time: string;
-    redelivered: boolean;
+  export interface RequestOptions {
+    /** Sends the request as the customer with this id. Default: as an operator. */
+    customer?: string;
+    /** The roles of that user. Default: `customer`. */
+    roles?: readonly string[];
+    /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */
+    key?: string;
+    /** Further headers, such as `If-Match`. */
+    headers?: Record<string, string>;
   }
-  /** What a receipt keeps of calls that never ended, besides its `runners`. */
-  export interface Deaths {
-    /** The calls for a compensation, which has no `runners`. They are recorded once a delivery has come back unsettled. */
-    undoing?: Begins | undefined;
-    /** The calls that ran alone in their process. */
-    alone?: Begins | undefined;
-    /** The processes that do not count: they stopped in order, or a later call has ended without harm. */
-    excused?: string[] | undefined;
-    /** The message that has become the dead letter. */
-    setAside?: Pick<Copy, 'id' | 'time'> | undefined;
+  /** Random choices that are determined by the simulation's seed. */
+  export interface Choices {
+    /** A whole number from `least` to `most`, both included. */
+    int(least: number, most: number): number;
+    pick<const Item>(items: readonly Item[]): Item;
+    /** True with this probability, from 0 to 1. */
+    chance(probability: number): boolean;
+    uuid(): string;
   }
-  export type Verdict = {
-    type: 'run';
+  /** A simulated client of the gateway. It retries a request as long as the status is 429, 503 or 504. */
+  export interface Visitor {
+    /** An id that is unique in a run, such as `guest-3`. Ids derived from it make a failure report easy to read. */
+    readonly id: string;
+    /** In a system with tenants: the one that all requests of this visitor are for. */
+    readonly tenant: string | undefined;
+    readonly random: Choices;
+    get(path: string, options?: RequestOptions): Promise<Answer>;
+    post(path: string, body?: object, options?: RequestOptions): Promise<Answer>;
+    send(method: 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
+    /** Posts to a webhook as its provider does: these bytes and headers, without a token or an idempotency key. */
+    deliver(path: string, body: string | Uint8Array, headers?: Record<string, string>): Promise<Answer>;
+    /** Writes a record to the topic of a source, sometimes twice. An object is written as JSON. */
+    feed(source: string, record: object | string, options?: {
+      key?: string;
+      headers?: Record<string, string>;
+    }): Promise<void>;
+    /** Publishes an event as the program of its remote service does by itself. */
+    publish<Event extends EventType>(event: Event, data: DataOf<Event>): Promise<Answer>;
+    /** Returns the virtual time in epoch milliseconds, as a signature may need it. */
+    now(): number;
+    /** Waits in virtual time. A number is milliseconds. */
+    sleep(duration: Duration | number): Promise<void>;
   }
-  /** It is too early to tell whether a process has died, or whether this one would live without the command. */
-   | {
-    type: 'wait';
-    ms: number;
-  } | {
-    type: 'run-alone';
-    forMs: number;
-  } | {
-    type: 'set-aside';
-  };
-  /** The process that is about to call. */
-  export interface Judge {
-    process: string;
-    now: number;
-    livedMs: number;
-    heartbeats: SlowCalls;
+  /** The read access that a check gets once the system has settled. */
+  export interface Inspector extends Pick<Visitor, 'get' | 'tenant' | 'now'> {
+    /** Returns the simulated adapter of a port, without injected faults. */
+    use<Adapter>(port: Port<Adapter>): Adapter;
   }
-  /** Whether the calls that have not ended are enough for a suspicion, so that the heartbeats must be read. */
-  export function mayBeSuspect(begins: Begins, deaths: Deaths, process: string): boolean;
-  /** @param begins the `runners` of a command, or the `undoing` of a compensation */
-  export function judge(begins: Begins, deaths: Deaths, { process, now, livedMs, heartbeats }: Judge): Verdict;
-  /**
-   * Tells what a delivery of a command that is set aside is. A redrive delivers the dead letter as if it had never been tried.
-   * If that message comes back unsettled instead, its process has died before it became a dead letter.
-   */
-  export function classifyCopy({ id, time }: Pick<Copy, 'id' | 'time'>, copy: Copy): 'other' | 'unsettled' | 'redriven';
-  /** A redriven command gets one more call alone. If that process dies too, the command is set aside again. */
-  export function afterRedrive(deaths: Deaths, process: string): Deaths;
-  /** Returns the deaths without a call of this process that has ended, or that no longer runs alone. */
-  export function without(deaths: Deaths, field: 'alone' | 'undoing', process: string): Deaths;
-  /** Says why a command is set aside, and what an operator can do. */
-  export function explainSettingAside(commandId: string): string;
-  export {};
-}
-
-declare module 'tradewind/internal/engine/commands/delivered.ts' {
-  import type { UndoAttributes } from 'tradewind/declaration/commands/engine-events.ts';
-  import type { Execution } from 'tradewind/internal/declaration/commands/execution.ts';
-  import { type Handling } from 'tradewind/internal/declaration/commands/handling.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { AppendEffects } from 'tradewind/event-store/port.ts';
-  import { type WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Named } from 'tradewind/messages/contract.ts';
-  import type { Lineage, Envelope } from 'tradewind/messages/envelope.ts';
-  import { type CausedAt } from 'tradewind/internal/engine/retention/late-messages.ts';
-  import type { WorkerCalls } from 'tradewind/internal/engine/workers/calls.ts';
-  import type { Trial } from 'tradewind/internal/engine/commands/trial.ts';
-  import { LimitedCall } from 'tradewind/internal/engine/workers/limited-call.ts';
-  import type { Copy } from 'tradewind/internal/engine/commands/deaths.ts';
-  import type { Executor, Executors } from 'tradewind/internal/engine/commands/executor.ts';
-  import { type ReceiptStore, type StoredReceipt } from 'tradewind/internal/engine/commands/receipt-store.ts';
-  import type { Compensation } from 'tradewind/internal/engine/commands/receipt.ts';
-  export type InboxRow = NonNullable<AppendEffects['inbox']>;
-  /** What this process holds for one delivery of a worker's command. */
-  export interface Watch {
-    /** Set for a suspect: how long it may keep other calls out. */
-    aloneForMs?: number | undefined;
-    /** Takes an ordinary call off the count of the gate. */
-    uncount?: () => void;
-    trial?: Trial;
-    /** Whether the receipt has a record of this call besides `runners`. */
-    isRecorded?: boolean;
-    /** Whether the worker's code was called. */
-    wasCalled?: boolean;
-  }
-  /** A command on its way through handle-command.ts. */
-  export interface Delivered {
-    command: Named;
-    wire: WireMessage;
-    executor: Executor;
-    /** Names the executor's part, unless that is written by hand. */
-    handling?: Handling | undefined;
-    /** For a part that replaces a handler: the message's inbox row, and whether that was found. */
-    inbox?: InboxRow;
-    isInInbox?: boolean;
-    lineage: Lineage;
-    /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
-    receiptId: string;
-    compensation?: Compensation;
-    /** For a compensation, the wire type and the sender of the command that it undoes. */
-    undone?: {
-      type: string;
-      source: string;
-    };
-    /** Set if the command runs only so that it can be undone. */
-    isBeingUndone?: true;
-    /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
-    executed?: Execution;
-    /** Whether the call for `executed` was confined, so that its result can still be rolled back whole. */
-    confined?: boolean;
-    /** The receipt in which the sender's commit has recorded that this process begins the call. */
-    begun?: StoredReceipt | undefined;
-    /** When the delivered message was sent. */
-    time: string;
-    /** The time by which retention judges the message, if it is so old that its receipt may be gone. */
-    oldSince?: string | undefined;
-    /** The delivered message and its queue. For a command that runs only to be undone, those are its compensation's. */
-    copy: Copy & {
-      queue: string;
-    };
-    watch: Watch;
-    /** Set for a worker with limits. */
-    limit: LimitedCall | undefined;
-  }
-  /** What all commands of one service share. */
-  export interface DispatchContext {
-    context: PartContext;
-    executors: Executors;
-    /** The parts of the service's commands, by wire type. */
-    handlings: ReadonlyMap<string, Handling>;
-    receipts: ReceiptStore;
-    calls: WorkerCalls;
-  }
-  /** Describes a message of a queue, which has been decoded as `command`. */
-  export function toDelivered(service: DispatchContext, decoded: Pick<Delivered, 'command' | 'executor' | 'lineage' | 'copy'>, envelope: Envelope & UndoAttributes & CausedAt): Delivered;
-  /** Describes the command that a compensation has found begun in its receipt. */
-  export function begunCommandOf(service: DispatchContext, { receiptId, lineage, time, copy }: Delivered, wire: WireMessage): Delivered;
-  /** Names a begun command in its error, which would otherwise be shown as the error of the compensation. */
-  export function blameBegun({ command }: Delivered, error: unknown): unknown;
-  /** Returns the inbox row that a handler writes for a command, which has this wire type. */
-  export function inboxRowOf({ executors }: DispatchContext, type: string, messageId: string): InboxRow;
-}
-
-declare module 'tradewind/internal/engine/commands/dispatcher.ts' {
-  import type { Part, PartContext, CreatedPart } from 'tradewind/declaration/part.ts';
-  import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
-  import type { CommandType } from 'tradewind/messages/contract.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { Consumer } from 'tradewind/tasks/port.ts';
-  import { WorkerCalls } from 'tradewind/internal/engine/workers/calls.ts';
-  import { KnownStates } from 'tradewind/internal/engine/workers/known-states.ts';
-  import type { Executor } from 'tradewind/internal/engine/commands/executor.ts';
-  import { Withdrawals } from 'tradewind/internal/engine/commands/withdrawals.ts';
-  /** Consumes the queues of a service's aggregates and workers, and sends each command on its way through handle-command.ts. */
-  export class CommandDispatcher {
-    #private;
-    /** The calls that the service's workers run in this process. */
-    readonly calls: WorkerCalls;
-    /** The pauses and outages of the service's workers. */
-    readonly states: KnownStates;
-    readonly withdrawals: Withdrawals;
-    constructor(context: PartContext);
+  export interface WorkloadDefinition {
     /**
-     * Registers the executor of these commands.
-     * @returns a function that starts their consumers
+     * Prepares data before the visits and the faults begin. A response with a status of 400 or more ends the simulation.
+     * In a system with tenants it runs for each of them, as the checks do.
      */
-    register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]>;
-    /** See `ReceiptRecovery.impliedBy`. */
-    impliedBy(event: Envelope, cause: EventCause): Implied;
-    /** See `ReceiptRecovery.doubt`. */
-    doubt(command: DoubtfulCommand): Promise<boolean>;
-    /** See `Service.finishCalls`. The heartbeats go on meanwhile, so that no compensation overtakes a call. */
-    finishCalls(withinMs: number): Promise<void>;
-  }
-  /** The declared part, with the type of its value. */
-  export const dispatcherPart: Part<CommandDispatcher, never>;
-  export function createDispatcher(context: PartContext): CreatedPart<CommandDispatcher>;
-}
-
-declare module 'tradewind/internal/engine/commands/executor.ts' {
-  import type { ExecutionContext, Execution } from 'tradewind/internal/declaration/commands/execution.ts';
-  import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
-  import type { CommandType, Named } from 'tradewind/messages/contract.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { RetryPolicy } from 'tradewind/tasks/port.ts';
-  import type { Gate } from 'tradewind/internal/engine/workers/gate.ts';
-  import type { Limited } from 'tradewind/internal/engine/workers/limiter.ts';
-  /** Runs the user's code for the commands of one aggregate or worker. */
-  export interface Executor {
-    /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
-    readonly actsOutside: boolean;
-    /** For a worker: whether its calls can be confined, so that they take effect only in the commit of their answers. */
-    isConfined?(): boolean;
-    /** For a worker with limits: its limiter, and the function that finds a command's key. */
-    readonly limited?: Limited | undefined;
-    /** For a worker: the retries that replace those of its queue. */
-    readonly retry?: RetryPolicy | undefined;
-    /** For a worker: whether it outlasts any outage, since it has the defaults 0.8 and declares no attempts. */
-    readonly isPatient?: boolean;
-    /** For a worker: what holds its calls back while it is paused, or while its provider is down. */
-    readonly gate?: Gate;
+    setUp?(visitor: Visitor): Promise<unknown>;
     /**
-     * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
+     * The users' sessions, by name. Each seed plays its own mix of them, concurrently, while faults happen. A visit
+     * that throws fails the run.
      */
-    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
-    execute(command: Named, context: ExecutionContext): Promise<Execution>;
-    /** For an aggregate: decides a command on the state that a draft leaves. @returns undefined if another command has the turn */
-    executeIn?(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
-  }
-  /** The commands of a service that have an executor, by their wire types. */
-  export type Executors = ReadonlyMap<string, {
-    command: CommandType;
-    executor: Executor;
-  }>;
-}
-
-declare module 'tradewind/internal/engine/commands/receipt-store.ts' {
-  import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
-  import { TypedLevels } from 'tradewind/internal/event-store/levels/typed.ts';
-  import type { EventStore, StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Answer, Receipt, RecordedAnswer } from 'tradewind/internal/engine/commands/receipt.ts';
-  export interface StoredReceipt {
-    revision: number;
-    receipt: Receipt;
-  }
-  export const NO_RECEIPT: StoredReceipt;
-  /** The receipts, by the ids of their commands. */
-  export const receiptLevels: TypedLevels<Receipt>;
-  /** Returns a message as a receipt embeds it. It keeps its tenant, whose keys seal its personal fields. */
-  export function toWire({ type, data, tenant }: WireMessage): WireMessage;
-  /** Returns an answer that has only the types of its events, and their place in a stream. */
-  export function referTo(place: NonNullable<RecordedAnswer['place']>, events: {
-    type: string;
-  }[]): RecordedAnswer;
-  /** Keeps the receipts of a service, as levels of its event store. */
-  export class ReceiptStore {
-    #private;
-    constructor(context: {
-      readonly store: EventStore;
-    }, form: 'copy' | 'refer');
-    find(commandId: string): Promise<StoredReceipt>;
+    visits: Record<string, (visitor: Visitor) => Promise<unknown>>;
+    /** How many visits a seed plays, from 1 to 1,000. Default: 10 to 14. */
+    count?: number;
     /**
-     * Replaces a receipt, in one commit with these writes.
-     * @throws CodedError `stream-conflict` if the receipt has changed since it was read
+     * Final checks, keyed by a sentence that says what must be true. Each returns true, or else false or what is wrong.
      */
-    save(commandId: string, stored: StoredReceipt, receipt: Receipt, writes?: StreamWrite[]): Promise<StoredReceipt>;
-    /** Returns the append that replaces a receipt, together with these writes. */
-    toAppend(commandId: string, { revision }: StoredReceipt, receipt: Receipt, writes?: StreamWrite[]): PlannedAppend;
-    /** Returns the answer that a receipt keeps for the events of a write. */
-    toRecorded({ stream, expected, events }: StreamWrite): RecordedAnswer;
-    /** Returns the answer to give to a repeated command, with the events that its receipt only refers to. */
-    toAnswer(commandId: string, { place, ...answer }: RecordedAnswer): Promise<Answer>;
-  }
-}
-
-declare module 'tradewind/internal/engine/commands/receipt.ts' {
-  import { type WireMessage } from 'tradewind/messages/codec.ts';
-  import type { DataOf } from 'tradewind/messages/contract.ts';
-  import type { Backoff } from 'tradewind/internal/engine/workers/retries.ts';
-  import { CommandAnswered } from 'tradewind/declaration/commands/engine-events.ts';
-  import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
-  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
-  import type { Deaths } from 'tradewind/internal/engine/commands/deaths.ts';
-  /** The recorded outcome of a command. */
-  export type Answer = DataOf<typeof CommandAnswered>;
-  /** An answer as a receipt keeps it. With a `place`, its events have no data, and are those that follow there. */
-  export type RecordedAnswer = Answer & {
-    place?: {
-      stream: string;
-      after: number;
-    };
-    /** Marks the answer that stands in for a withdrawn command. A call that was already running replaces it. */
-    withdrawn?: true;
-  };
-  /** A service's stored record of one command and its compensations, by which repeats are recognised. */
-  export interface Receipt {
-    /** The command, if a worker has begun it and may have had an external effect, but has not answered yet. */
-    begun?: WireMessage;
+    checks?: Record<string, (inspector: Inspector) => boolean | string | Promise<boolean | string>>;
+    /** What must be true of the ports at every moment. Each is asked after each call of a port, and again with the checks. */
+    always?: Record<string, (inspector: Omit<Inspector, 'get'>) => boolean | string | Promise<boolean | string>>;
     /**
-     * Set if every call for `begun` was confined to the transaction of its answer, and so has had no effect. A process of
-     * release 0.5.0 drops the mark when it begins a call.
+     * What must happen in at least one seed, so that the visits are known to get there, keyed by a sentence. Each is asked
+     * after the checks, and returns whether it has happened in this seed.
      */
-    confined?: true;
-    /** When each process began a call for the command that has not ended, in epoch milliseconds by the process's id. */
-    runners?: Record<string, number>;
-    /** The wait after a failed call: for the command while it has no answer, and then for its compensation. */
-    backoff?: Backoff | undefined;
-    answer?: RecordedAnswer;
-    /** The part that has begun or answered the command. A process of a release up to 0.7.0 writes none, and drops it. */
-    by?: Handling | undefined;
-    /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
-    undone?: Record<string, RecordedAnswer>;
-    /** The calls that never ended: for the command while it has no answer, and then for its compensation. */
-    deaths?: Deaths | undefined;
-    /** When the saga of a command that had not begun was cancelled, if a compensation will follow. In epoch milliseconds. */
-    cancelledAt?: number;
-    /** Set once it was reported that the command of a cancelled saga ran, and has no compensation. */
-    reported?: true;
-    /** When a repeat was last answered, in epoch milliseconds by the id of the command or compensation. Releases up to 0.7.0 drop it. */
-    answeredAgain?: Record<string, number>;
+    sometimes?: Record<string, (inspector: Inspector) => boolean | Promise<boolean>>;
+    /** When each seed begins: a date such as `2026-03-28`, which is midnight in UTC, or a time with its offset. Default: `2026-01-01`. */
+    begins?: string;
+    /** In some seeds, a service or port stays away for up to this long, such as `3d`. Default: no outage lasts over seconds. */
+    away?: Duration;
+    /** Values of settings, as the environment would give them. All others have their defaults. */
+    settings?: Record<string, string>;
+    /** Names of invariants whose breaches are not reported. */
+    ignore?: readonly string[];
   }
-  /** A command that undoes another. */
-  export interface Compensation {
-    id: string;
-    /** Wire types of the events that mean the original command had no effect, so that nothing needs undoing. */
-    unless: string[];
+  export interface Workload extends WorkloadDefinition {
+    readonly kind: 'workload';
+    /** What is probably a mistake in the workload's options. */
+    readonly warnings?: readonly string[];
   }
-  export type ReceiptDecision = {
-    type: 'execute';
-  }
-  /** The runtime answers, and the service's code is not asked. */
-   | {
-    type: 'answer';
-    answer: RecordedAnswer;
-  }
-  /**
-   * The outcome of the command to undo is unknown, so it runs again with the same idempotency key, and is then undone.
-   */
-   | {
-    type: 'finish';
-    command: WireMessage;
-  };
-  export const OVERTAKEN: Answer;
-  export function decideCommand({ answer, undone }: Receipt): ReceiptDecision;
-  export function decideCompensation({ begun, confined, answer, undone }: Receipt, { id, unless }: Compensation): ReceiptDecision;
-  export function hadEffect(answer: Answer, unless: string[]): boolean;
-  /** Returns the receipt of a command for which a process begins a call. */
-  export function recordBegun({ begun, confined, runners, backoff, deaths }: Receipt, command: WireMessage, runner: {
-    process: string;
-    at: number;
-    isConfined?: boolean | undefined;
-    by?: Handling | undefined;
-  }): Receipt;
-  /** Returns the receipt without a process whose calls have ended; the same receipt if it does not name the process. */
-  export function withoutRunner(receipt: Receipt, process: string): Receipt;
-  /** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
-  export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensation?: Compensation): Receipt;
-  /**
-   * Returns the receipt of a command that is withdrawn, or whose compensation is; the same receipt if that has its answer.
-   * The withdrawn message gets an answer, so every later copy counts as a repeat. A worker's command is still undone if an
-   * operator has done it by hand, if a call of unknown outcome has begun, or if one still runs. An aggregate has nothing to undo,
-   * and neither has a confined call.
-   */
-  export function recordWithdrawal(receipt: Receipt, withdrawn: Pick<Withdrawal, 'effect'> & {
-    actsOutside: boolean;
-    compensationId?: string;
-  }): Receipt;
-  /** Returns the receipt with an event added that answered its command, or a compensation of that command. */
-  export function recordEvent(receipt: Receipt, event: WireMessage, compensation?: Compensation): Receipt;
-}
-
-declare module 'tradewind/internal/engine/commands/trial.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { CallGate, Closure } from 'tradewind/internal/declaration/runtime/call-gate.ts';
-  interface TrialParts {
-    clock: Clock;
-    gate: CallGate;
-    closure: Closure;
-    /** Called once, when other calls may begin again. */
-    onEnd(): void;
-  }
-  /** The time in which a suspect keeps the other calls of its process from beginning. */
-  export class Trial {
-    #private;
-    constructor(parts: TrialParts);
-    get isOver(): boolean;
-    /**
-     * Waits until each other call has ended, or is `forMs` old and so seems to hang. The trial then lasts for `forMs` at most,
-     * so that a suspect that hangs does not hold up its process either.
-     */
-    begin(forMs: number): Promise<void>;
-    end(): void;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/engine/commands/withdrawals.ts' {
-  import type { UndoAttributes } from 'tradewind/declaration/commands/engine-events.ts';
-  import type { Cancelled, Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import { type LeftEffect } from 'tradewind/internal/engine/commands/cancellation.ts';
-  import type { Executors } from 'tradewind/internal/engine/commands/executor.ts';
-  type Context = Pick<PartContext, 'store'> & {
-    runtime: Pick<PartContext['runtime'], 'clock' | 'random'>;
-  };
-  type HasExpired = (time: string) => Promise<boolean>;
-  /**
-   * Records in the receipts that an operator has ended a command's step, or that its saga is cancelled, so that no copy of the
-   * command begins any more.
-   */
-  export class Withdrawals {
-    #private;
-    /**
-     * @param executors those of the dispatcher. A hand-written handler has none.
-     * @param hasExpired whether the dispatcher refuses a command of this time that has no receipt
-     */
-    constructor(context: Context, executors?: Executors, hasExpired?: HasExpired);
-    record({ commandId, commandType, effect, undoes }: Withdrawal): Promise<void>;
-    /**
-     * Withdraws a command of a cancelled saga, unless its compensation will deal with it.
-     * @returns what the command has left behind, if nothing will undo that
-     */
-    cancel(queue: string, commandType: string, cancelled: Cancelled): Promise<LeftEffect | undefined>;
-    /** A compensation has a queue of its own, and may overtake the notice about its command. So it repeats that notice. */
-    recordCarriedBy({ undoes, undoestype, undoeseffect: effect }: Envelope & UndoAttributes): Promise<void>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/engine/create-service.ts' {
-  import { type Service, type ServiceRuntime } from 'tradewind/chassis/service.ts';
-  import type { CreatedPart } from 'tradewind/declaration/part.ts';
-  import { type ServicePorts, type SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
-  import { type DeclaredService } from 'tradewind/declaration/service.ts';
-  import { type RelayOptions } from 'tradewind/internal/event-store/relay/relay.ts';
-  /**
-   * Parses a service's settings from environment variables.
-   * @throws CodedError `config-invalid`
-   */
-  export function readSettings(declared: DeclaredService, env: Record<string, string | undefined>): SettingValues;
-  /**
-   * Compiles a declaration into the `Service` that every topology runs. It does no I/O.
-   * @param settings as `readSettings` gives them. What is left out has its default.
-   */
-  export function createService(declared: DeclaredService, given: ServicePorts, runtime: ServiceRuntime, settings?: SettingValues): Service;
-  /** Joins the events that the parts of a service derive from a stored one, in the order of the parts. */
-  export function derivedEventsOf(parts: readonly (CreatedPart | undefined)[]): RelayOptions['partsOf'];
-  /** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity check holds their calls back. */
-  export function createParts(declared: DeclaredService, unsealed: ServicePorts, runtime: ServiceRuntime, settings: SettingValues): CreatedPart[];
+  /** Declares what users do in the simulation. @throws CodedError `declaration-invalid` */
+  export function workload(definition: WorkloadDefinition): Workload;
 }
 
 declare module 'tradewind/internal/engine/manifest.ts' {
-  import type { Route } from 'tradewind/chassis/http/route.ts';
-  import type { Service } from 'tradewind/chassis/service.ts';
-  import { type ServiceAccess } from 'tradewind/declaration/access.ts';
+  import type { Route } from 'tradewind/internal/chassis/http/route.ts';
+  import type { Service } from 'tradewind/internal/chassis/service.ts';
+  import { type ServiceAccess } from 'tradewind/internal/declaration/access.ts';
   import { type Program } from 'tradewind/internal/declaration/programs/program.ts';
-  import { type PublicRoute } from 'tradewind/declaration/public-route.ts';
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import { type PublicRoute } from 'tradewind/internal/declaration/public-route.ts';
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
   import { type Source } from 'tradewind/internal/declaration/sources/source.ts';
-  import type { System } from 'tradewind/declaration/system.ts';
+  import type { System } from 'tradewind/internal/declaration/system.ts';
   /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
   export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors' | 'defaults'> {
     /** Whether the system has tenants. */
@@ -5772,388 +4703,48 @@ declare module 'tradewind/internal/engine/manifest.ts' {
   export function listOwnRoutes(declared: DeclaredService): Route[];
 }
 
-declare module 'tradewind/internal/engine/retention/late-messages.ts' {
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  /** The time of the event that a reaction's command is for. The command may be sent again much later, and is as old as that event. */
-  export interface CausedAt {
-    causedat?: string;
-  }
-  /** Whether a message is so old that retention may have deleted its receipt. */
-  export function isOld({ runtime, retention }: PartContext, time: string): boolean;
-  /** Whether a message is from before the horizon. That is stored before a receipt is deleted, so read the receipt first. */
-  export function hasExpired(context: PartContext, time: string): Promise<boolean>;
-  /** @throws OutcomeError that makes a dead letter of a command without a receipt, if it may have had one */
-  export function refuseIfExpired(context: PartContext, time: string): Promise<void>;
-}
-
-declare module 'tradewind/internal/engine/unique/stored-values.ts' {
-  import { type ByField, type UniqueRules } from 'tradewind/internal/declaration/unique/rule.ts';
-  import type { Contract, Named } from 'tradewind/messages/contract.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  export interface Fold {
-    initial: unknown;
-    evolve(state: unknown, event: Named): unknown;
-  }
-  /**
-   * Computes the unique values of an aggregate from its opened events. All erased people have the same placeholder, so a
-   * value that is made from one is left out. The user's code may have changed the placeholder beyond recognition. Such a
-   * value is therefore found by a second fold with other placeholders, in which it comes out differently.
-   */
-  export class StoredValues {
-    #private;
-    /** Whether an event of the contract has a personal field. */
-    readonly mayBePersonal: boolean;
-    constructor(rules: UniqueRules, fold: Fold, contract: Contract);
-    /** @returns the values, and the fields that an erasure has emptied */
-    of(events: Envelope[]): {
-      values: ByField;
-      erased: string[];
-    };
-  }
-  export function withoutFields(all: ByField, fields: readonly string[]): ByField;
-}
-
-declare module 'tradewind/internal/engine/unique/unique-values.ts' {
-  import type { Stoppable } from 'tradewind/chassis/service.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { Review } from 'tradewind/declaration/recovery.ts';
-  import { type UniqueRules } from 'tradewind/internal/declaration/unique/rule.ts';
-  import type { VersionedState } from 'tradewind/event-store/aggregates.ts';
-  import type { LevelChange } from 'tradewind/event-store/port.ts';
-  import { type Fold } from 'tradewind/internal/engine/unique/stored-values.ts';
-  type State = VersionedState<unknown>;
-  /** Keeps the unique values of one kind of aggregate in one process. */
-  export class UniqueValues {
-    #private;
-    constructor(rules: UniqueRules, fold: Fold, context: PartContext);
+declare module 'tradewind/internal/event-store/continuity/port.ts' {
+  import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  /** Identifies a database, so that a restored or promoted copy can be told from the original. */
+  export interface DatabaseIdentity {
+    /** Names the database. A restore or a promotion changes it, a restart does not. Undefined if the server hides it. */
+    identity: string | undefined;
     /**
-     * Returns the changes to commit with the events that lead from one state to the next. Only a new value can be refused,
-     * so duplicates from before the rule go on working.
-     * @throws ValueTaken
+     * Identifies one uninterrupted run of the database. It changes with `identity`, and also when the server restarts.
      */
-    reserve(before: State, { stream, version, state }: State): Promise<LevelChange[]>;
+    run: string;
+    /** When the server started, in epoch milliseconds by its own clock. */
+    startedAt?: number;
+    /** Whether the database lacks the tables of an event store. */
+    isBlank: boolean;
+    /** Set if the server acknowledges a commit only once a standby has it. */
+    isSynchronous?: true;
+    /** The `identity` of the primary that this server has followed as a running standby, until it was promoted. */
+    promotedFrom?: string;
     /**
-     * Finds the stream that has a value. A reservation only says where to look, so the values of its streams are computed again.
-     * @param like any stream of the tenant to look in.
+     * Set if the next event would get a position that is not beyond those of the stored events, as after a move that
+     * copied no sequences. The relay would never publish it.
      */
-    find(like: string, field: string, value: unknown): Promise<string | undefined>;
-    /** Reserves the values of the stored aggregates, and only then lets commands in. */
-    start(consume: () => Promise<Stoppable[]>): Promise<Stoppable[]>;
-    /** Reserves the values of recovered aggregates. The log may have lost the event that freed a value, and kept its next reservation. */
-    review({ dryRun, disagrees }: Review): Promise<void>;
+    reusesPositions?: boolean;
   }
-  export {};
-}
-
-declare module 'tradewind/internal/engine/workers/calls.ts' {
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import { CallGate } from 'tradewind/internal/declaration/runtime/call-gate.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  export interface CallRequest {
-    /** The worker's queue. */
-    worker: string;
-    /** The lineage of the call's events. Its `causationid` is the id of the command. */
-    lineage: Lineage;
-    deadlineMs: number | undefined;
-    /** Called if the user's code returns after the runtime has stopped waiting for it. */
-    onLateEnd?: (() => void) | undefined;
-  }
-  /**
-   * Knows the calls that the workers of one service run in this process. It ends the wait for a call at its deadline and
-   * at a stop, names the calls that are overdue, and tells the other processes that slow calls still run.
-   */
-  export class WorkerCalls {
-    #private;
-    /** Counts the calls of all services in this process. */
-    readonly gate: CallGate;
-    constructor(context: Pick<PartContext, 'runtime' | 'store' | 'sharedProcess'>);
-    /** The id by which a receipt names this process. */
-    get process(): string;
-    /** Adds a worker to the metrics. */
-    add(worker: string): void;
+  /** The port by which a service notices that its database is no longer the one that it has checked. */
+  export interface Continuity {
+    /** The time between two checks while all is well, and so the greatest age of a bookmark. Default 10 s. */
+    checkEveryMs?: number | undefined;
+    /** @throws CodedError `store-unavailable` */
+    identify(): Promise<DatabaseIdentity>;
     /**
-     * Runs the user's code for a command.
-     * @throws CodedError `worker-deadline-passed` · `worker-unavailable`, or what `work` throws
+     * Returns a store that is tied to one `DatabaseIdentity.run`. After a restart or restore of the database, its calls
+     * have no effect, and throw `store-unchecked`.
      */
-    run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result>;
-    /** Whether the user's code still runs for a command in this process, even past its deadline. */
-    isRunning(commandId: string): boolean;
-    /** Resolves when the calls that now run for a command in this process have ended, which may be never. */
-    untilEnded(commandId: string): Promise<void>;
+    bind(run: string): EventStore & Outbox;
     /**
-     * Whether the user's code may still run for a command, here or elsewhere.
-     * @param runners when each process began its last call, as the command's receipt has it.
+     * Ends `DatabaseIdentity.reusesPositions`. An adapter that never reports that needs no such method.
+     * @throws CodedError `store-unavailable`
      */
-    mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean>;
-    /** Whether another of these processes may still run a call that it began after `since`. */
-    mayRunElsewhere(runners?: Record<string, number>, since?: number, graceMs?: number): Promise<boolean>;
-    /**
-     * Like `mayRunElsewhere`, but waits less long for a first heartbeat. So the first copy that a saga sends takes over from a
-     * process that has died.
-     */
-    isCalledElsewhere(runners: Record<string, number> | undefined, since: number | undefined): Promise<boolean>;
-    /** Notes that a saga has stopped waiting for a command, and has sent it again. */
-    noteResent(commandId: string): void;
-    start(): void;
-    /** Limits the wait for all calls, so that the consumers can stop. A call is aborted once it is `patienceMs` old. */
-    stop(patienceMs?: number): void;
+    advancePositions?(): Promise<void>;
   }
-}
-
-declare module 'tradewind/internal/engine/workers/gate.ts' {
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { KnownStates } from 'tradewind/internal/engine/workers/known-states.ts';
-  /** A command, with the time at which its delivered message was sent. */
-  interface Asking {
-    id: string;
-    time: string;
-    tenant?: string | undefined;
-  }
-  /**
-   * Holds the commands of one worker in their queue while it is paused, or while its provider is down. Such a provider gets the
-   * first call of each command, since poison looks like an outage. Of the other calls it gets one a second, as a probe. Any
-   * success ends that.
-   */
-  export class Gate {
-    #private;
-    /** @param worker the worker's queue. */
-    constructor(context: Pick<PartContext, 'runtime' | 'defaults'>, states: KnownStates, worker: string);
-    /** Whether nothing is known to hold a command back. */
-    get isOpen(): boolean;
-    hasFailed(commandId: string): boolean;
-    /**
-     * Turns a delivery away before it costs a statement, if it would not be admitted.
-     * @throws OutcomeError that sends the command back to its queue
-     */
-    check(command: Asking, hasFailed?: boolean): Promise<void>;
-    /**
-     * Lets a call begin.
-     * @throws OutcomeError that sends the command back to its queue
-     */
-    admit(command: Asking, hasFailed: boolean): Promise<void>;
-    /** Makes a call, and learns from its end whether the provider is up. */
-    watch<Result>(command: Omit<Asking, 'time'>, call: () => Promise<Result>): Promise<Result>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/engine/workers/known-states.ts' {
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import { type WorkerState } from 'tradewind/internal/engine/workers/state.ts';
-  type Context = Pick<PartContext, 'runtime' | 'store'>;
-  /** Keeps the states of some workers in memory. One statement reads them all, and only when a command asks. */
-  export class KnownStates {
-    #private;
-    constructor(context: Context);
-    add(worker: string): void;
-    of(worker: string): WorkerState;
-    /** Reads the states again if they are too old for a command of a worker that runs or is held. @returns undefined if they are not */
-    refresh(isHeld: boolean): Promise<void> | undefined;
-    /** See `changeState`. @returns whether this call has changed the state */
-    change(worker: string, decide: (state: WorkerState) => WorkerState | undefined): Promise<boolean>;
-  }
-  /** Changes the stored state of a worker. @param decide returns undefined to leave the state as it is. */
-  export function changeState({ runtime, store }: Context, worker: string, decide: (state: WorkerState) => WorkerState | undefined): Promise<{
-    state: WorkerState;
-    isChanged: boolean;
-  }>;
-  export {};
-}
-
-declare module 'tradewind/internal/engine/workers/limited-call.ts' {
-  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
-  import type { Named } from 'tradewind/messages/contract.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { Receipt } from 'tradewind/internal/engine/commands/receipt.ts';
-  import type { WorkerCalls } from 'tradewind/internal/engine/workers/calls.ts';
-  import type { Limited } from 'tradewind/internal/engine/workers/limiter.ts';
-  /** A command as it was delivered. `time` is when its message was sent. */
-  type Delivered = {
-    command: Named;
-    lineage: Lineage;
-    time: string;
-  };
-  /** Holds the call for one delivered command back until the limits of its worker allow it. */
-  export class LimitedCall {
-    #private;
-    constructor(limited: Limited, delivered: Delivered, calls: WorkerCalls, runtime: ServiceRuntime);
-    /**
-     * Gets the permit for the call.
-     * @returns `waited` if the permit is new: the command has not begun meanwhile, so its receipt must be read again.
-     * @throws OutcomeError if the command is to wait in its queue
-     */
-    admit({ runners, backoff }: Receipt): Promise<'admitted' | 'waited'>;
-    /** Makes the call, which uses up the permit. */
-    run<Result>(call: () => Promise<Result>): Promise<Result>;
-    /** Gives back a permit that no call has used. */
-    release(): void;
-    /** Returns the error that sends the command back to its queue. */
-    postponed(): Error;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/engine/workers/limiter.ts' {
-  import type { Named } from 'tradewind/messages/contract.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { AllBounds } from 'tradewind/internal/declaration/workers/limits.ts';
-  /** The right to make one call. */
-  export interface Permit {
-    /** Says that the call begins now. */
-    begin(): void;
-    /** Says that the call has ended, or will not be made. */
-    release(): void;
-  }
-  export interface Limited {
-    limiter: Limiter;
-    keyOf(command: Named, lineage: Lineage): string;
-  }
-  interface LimiterOptions {
-    /** The worker's queue. */
-    worker: string;
-    limits: AllBounds;
-    /** How many deliveries of that queue a process handles at a time. */
-    prefetch: number;
-  }
-  /**
-   * Keeps the calls of one worker within its limits, together with the limiters of the other processes. A call holds one
-   * of `atOnce` until it ends, and one of `perSecond` until a second after it began. One round at a time reads the
-   * shares, and writes all that has changed here. No round runs while the worker is idle.
-   */
-  export class Limiter {
-    #private;
-    constructor(context: Pick<PartContext, 'runtime' | 'store'>, options: LimiterOptions);
-    /**
-     * Waits until a call for this key may begin.
-     * @returns undefined if the command must wait in its queue instead, so that those of other keys get through.
-     * @throws CodedError `worker-unavailable` when the process stops
-     */
-    acquire(clearKey: string): Promise<Permit | undefined>;
-    start(): void;
-    /** Sends the waiting commands back to their queue. */
-    stop(): void;
-    /** Gives the share of this process back after its last call, so that the others need not wait for its silence. */
-    leave(): Promise<void>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/engine/workers/retries.ts' {
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import { OutcomeError } from 'tradewind/tasks/command-handler.ts';
-  import { type RetryPolicy } from 'tradewind/tasks/port.ts';
-  /** The wait before the next call for a command. It is part of the receipt, so it holds for every copy of the command. */
-  export interface Backoff {
-    /** How many attempts have been used up. */
-    failed: number;
-    /** When the wait began, in epoch milliseconds. */
-    at: number;
-    waitMs: number;
-    /** How many calls have met an outage, which uses up no attempt. */
-    outages?: number;
-    /** When the first attempt failed, in epoch milliseconds. */
-    since?: number;
-    /** When the copy was sent that has become a dead letter. If that copy comes again, it was redriven. */
-    dead?: string;
-  }
-  /** A command, with the time at which its delivered copy was sent. */
-  type Copy = {
-    id: string;
-    time: string;
-  };
-  interface Circumstances {
-    /** The worker's own retries. Without them, the queue counts the attempts too. */
-    policy: RetryPolicy | undefined;
-    /** Whether the worker declares no attempts, and has the defaults 0.8. */
-    isPatient: boolean | undefined;
-    copy: Copy;
-    now: number;
-    random: Random;
-  }
-  type Next = {
-    error: OutcomeError;
-    backoff: Backoff;
-  };
-  /** Returns the backoff that holds for a copy of its command. A redriven copy begins anew. */
-  export function backoffFor(backoff: Backoff | undefined, time: string): Backoff | undefined;
-  /**
-   * Decides what follows a failed call. A worker's own retries are uncounted for the queue, whose policy cannot change once it
-   * exists.
-   * @returns the error to throw, and the receipt's next backoff; undefined if the error allows no retry.
-   */
-  export function afterFailure(cause: unknown, before: Partial<Backoff>, given: Circumstances): Next | undefined;
-  /**
-   * Returns the error of a command that has no backoff in a receipt, under the defaults 0.8. The wait grows with the command's
-   * age. Once a command that nothing sends again is a day old, its queue counts the attempts.
-   */
-  export function withPatience(cause: unknown, { id, time }: Copy, now: number, random: Random): unknown;
-  /** Whether the error of a call suggests that the provider is down. One that names a wait is there, and is obeyed. */
-  export function blamesProvider(cause: unknown): boolean;
-  /** @throws OutcomeError that sends the command back to its queue, if its wait is not over */
-  export function checkWaitIsOver({ at, waitMs }: Backoff, now: number): void;
-  /**
-   * Returns the error that sends a command back to its queue, to wait for something whose end is not known. The wait grows with
-   * the command's age, so a long backlog comes by only a few times.
-   */
-  export function postponedFor(what: string, ageMs: number, random: Random): OutcomeError;
-  export {};
-}
-
-declare module 'tradewind/internal/engine/workers/slow-calls.ts' {
-  import { TypedLevels } from 'tradewind/internal/event-store/levels/typed.ts';
-  /** A process that has given no heartbeat for this long counts as dead, and so do its calls. */
-  export const HEARTBEAT_LASTS_MS = 15000;
-  /** The calls of one worker that should have returned by now. */
-  export interface OverdueWorker {
-    /** The worker's queue, such as `billing.charge`. */
-    worker: string;
-    calls: number;
-    /** When the oldest of these calls began, in epoch milliseconds. */
-    since: number;
-    /** The id of the oldest call's saga. */
-    oldest: string;
-  }
-  /** The last heartbeat of each process that has slow calls, by the process's id. */
-  export type SlowCalls = Record<string, {
-    at: number;
-    overdue: OverdueWorker[];
-  }>;
-  /** Whether a process was alive a moment ago. A time far ahead comes from a wrong clock, and must not hold for ever. */
-  export function isRecent(at: number | undefined, now: number): boolean;
-  export const slowCallsLevel: TypedLevels<SlowCalls>;
-  /** Lists the workers that have overdue calls in any living process of a service. */
-  export function overdueIn(heartbeats: SlowCalls, now: number): OverdueWorker[];
-  export function joinByWorker(all: OverdueWorker[]): OverdueWorker[];
-}
-
-declare module 'tradewind/internal/engine/workers/state.ts' {
-  import { TypedLevels } from 'tradewind/internal/event-store/levels/typed.ts';
-  /** All processes together make one probe in this time. */
-  export const PROBE_EVERY_MS = 1000;
-  /** What holds the calls of a worker back in all processes. Its times are in epoch milliseconds. */
-  export interface WorkerState {
-    paused?: {
-      by: string;
-      since: number;
-      reason?: string;
-    } | undefined;
-    probing?: Probing | undefined;
-  }
-  export interface Probing {
-    since: number;
-    probedAt: number;
-    /**
-     * The id of a command that has failed lately, as a scoped text. The error stays with that command, since it may quote a
-     * tenant's data.
-     */
-    key: string;
-  }
-  /** The states of a service's workers, by their queues. */
-  export const stateLevels: TypedLevels<WorkerState>;
-  export const STATUSES: readonly ["running", "probing", "paused"];
-  export function statusOf(state: WorkerState, now: number): (typeof STATUSES)[number];
-  export function probingOf({ probing }: WorkerState, now: number): Probing | undefined;
 }
 
 declare module 'tradewind/internal/event-store/horizon.ts' {
@@ -6457,9 +5048,154 @@ declare module 'tradewind/internal/event-store/levels/typed.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/event-store/memory/continuity.ts' {
+  import type { Continuity, DatabaseIdentity } from 'tradewind/internal/event-store/continuity/port.ts';
+  import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
+  import { type EventStore } from 'tradewind/event-store/port.ts';
+  /** The identity of a database in memory. A test or the simulation says when it is restarted or replaced. */
+  export class MemoryIdentity {
+    #private;
+    get current(): DatabaseIdentity;
+    restart(): void;
+    replace(): void;
+  }
+  export function memoryContinuity(store: EventStore & Outbox, identity: MemoryIdentity): Continuity;
+}
+
+declare module 'tradewind/internal/event-store/memory/durable.ts' {
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { OutboxLane, OutboxRow } from 'tradewind/internal/event-store/outbox.ts';
+  import type { Level, StoredResponse, Snapshot, Timer } from 'tradewind/event-store/port.ts';
+  interface Lease {
+    holder: string;
+    epoch: number;
+    expiresAt: number;
+  }
+  export interface StoredEvent {
+    position: number;
+    event: Envelope;
+    at: number;
+  }
+  /** The data of an in-memory store, which survives a simulated crash. All values in it are frozen. */
+  export class DurableState {
+    readonly streams: Map<string, Envelope<unknown>[]>;
+    readonly events: StoredEvent[];
+    /** When each message was handled, by consumer and message id as JSON. */
+    readonly inbox: Map<string, number>;
+    /** The stored responses, by scope and idempotency key as JSON. */
+    readonly responses: Map<string, StoredResponse>;
+    readonly timers: Map<string, Timer>;
+    readonly levels: Map<string, Level>;
+    readonly tombstones: Set<string>;
+    readonly snapshots: Map<string, Snapshot>;
+    /** The rows of the outbox by id, in order. An event gets a row only if `relayPosition` moved past it unpublished. */
+    readonly outbox: {
+      log: Map<number, StoredEvent>;
+      tasks: Map<number, {
+        row: OutboxRow;
+        at: number;
+      }>;
+    };
+    /** Every event beyond this position has yet to be published to the log. */
+    relayPosition: number;
+    readonly leases: Map<OutboxLane, Lease>;
+    pinnedPartitions: number | undefined;
+    /** The last value of the sequence that events and outbox rows share. */
+    position: number;
+    version(stream: string): number;
+    /** Returns the events beyond a position, in order. */
+    eventsAfter(position: number, limit?: number): StoredEvent[];
+    /** Returns the events beyond a position that have yet to be published to the log, in order. */
+    waitingEvents(after?: number, limit?: number): StoredEvent[];
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/event-store/outbox.ts' {
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  /**
+   * The part of the outbox for one broker. Each broker has its own lane, so that an outage of one does not stop the
+   * other.
+   */
+  export type OutboxLane = 'log' | 'tasks';
+  /**
+   * Returns the `Wakeup` channel that tells a lane's relay of new rows.
+   * @param name of the store.
+   */
+  export function outboxChannel(name: string, lane: OutboxLane): string;
+  /**
+   * Some events are also published split into parts, such as one event for each product. `made`: the relay derives the
+   * parts when it publishes. `stored`: the store has them as events already. If unset, the service decides.
+   */
+  export type EventParts = 'made' | 'stored';
+  export type OutboxRow = {
+    id: number;
+    lane: 'log';
+    topic: string;
+    key: string;
+    envelope: Envelope;
+    parts?: EventParts;
+  } | {
+    id: number;
+    lane: 'tasks';
+    exchange: string;
+    routingKey: string;
+    envelope: Envelope;
+    redelivered?: true;
+  };
+  /**
+   * What the relay needs from a database: the rows that wait, and a lease that decides which relay may remove them. A store
+   * need not keep a row for each event: it may keep the position up to which events are published.
+   */
+  export interface Outbox {
+    /**
+     * Acquires or renews the lease of a lane for `ttlMs`. The epoch rises with each new holder.
+     * @returns the epoch, or undefined while another relay holds the lease.
+     */
+    acquireLease(lane: OutboxLane, holder: string, ttlMs: number): Promise<number | undefined>;
+    /**
+     * Returns the milliseconds that are left of another relay's lease: less than 0 once it has expired, and undefined if no
+     * other relay has it. An adapter may lack the method. A stall of its database then moves the lease.
+     */
+    leaseLeftMs?(lane: OutboxLane, asker: string): Promise<number | undefined>;
+    /** Releases the lease, if `holder` has it. */
+    releaseLease(lane: OutboxLane, holder: string): Promise<void>;
+    /**
+     * Returns unpublished rows with an id above `floor`, in the order of ids. Rows that were passed to `removePublished`
+     * just before are left out, even if that call was not awaited.
+     */
+    scan(lane: OutboxLane, floor: number, limit: number): Promise<OutboxRow[]>;
+    /**
+     * Returns the id up to which no new row can appear: every transaction that was given a lower one has ended. A scan
+     * that begins there skips nothing. It never decreases.
+     */
+    highWaterMark(lane: OutboxLane): Promise<number>;
+    /**
+     * Removes published rows from the outbox, provided that `epoch` is still the epoch of the lane's lease.
+     * @returns whether it is
+     */
+    removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
+    /**
+     * Stores the number of log partitions over which event keys are spread, unless a number is stored already.
+     * @param options with `raise`, a lower stored number is replaced.
+     * @returns the stored number.
+     */
+    pinPartitions(partitions: number, options?: {
+      raise: boolean;
+    }): Promise<number>;
+    /** Returns the `parts` setting that applies to events appended now. A store without that setting lacks the method. */
+    defaultParts?(): Promise<EventParts | undefined>;
+    /** How many rows wait, and the age of the oldest in ms: for metrics and the console. */
+    backlog(lane: OutboxLane): Promise<{
+      rows: number;
+      oldestMs: number;
+    }>;
+  }
+}
+
 declare module 'tradewind/internal/event-store/relay/lease.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Outbox, OutboxLane } from 'tradewind/event-store/outbox.ts';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Outbox, OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
   interface LaneLeaseOptions {
     outbox: Pick<Outbox, 'acquireLease' | 'leaseLeftMs' | 'releaseLease'>;
     lane: OutboxLane;
@@ -6506,9 +5242,9 @@ declare module 'tradewind/internal/event-store/relay/lease.ts' {
 }
 
 declare module 'tradewind/internal/event-store/relay/metrics.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
   import { type Registry } from 'prom-client';
-  import type { OutboxLane, Outbox } from 'tradewind/event-store/outbox.ts';
+  import type { OutboxLane, Outbox } from 'tradewind/internal/event-store/outbox.ts';
   /** The callbacks through which a relay's workers update its metrics. */
   export interface RelayCounts {
     published(lane: OutboxLane, rows: number): void;
@@ -6557,12 +5293,12 @@ declare module 'tradewind/internal/event-store/relay/pace.ts' {
 }
 
 declare module 'tradewind/internal/event-store/relay/passes.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Outbox, OutboxLane } from 'tradewind/event-store/outbox.ts';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
+  import type { Outbox, OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
   import type { LaneLease } from 'tradewind/internal/event-store/relay/lease.ts';
   import type { RelayCounts } from 'tradewind/internal/event-store/relay/metrics.ts';
-  import { type PublishRows } from 'tradewind/event-store/relay/publish.ts';
+  import { type PublishRows } from 'tradewind/internal/event-store/relay/publish.ts';
   export interface PassSettings {
     /** The most rows in one scan and one publish. */
     batch: number;
@@ -6604,25 +5340,52 @@ declare module 'tradewind/internal/event-store/relay/passes.ts' {
   }
 }
 
+declare module 'tradewind/internal/event-store/relay/publish.ts' {
+  import type { Tracer } from 'tradewind/internal/chassis/tracer.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { Tasks } from 'tradewind/tasks/port.ts';
+  import type { OutboxRow } from 'tradewind/internal/event-store/outbox.ts';
+  /** Publishes rows in order; resolves once the broker has stored all. */
+  export type PublishRows = (rows: OutboxRow[]) => Promise<void>;
+  /**
+   * Derives further events from a stored event, to be published right after it. If the stored event is published again,
+   * so are the derived ones, with the same ids.
+   */
+  export type PartsOf = (row: LogRow) => Envelope[];
+  type LogRow = Extract<OutboxRow, {
+    lane: 'log';
+  }>;
+  /** Publishes to the log, consecutive rows of one topic in one call. */
+  export function publishToLog(log: Pick<Log, 'publish'>, partsOf?: PartsOf): PublishRows;
+  /** Publishes to the work queues. */
+  export function publishToTasks(tasks: Pick<Tasks, 'publish'>): PublishRows;
+  /** Records a span for each trace whose messages are published together. @param system the broker's adapter */
+  export function tracePublishing(publish: PublishRows, tracer: Tracer, system: string): PublishRows;
+  /** Whether a publish was refused for good, rather than failed by an outage. */
+  export function isRefused(error: unknown): boolean;
+  export {};
+}
+
 declare module 'tradewind/internal/event-store/relay/relay.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import type { Stoppable } from 'tradewind/chassis/service.ts';
-  import { type Tracer } from 'tradewind/chassis/tracer.ts';
-  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
+  import type { Stoppable } from 'tradewind/internal/chassis/service.ts';
+  import { type Tracer } from 'tradewind/internal/chassis/tracer.ts';
+  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
   import type { Log } from 'tradewind/log/port.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { Registry } from 'prom-client';
-  import type { Outbox } from 'tradewind/event-store/outbox.ts';
+  import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
   import { type RelaySettings } from 'tradewind/internal/event-store/relay/worker.ts';
-  import { type PartsOf } from 'tradewind/event-store/relay/publish.ts';
+  import { type PartsOf } from 'tradewind/internal/event-store/relay/publish.ts';
   export interface RelayOptions {
     /** The store's name, from which each lane's `outboxChannel` for wakeups is derived. */
     name: string;
     outbox: Outbox;
     log: Pick<Log, 'publish'> & Partial<Pick<Log, 'features'>>;
-    tasks: Pick<Tasks, 'publish' | 'offer'> & Partial<Pick<Tasks, 'features'>>;
+    tasks: Pick<Tasks, 'publish'> & Partial<Pick<Tasks, 'features'>>;
     wakeup: Wakeup;
     clock: Clock;
     random: Random;
@@ -6654,9 +5417,9 @@ declare module 'tradewind/internal/event-store/relay/relay.ts' {
 }
 
 declare module 'tradewind/internal/event-store/relay/worker.ts' {
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
-  import { type OutboxLane } from 'tradewind/event-store/outbox.ts';
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
+  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
+  import { type OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
   import { type PaceSettings } from 'tradewind/internal/event-store/relay/pace.ts';
   import { type PassOptions, type PassSettings } from 'tradewind/internal/event-store/relay/passes.ts';
   export interface RelaySettings extends PaceSettings, PassSettings {
@@ -6687,13 +5450,262 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/ledger/audit.ts' {
+  import type { System, SystemInvariant } from 'tradewind/internal/declaration/system.ts';
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  import type { Contract, EventIn, Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Breaches } from 'tradewind/internal/ledger/breaches.ts';
+  import type { CheckResult, InvariantResult } from 'tradewind/internal/ledger/check-result.ts';
+  import type { LedgerExpiry } from 'tradewind/internal/ledger/expiry.ts';
+  import type { SagaProgress } from 'tradewind/internal/ledger/saga-progress.ts';
+  import type { LedgerSources, StoreRow } from 'tradewind/internal/ledger/sources.ts';
+  import type { KeptTable, StateTable } from 'tradewind/internal/ledger/tables.ts';
+  /** One or more hand-written invariants, for checks that the per-key fold of `invariant()` cannot express. */
+  export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
+    readonly kind: 'audit';
+    /**
+     * Source text that identifies this version of the audit. If it changes, the next check ignores its saved state and
+     * reads everything. Default: the source text of the function `begin`.
+     */
+    readonly text?: string;
+  }
+  interface AuditDefinition<From extends readonly Contract[], Event> {
+    /** The services whose stores and topics the audit reads. An external service shows only events and records. */
+    readonly from: From;
+    /** A service of `from` whose store must be read before the others. */
+    readonly first?: From[number];
+    /** The name prefixes of the levels that the audit reads. */
+    readonly levels?: readonly string[];
+    /**
+     * Whether the audit can continue from an earlier check. It is then shown each event and record only once, and must
+     * store whatever it needs later in `context.keep`. If any audit is not resumable, every check reads all data.
+     */
+    readonly resumable?: boolean;
+    /** Creates the audit's state, once for each check. */
+    begin(context: AuditContext): AuditRun<Event>;
+  }
+  export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
+    readonly system: System;
+    /** Set if the system has `retention`. An audit must not judge what has expired. */
+    readonly expiry?: LedgerExpiry | undefined;
+    /** Creates a table for states. Only states in tables can be spilled to disk. */
+    table<State>(): StateTable<State>;
+    /** Opens a table that is saved for the next check to continue from. Its name must be unique in the audit. */
+    keep<State>(name: string): KeptTable<State>;
+    /** Creates a list of breaches that can be spilled to disk. */
+    breaches(): Breaches;
+    /**
+     * If this check continues an earlier one: a time in epoch milliseconds, such that the earlier check could read all
+     * data with an earlier timestamp. Undefined in a full check.
+     */
+    readonly continuedSince: number | undefined;
+    /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
+    predatesCheck(at: number): boolean;
+    /**
+     * Returns the progress of the sagas with this id; undefined if there are none. `ended` means that they had ended
+     * before any store was read, so that every store shows all their effects. Call it only in `findings`.
+     */
+    sagaProgress(id: string): SagaProgress | undefined;
+    /**
+     * Whether the external ones among these services have published all that follows from an event of this time (epoch
+     * ms). Call it only in `findings`, for something that looks like a breach: the report gives the reason for each `false`.
+     */
+    haveCaughtUp(services: readonly string[], at: number): boolean;
+    /** Lists the ids whose sagas have not ended, or whose reactions are under way. Call it only in `findings`. */
+    unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
+  }
+  export interface AuditRun<Event = Named> {
+    /**
+     * Handlers for the data, called in this order: the ids that clients were told are accepted, a snapshot of each store,
+     * the log.
+     */
+    on?: Handlers<Event>;
+    /**
+     * Returns the audit's findings, once, after the log was read. Data further downstream, such as a read model, is read
+     * here.
+     */
+    findings(): Finding[] | Promise<Finding[]>;
+    /** Called after `findings`. `lines` replace the summary of the report, and `fields` are added to its JSON. */
+    summarize?(result: CheckResult): {
+      lines: string[];
+      fields?: object;
+    };
+  }
+  /** One item that the ledger has read. `event` is absent if the service's contract does not list its type. */
+  export type Observation<Event = Named> = {
+    service: string;
+  } & (Exclude<StoreRow, {
+    type: 'event';
+  }> | (Extract<StoreRow, {
+    type: 'event';
+  }> & {
+    event: Event | undefined;
+  }) | {
+    type: 'record';
+    record: LogRecord;
+    event: Event | undefined;
+  });
+  export type Handlers<Event = Named> = {
+    [Type in Observation['type']]?: (seen: Extract<Observation<Event>, {
+      type: Type;
+    }>) => void;
+  } & {
+    /**
+     * Called with each id that a client was told is accepted. If an audit has this handler, the ledger leaves the
+     * checking of these ids to that audit.
+     */
+    acknowledged?: (id: string) => void;
+  };
+  /** The result of checking one invariant in an audit. */
+  export interface Finding extends Omit<InvariantResult, 'holds' | 'breaches'> {
+    breaches: Breaches;
+  }
+  /** The union of all events of the given contracts. */
+  export type EventFrom<C extends Contract> = C extends Contract ? EventIn<C> : never;
+  /** Declares invariants that are written by hand. @throws CodedError `declaration-invalid` */
+  export function audit<const From extends readonly Contract[]>(definition: AuditDefinition<From, EventFrom<From[number]>>): Audit;
+  export {};
+}
+
+declare module 'tradewind/internal/ledger/breaches.ts' {
+  import type { StateTable } from 'tradewind/internal/ledger/tables.ts';
+  /** The most breaches that can be acknowledged at one time. */
+  export const MAX_ACKNOWLEDGED = 50000;
+  /** The number of breaches of an invariant that a result names. */
+  export const NAMED = 10;
+  export interface Breach {
+    subject: string;
+    detail: string;
+    /** What distinguishes this breach from others with the same subject, for acknowledgements. Default: `detail`. */
+    identity?: string;
+  }
+  /** Counts breaches, and lists as many as may be needed to find the first few that are not acknowledged. */
+  export class Breaches {
+    #private;
+    count: number;
+    /** @param table where the breaches are listed. Default: in memory. */
+    constructor(table?: StateTable<Breach>);
+    /**
+     * Records a breach.
+     * @param subject the stream, key or id that is wrong.
+     * @param identity the text that identifies the breach for an acknowledgement, instead of `detail`. Give it if the
+     * detail has figures that change in ordinary use, or if the detail stays the same when the breach gets worse.
+     */
+    add(subject: string, detail: string, identity?: string): void;
+    listed(): Iterable<Breach>;
+  }
+}
+
+declare module 'tradewind/internal/ledger/check-result.ts' {
+  /**
+   * The result of a ledger check. `tradewind ledger check --json` prints it, with the fields that the system's audits
+   * add.
+   */
+  export interface CheckResult {
+    /** Whether no invariant is broken. Work in flight was not checked. */
+    holds: boolean;
+    /** The largest number of items that any one invariant could not check yet; 0 when everything has settled. */
+    inFlight: number;
+    /** The result of each invariant: first those that always hold, then those that hold once work has settled. */
+    invariants: InvariantResult[];
+    /** The parked records of each consumer group. Their keys count as in flight until a person redrives the records. */
+    parkedRecords: {
+      group: string;
+      keys: number;
+      records: number;
+    }[];
+    /** The number of log records that repeat an event. */
+    duplicatesDelivered: number;
+    /** The lines of the report between the invariants and the conclusion. */
+    summary: string[];
+    /** The number of breaches that a person has acknowledged, if there are any. They break no invariant. */
+    acknowledgedBreaches?: number;
+    /** The steps that operators have ended by hand, and the dead letters that they have archived, if there are any. */
+    byHand?: {
+      count: number;
+      latest: HandAction[];
+    };
+    /** The external services, whose stores are not read, and how many invariants over them were left out, and why. */
+    unchecked?: {
+      services: string[];
+      invariants: number;
+      reasons: string[];
+    };
+    /** Why keys that do not hold count as in flight: an external service may still publish what they lack. */
+    notCaughtUp?: string[];
+    /** The services that run without being in the checked system, and the other system files that processes run. */
+    alsoRunning?: {
+      services: string[];
+      files: string[];
+    };
+    /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
+    reading?: Reading;
+  }
+  export interface HandAction {
+    /** The id of the saga, or the correlation id of the dead letter. */
+    subject: string;
+    /** Completes "The operator has …", such as `skipped void`. */
+    what: string;
+    by: string;
+    reason: string;
+    /** The time in RFC 3339 format. */
+    at: string;
+  }
+  export type Reading = {
+    kind: 'full';
+    why: string;
+  }
+  /** `since` is when the check before began, and `lastFull` when the last full one did, in RFC 3339 format. */
+   | {
+    kind: 'continued';
+    since: string;
+    lastFull: string;
+  };
+  export interface InvariantResult {
+    name: string;
+    /** The invariant, as a sentence. */
+    says: string;
+    /**
+     * When the invariant must hold. `always`: at any time. `settled`: once the work on an item has ended; until then it
+     * is in flight.
+     */
+    kind: 'always' | 'settled';
+    holds: boolean;
+    /** The number of items checked, which `of` names, as in `500 customers`. */
+    judged: number;
+    of: string;
+    inFlight: number;
+    /**
+     * The number of items that were not checked because their saga waits for a time or an external event. They are not in
+     * flight.
+     */
+    waiting?: number;
+    /** Why the verdict does not rest on all events. */
+    caveat?: string;
+    /**
+     * The number of breaches, and the first ten with their stream, key or id. Those that are acknowledged are counted
+     * apart.
+     */
+    breaches: {
+      count: number;
+      first: {
+        subject: string;
+        detail: string;
+      }[];
+      acknowledged?: number;
+    };
+  }
+  /** Returns the exit code: 0 if all invariants hold, 1 for a breach, 3 if something is still in flight. */
+  export function exitCode({ holds, inFlight }: CheckResult): 0 | 1 | 3;
+}
+
 declare module 'tradewind/internal/ledger/expiry.ts' {
   import type { FindTombstones } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import type { System } from 'tradewind/declaration/system.ts';
+  import type { System } from 'tradewind/internal/declaration/system.ts';
   import type { Log } from 'tradewind/log/port.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { LedgerSources } from 'tradewind/ledger/sources.ts';
-  import type { KeptTable, StateTable } from 'tradewind/ledger/tables.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { LedgerSources } from 'tradewind/internal/ledger/sources.ts';
+  import type { KeptTable, StateTable } from 'tradewind/internal/ledger/tables.ts';
   /** Lets a check tell expired data from lost data, also while the job of retention runs. */
   export interface LedgerExpiry {
     /** Whether anything may have expired by the end of this check. */
@@ -6709,6 +5721,540 @@ declare module 'tradewind/internal/ledger/expiry.ts' {
   export function openExpiry({ retention, services }: System, sources: LedgerSources, now: number): Promise<LedgerExpiry | undefined>;
   /** Looks up the keys of a table that seem wrong, in batches, and notes in `into` those that have expired. */
   export function noteExpired<State>(table: KeptTable<State>, seemsWrong: (state: State) => boolean, find: (keys: string[]) => Promise<Iterable<string>>, into: StateTable<true>): Promise<void>;
+}
+
+declare module 'tradewind/internal/ledger/invariant.ts' {
+  import { type DataNamed, type EventFacts, type EventName, type FieldsOf } from 'tradewind/internal/declaration/handled-events.ts';
+  import { type ExpiresWith } from 'tradewind/internal/declaration/retention/expires-with.ts';
+  import type { Contract } from 'tradewind/internal/messages/contract.ts';
+  import type { Audit } from 'tradewind/internal/ledger/audit.ts';
+  type Key = string | number;
+  /**
+   * The type of an invariant's handler. It is conditional so that a literal such as 'open' does not widen to string in
+   * the handler's body.
+   */
+  type Step<State, Data> = [State] extends [unknown] ? (state: State, data: Data, event: EventFacts & {
+    key: string;
+  }) => State : never;
+  export interface InvariantDefinition<C extends Contract, State, Name extends string> {
+    /**
+     * The contracts whose stored events the invariant folds. Those of one service come in order; services come in no set
+     * order.
+     */
+    from: readonly C[];
+    /** A field that all handled events have, or a function that gives an event's key, its keys, or none. */
+    key: NoInfer<FieldsOf<DataNamed<C, Name>, Key | undefined> | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)>;
+    /** The initial state, as a JSON value. Each key gets its own copy. */
+    initial: State;
+    /** Gives the state of a key after an event. Other events are skipped. */
+    on: {
+      [N in Name]: Step<NoInfer<State>, DataNamed<C, N>>;
+    };
+    /** Checks a key's state. It returns true, or else false or a sentence that says what is wrong. */
+    holds(state: NoInfer<State>): boolean | string;
+    /**
+     * An extra condition for checking a key. A key is checked once the sagas that its events correlate with have ended,
+     * and this is true.
+     */
+    settled?(state: NoInfer<State>): boolean;
+    /** Checks each key after each of its events, instead of once it has settled. All events must be of one service. */
+    always?: boolean;
+    /** With `retention`: the saga or aggregate whose id is the key. Once it has expired, its key is not checked. With `never`, each is. */
+    expiresWith?: ExpiresWith | 'never';
+    /** The invariant's name in reports and scripts. Default: the sentence, with hyphens. */
+    name?: string;
+    /** What the keys name, in the plural. Default `keys`. */
+    of?: string;
+  }
+  /**
+   * Declares something that must be true of each key, as a fold over events.
+   * @param says what must be true, in a sentence.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function invariant<C extends Contract, State, Name extends EventName<C>>(says: string, definition: InvariantDefinition<C, State, Name>): Audit;
+  export {};
+}
+
+declare module 'tradewind/internal/ledger/saga-progress.ts' {
+  /**
+   * A saga's progress. `waiting` means that it waits for a time or an external event, so that nothing of it is in flight.
+   */
+  export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
+  /** Combines the progress of two sagas. `waiting` wins, since the pair will not settle soon even if the other ends. */
+  export function slower(a: SagaProgress | undefined, b: SagaProgress | undefined): SagaProgress;
+}
+
+declare module 'tradewind/internal/ledger/sources.ts' {
+  import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
+  import type { Horizon } from 'tradewind/internal/event-store/horizon.ts';
+  import type { Level, StoredResponse, Removing, EventStore } from 'tradewind/event-store/port.ts';
+  import type { ExcludedRecord } from 'tradewind/internal/log/parking/port.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { Tasks } from 'tradewind/tasks/port.ts';
+  /** The data that the ledger reads. It is all stored data, never a response of a service. */
+  export interface LedgerSources {
+    store(service: string): StoreSource;
+    log: Pick<Log, 'read' | 'ends' | 'lag'> & Partial<Pick<Log, 'groups'>>;
+    tasks: Pick<Tasks, 'depths' | 'deadLetters'> & Partial<Pick<Tasks, 'features'>>;
+    /** Lists the records that the consumer groups of all services have parked or dropped. */
+    setAside(): AsyncIterable<ExcludedRecord & {
+      group: string;
+      eventId?: string | undefined;
+    }>;
+    open<Reader>(source: OwnSource<Reader>): Reader;
+    /** Returns a fingerprint of each database, which changes whenever the database may have been restored. */
+    stamps?(): Promise<Record<string, string>>;
+  }
+  /** The event store of one service. */
+  export interface StoreSource {
+    /**
+     * Reads the whole store as of one instant. Events come in the order of their commits.
+     * @param levels the name prefixes of the levels to read.
+     * @param progress for a check with a state file: which events and responses to leave out.
+     */
+    read(levels?: readonly string[], progress?: StoreProgress): AsyncIterable<StoreRow>;
+    /**
+     * The streams whose names start with `prefix`, as of one instant.
+     * @param after leaves out the streams that have no event above this cursor's mark.
+     */
+    streams(prefix: string, after?: StoreCursor): AsyncIterable<{
+      stream: string;
+      version: number;
+    }>;
+    /** What retention has left. */
+    expiry?: Pick<Removing, 'findTombstones'> & {
+      readHorizon(): Promise<Horizon | undefined>;
+      /** Reads the events after a position that the log has dropped. */
+      readHistory(after: number, limit: number): ReturnType<EventStore['readAll']>;
+    };
+    /** Whether the store still has this event at this position. */
+    has?(event: NonNullable<StoreCursor['last']>): Promise<boolean>;
+  }
+  /** Which events of a store were read. */
+  export interface StoreCursor {
+    /** The high-water mark: all events up to this position were read, and none will be committed below it. */
+    mark: number;
+    /** The positions of the events above the mark that were read too. */
+    ahead: number[];
+    /** The event with the highest position. The next check looks it up, to verify that the store was not restored. */
+    last?: {
+      position: number;
+      id: string;
+    } | undefined;
+  }
+  export interface StoreProgress {
+    /** The cursor of the last check; absent in a full one. */
+    from?: StoreCursor | undefined;
+    /** Responses from before this time, in epoch milliseconds, are left out. */
+    responsesSince?: number | undefined;
+    /** Called with the cursor after this reading, unless the store cannot give one. */
+    reached(cursor: StoreCursor): void;
+  }
+  export type StoreRow = {
+    type: 'event';
+    envelope: Envelope;
+  }
+  /** An event that waits in the outbox, so the log may not have it yet. */
+   | {
+    type: 'unpublished';
+    stream: string;
+    version: number;
+  }
+  /** A command that waits in the outbox. */
+   | {
+    type: 'unsent';
+    message: Envelope;
+  } | {
+    type: 'level';
+    level: Level;
+  } | {
+    type: 'timer';
+    id: string;
+  }
+  /** A 2xx response that is stored under an idempotency key. `after` is the token of its write, if a header has that. */
+   | ({
+    type: 'response';
+    after?: string | null | undefined;
+  } & Pick<StoredResponse, 'status' | 'body' | 'at'>);
+  /** Data outside of the event stores and the log, such as tables of your own, with a way to read it in each topology. */
+  export interface OwnSource<Reader> {
+    /**
+     * Opens the reader on PostgreSQL.
+     * @param url gives a database's URL by its name. Its user may be read-only.
+     */
+    postgres(url: (database: string) => string): Reader;
+    /** Opens the reader on memory ports. `memory.keptBy` gives the state of a port's simulated adapter. */
+    memory(memory: SystemMemory): Reader;
+  }
+}
+
+declare module 'tradewind/internal/ledger/tables.ts' {
+  /** States by key. A state is JSON, since it may leave memory at any time and come back as a copy. */
+  export interface StateTable<State> {
+    /** Returns a key's state. A change to it counts only once it is `set`. */
+    get(key: string): State | undefined;
+    set(key: string, state: State): void;
+    /** Lists the entries in the order in which the keys were first set. Do not `set` in this table meanwhile. */
+    entries(): Iterable<[key: string, state: State]>;
+  }
+  /**
+   * A table that is saved for the next check to continue from. A key is "due", and so must be judged, if this check has
+   * set it, or if the last check's verdict on it was `open`. In a full check every key is due.
+   */
+  export interface KeptTable<State> extends StateTable<State> {
+    /** Lists the entries that are due. Meanwhile you may `set` the keys that were listed already. */
+    due(): AsyncIterable<[key: string, state: State]>;
+    /**
+     * Judges each key that is due. Call it once in a check.
+     * @returns the sums of the latest counts of all keys, also of those that were not due.
+     */
+    review(judge: (state: State, key: string) => Verdict): Promise<Counts>;
+    clear(): void;
+  }
+  export type Counts = Partial<Record<string, number>>;
+  export interface Verdict {
+    /** What the key adds to the sums of its table, such as `{ judged: 1 }`. */
+    counts: Counts;
+    /** Whether the next check must judge the key again, even if it has not changed: it is in flight, or a breach. */
+    open: boolean;
+  }
+  /** The storage for states that do not fit into memory. */
+  export interface Spill {
+    createTable(): SpilledTable;
+  }
+  /** Keeps the states of one table outside of memory, as JSON text. */
+  export interface SpilledTable {
+    get(key: string): string | undefined;
+    /** Stores states. A key that exists already keeps its position in `entries`. */
+    put(entries: [key: string, json: string][]): void;
+    entries(): Iterable<[key: string, json: string]>;
+    clear(): void;
+  }
+  /** The storage in which a check leaves its kept tables for the next one. */
+  export interface StateFile {
+    /** Returns what the last check gave to `commit`, if there was one. */
+    checkpoint(): string | undefined;
+    /** Deletes everything at once. It must be called before any table is opened. */
+    reset(): void;
+    openTable(name: string): SavedTable;
+    /** Saves all changes or none. */
+    commit(checkpoint: string): void;
+  }
+  /** A table of a state file. `put` makes keys due. */
+  export interface SavedTable extends SpilledTable {
+    /** Lists the entries that are due. `record` replaces the verdict that the entry had. */
+    due(): Iterable<{
+      key: string;
+      json: string;
+      record(verdict: Verdict): void;
+    }>;
+    sums(): Counts;
+  }
+}
+
+declare module 'tradewind/internal/log/group/store.ts' {
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  export interface TopicPartition {
+    topic: string;
+    partition: number;
+  }
+  /** A member of a group and the topics it reads. Member ids are never reused. */
+  export interface Membership {
+    group: string;
+    member: string;
+    topics: string[];
+  }
+  /** A partition as its group sees it. */
+  export interface PartitionHolder extends TopicPartition {
+    /** The member that holds the partition; absent if none does, or the lease has expired. */
+    holder?: string;
+    /** A fencing token that grows with each new holder. */
+    epoch: number;
+  }
+  export interface GroupView {
+    members: {
+      member: string;
+      topics: string[];
+    }[];
+    claims: PartitionHolder[];
+  }
+  /** A member's right to read a partition for its group. It ends when a new holder raises the epoch. */
+  export interface Lease extends TopicPartition {
+    group: string;
+    member: string;
+    epoch: number;
+  }
+  /** A new lease, and the group's position: the next offset to read. */
+  export interface AcquiredLease {
+    lease: Lease;
+    position: number;
+  }
+  export interface PartitionRead extends TopicPartition {
+    from: number;
+    limit: number;
+  }
+  /** The records of one fetch. `more` says that there may be more to read at once. */
+  export interface FetchResult {
+    records: LogRecord[];
+    more: boolean;
+  }
+  /** Storage of consumer groups. Every call may reject with `log-unavailable`. */
+  export interface GroupStore {
+    /** Gives the group a position in each partition where it has none. @throws CodedError `topic-unknown` */
+    join(membership: Membership, from: 'beginning' | 'end'): Promise<void>;
+    /** Extends the member's life and its leases by `ttlMs`. @returns the whole group, with all its topics. */
+    heartbeat(membership: Membership, ttlMs: number): Promise<GroupView>;
+    /** Leases the partitions that are free, or the member's own already. */
+    acquire(membership: Membership, partitions: TopicPartition[], ttlMs: number): Promise<AcquiredLease[]>;
+    /** Moves the position. @returns false, without any change, if the partition has another holder or epoch now. */
+    commit(lease: Lease, next: number): Promise<boolean>;
+    /** Ends the leases that are still valid. */
+    release(leases: Lease[]): Promise<void>;
+    /** Ends the membership and all its leases. */
+    leave(membership: Membership): Promise<void>;
+    /** Fetches records from each partition, in the order of `wanted`. */
+    fetch(wanted: PartitionRead[]): Promise<FetchResult[]>;
+  }
+  export function partitionName({ topic, partition }: TopicPartition): string;
+}
+
+declare module 'tradewind/internal/log/memory/durable.ts' {
+  import type { PartitionHolder } from 'tradewind/internal/log/group/store.ts';
+  import { type TopicPartition } from 'tradewind/internal/log/group/store.ts';
+  import { type TopicSpec } from 'tradewind/log/port.ts';
+  /**
+   * The data of the in-memory log, which survives a simulated crash: topics with their records, and groups with their
+   * positions, members and leases.
+   */
+  export class DurableLog {
+    readonly topics: Map<string, MemoryTopic>;
+    readonly groups: Map<string, MemoryGroup>;
+    /** The number of members so far, over all restarts, so that each gets a unique name. */
+    members: number;
+    /**
+     * Looks up a topic.
+     * @throws CodedError `topic-unknown`
+     */
+    topic(name: string): MemoryTopic;
+    /**
+     * Looks up a partition.
+     * @throws CodedError `topic-unknown`
+     */
+    partition({ topic, partition }: TopicPartition): MemoryPartition;
+    group(name: string): MemoryGroup;
+  }
+  export interface StoredRecord {
+    at: number;
+    line: string;
+  }
+  export class MemoryPartition {
+    first: number;
+    readonly records: StoredRecord[];
+    get next(): number;
+    append(record: StoredRecord): number;
+    /** Records from `from` on, or from the first retained one. */
+    from(from: number, limit: number): {
+      offset: number;
+      record: StoredRecord;
+    }[];
+    forget(before: number): void;
+    truncate(before: number): void;
+  }
+  export class MemoryTopic {
+    readonly partitions: MemoryPartition[];
+    retentionMs: number | undefined;
+    constructor(spec: TopicSpec);
+    grow(total: number): void;
+    /** Deletes records past the retention of the topic. */
+    retain(now: number): void;
+  }
+  interface MemoryLease extends PartitionHolder {
+    position: number;
+    expiresAt: number;
+  }
+  export class MemoryGroup {
+    readonly leases: Map<string, MemoryLease>;
+    readonly members: Map<string, {
+      topics: string[];
+      expiresAt: number;
+    }>;
+    /** Sets the group's position in a partition, unless it has one there already. */
+    begin(where: TopicPartition, position: number): void;
+    live(now: number): {
+      member: string;
+      topics: string[];
+    }[];
+    claims(now: number): PartitionHolder[];
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/log/parking/memory/lot.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import { type ParkedRecord, type ParkingLot, type RecordLocation } from 'tradewind/internal/log/parking/port.ts';
+  /** The data of the in-memory parking lot, which survives a simulated crash. */
+  export class DurableParkingLot {
+    readonly groups: Map<string, DurableParkingGroup>;
+    ids: number;
+    group(name: string): DurableParkingGroup;
+  }
+  interface ParkedKey {
+    wanted: boolean;
+    redrivenBy?: ParkedRecord['redrivenBy'];
+    holder?: string;
+    heldUntil: number;
+  }
+  class DurableParkingGroup {
+    /** The records by id, in the order of parking. */
+    readonly records: Map<string, ParkedRecord>;
+    /** The keys that have parked records. */
+    readonly keys: Map<string, ParkedKey>;
+    departed: number;
+    readonly reads: Set<string>;
+    at({ topic, partition, offset }: RecordLocation): ParkedRecord | undefined;
+    parked(key?: string): ParkedRecord[];
+    release(key: string): void;
+  }
+  /** Creates a parking lot in memory. Every operation is atomic; claims expire by the given clock. */
+  export function memoryParkingLot({ clock, durable, }: {
+    clock: Clock;
+    durable?: DurableParkingLot;
+  }): Required<ParkingLot>;
+  export {};
+}
+
+declare module 'tradewind/internal/log/parking/port.ts' {
+  import type { Envelope, Principal } from 'tradewind/internal/messages/envelope.ts';
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  /**
+   * Where a consumer group puts records that it cannot handle, so that its partitions go on. It lives in the consumer's
+   * own database. Once a record is parked, later records of its key wait behind it, in order.
+   * Every method may throw CodedError `parking-unavailable` (canRetry).
+   */
+  export interface ParkingLot {
+    /** Returns the group's parking state, which a member must load before it handles records. */
+    standing(group: string): Promise<ParkingStatus>;
+    /**
+     * Parks a record: always if it failed, otherwise only while its key is parked. Durable once it resolves, and idempotent by
+     * topic, partition and offset.
+     * @returns the state of the record now; `free` if it may be handled.
+     */
+    park(group: string, arrival: ParkRequest): Promise<ParkResult>;
+    /**
+     * Requests that the records of a key, or of all keys, are handled again.
+     * @param by who asks for the redrive. Events that result from it name this principal.
+     * @returns how many records.
+     */
+    redrive(group: string, key?: string, by?: Principal): Promise<number>;
+    /**
+     * Claims, for `ttlMs`, the oldest record of each key that awaits a redrive, unless another holder has claimed it.
+     * Claims only avoid double work: if a holder outlives its claim, a record may be handled twice.
+     */
+    claim(group: string, holder: string, options: {
+      ttlMs: number;
+      limit: number;
+    }): Promise<ParkedRecord[]>;
+    /** Removes a handled record. Its key is free when none is left. */
+    markHandled(group: string, id: string): Promise<void>;
+    /** Keeps a record that failed again, with the new reason. Its key waits for another redrive. */
+    fail(group: string, id: string, failure: HandlingFailure): Promise<void>;
+    /**
+     * Gives up a record permanently; it stays stored as evidence. Later records of its key still wait for a redrive. If
+     * there are none, the key is no longer parked.
+     * @throws CodedError `parked-unknown` where none is parked under that id
+     */
+    drop(group: string, id: string, drop: DropDetails): Promise<ParkedRecord>;
+    /** Lists a group's records, oldest first. */
+    list(group: string, filter: {
+      key?: string;
+      state?: ParkedRecord['state'];
+      limit: number;
+    }): Promise<ParkedRecord[]>;
+    find(group: string, id: string): Promise<ParkedRecord | undefined>;
+    /** All parked or dropped records, which a replay of the log has to leave out. */
+    aside(group: string): Promise<ExcludedRecord[]>;
+    /**
+     * Changes the partition and offset of a parked or dropped record, after a recovery has republished events to the log.
+     * No other record of the group may have that position. A negative offset says that the log no longer has the record.
+     */
+    relocate(group: string, id: string, to: Omit<RecordLocation, 'topic'>): Promise<void>;
+    /** Changes `reads` of a group's standing. An adapter may lack the method. */
+    changeReads?(group: string, change: {
+      add?: string[];
+      remove?: string[];
+    }): Promise<void>;
+    close(): Promise<void>;
+  }
+  export interface RecordLocation {
+    topic: string;
+    partition: number;
+    offset: number;
+  }
+  export interface ExcludedRecord extends RecordLocation {
+    key: string;
+    state: 'parked' | 'dropped';
+  }
+  export interface ParkingStatus {
+    /** Keys with parked records. */
+    keys: string[];
+    dropped: RecordLocation[];
+    /** The number of parked records. */
+    records: number;
+    /** Whether a redrive was requested. */
+    wanted: boolean;
+    /** The number of records that were redriven successfully so far. */
+    departed: number;
+    /** The oldest record of each key that awaits no redrive, if that record has failed itself. */
+    failed?: FailedRecord[];
+    /** The types of events that processes of the group have said they read, without their versions. */
+    reads?: string[];
+  }
+  export type FailedRecord = Pick<ParkedRecord, 'id' | 'key' | 'code' | keyof RecordLocation>;
+  export interface ParkRequest {
+    record: LogRecord;
+    key: string;
+    /** Why the record failed; absent if it was not tried because its key is parked. */
+    failure?: HandlingFailure;
+    /** When the record is parked, in epoch milliseconds. */
+    at: number;
+  }
+  export interface HandlingFailure {
+    code: string;
+    /** The error's message and stack, cut to a maximum length. */
+    reason: string;
+    /** How often the record was tried. */
+    attempts: number;
+    /** The times of the first and the last attempt, in epoch milliseconds. */
+    firstAt: number;
+    lastAt: number;
+  }
+  export type ParkResult = 'parked' | 'dropped' | 'free';
+  export interface DropDetails {
+    by: string;
+    reason: string;
+    /** When the record was dropped, in epoch milliseconds. */
+    at: number;
+  }
+  export interface ParkedRecord extends RecordLocation, HandlingFailure {
+    /** The record's id. Ids ascend in the order of parking. */
+    id: string;
+    key: string;
+    envelope: Envelope;
+    /** When the log appended the record, in epoch milliseconds. */
+    takenAt: number;
+    state: 'parked' | 'dropped';
+    dropped?: DropDetails;
+    /** On a claimed record: who asked for the redrive, if that is known. */
+    redrivenBy?: Principal;
+  }
+  /** Code of a record that was not tried, because it waits behind another of its key. */
+  export const WAITS_BEHIND = "waits-behind";
+  /** Code of a record that a recovery has parked, since only a person can tell whether to handle it. No release retries it. */
+  export const AWAITS_PERSON = "awaits-person";
+  /** Builds the failure of a record that is parked untried, because it waits behind another. */
+  export function waitsBehind(at: number): HandlingFailure;
+  export const parkingErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"parking-unavailable" | "parking-full" | "parked-unknown">;
 }
 
 declare module 'tradewind/internal/log/parking/read-types.ts' {
@@ -6737,10 +6283,46 @@ declare module 'tradewind/internal/log/parking/read-types.ts' {
   }
 }
 
+declare module 'tradewind/internal/log/parking/redelivery.ts' {
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  import type { RecordLocation } from 'tradewind/internal/log/parking/port.ts';
+  /** How often a record is tried before it is parked. The delay between attempts doubles each time. */
+  export interface RecordRetryPolicy {
+    attempts: number;
+    firstDelayMs: number;
+  }
+  /** The decision after a failed attempt. `give-back` means an outage, so the whole batch is redelivered. */
+  export type RedeliveryDecision = {
+    type: 'give-back';
+  } | {
+    type: 'again';
+    afterMs: number;
+  } | {
+    type: 'park';
+    code: string;
+    reason: string;
+  };
+  /**
+   * Decides what follows a failed attempt. An outage is not the record's fault, a permanent error parks it at once, and
+   * any other error is retried first.
+   * @param attempt number of this attempt, from 1.
+   */
+  export function decideRedelivery(error: unknown, attempt: number, { attempts, firstDelayMs }: RecordRetryPolicy): RedeliveryDecision;
+  export function isOutage(error: unknown): boolean;
+  /** What to do with a record: skip it as dropped, park it behind another of its key, or handle it. */
+  export type RecordDisposition = 'skip' | 'behind' | 'handle';
+  /** The cached state of a group's parking lot. */
+  export interface ParkingState {
+    parked(key: string): boolean;
+    dropped(place: RecordLocation): boolean;
+  }
+  export function dispositionOf(record: LogRecord, key: string, known: ParkingState): RecordDisposition;
+}
+
 declare module 'tradewind/internal/log/parking/take-up.ts' {
-  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
   import type { Parking } from 'tradewind/log/parking/parking.ts';
-  import { type ParkingStatus } from 'tradewind/log/parking/port.ts';
+  import { type ParkingStatus } from 'tradewind/internal/log/parking/port.ts';
   /**
    * What becomes of a parked event once no process reads its type. With `skip` its handler gets it, and must ignore it. With
    * `drop` it stays on record, so that the ledger names it.
@@ -6762,6 +6344,277 @@ declare module 'tradewind/internal/log/parking/take-up.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/messages/contract.ts' {
+  import { z } from 'zod';
+  import { type MessageDefinition } from 'tradewind/internal/messages/define-message.ts';
+  import { type Exchange } from 'tradewind/internal/messages/names.ts';
+  import type { Questions, QuestionSpec, QuestionType } from 'tradewind/internal/messages/question.ts';
+  import type { Versioned } from 'tradewind/internal/messages/versions.ts';
+  /** A message as a contract lists it: its schema, or its schema with details. */
+  export type MessageSpec = z.ZodType | DetailedSpec;
+  export interface DetailedSpec extends Partial<Pick<Versioned, 'earlier'>> {
+    schema: z.ZodType;
+    summary?: string;
+    /** Wire type without its version. Default: `tradewind.SERVICE.NAME`. */
+    type?: string;
+    /** The name that the message was first deployed with. Its wire type, its queue and the names of steps stay as they were. */
+    formerly?: string;
+    /** Marks an event that is stored, but that no part publishes any more. */
+    retired?: true;
+    /**
+     * A custom exchange, for a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their
+     * own.
+     */
+    exchange?: Exchange;
+    /** How senders form the routing key of a command with a custom exchange. Only the generated documents use it. */
+    routingKey?: RoutingKey;
+  }
+  /** A routing key such as `due.{branch}`, with the meaning of each parameter. */
+  export interface RoutingKey {
+    template: string;
+    parameters: Record<string, {
+      description: string;
+      enum?: string[];
+    }>;
+  }
+  /** An event or a command as the domain sees it. */
+  export interface Named<Name extends string = string, Data = unknown> {
+    type: Name;
+    data: Data;
+  }
+  interface MessageType<Name extends string, Data, Service extends string> {
+    /** Makes a message of this type. */
+    (data: Data): Named<Name, Data>;
+    readonly type: Name;
+    /** The name from which the wire type, the queue and the names of steps derive, if that is not `type`. */
+    readonly formerly?: string;
+    readonly service: Service;
+    readonly definition: MessageDefinition;
+  }
+  export interface EventType<Name extends string = string, Data = any, Service extends string = string> extends MessageType<Name, Data, Service> {
+    readonly kind: 'event';
+  }
+  export interface CommandType<Name extends string = string, Data = any, Service extends string = string> extends MessageType<Name, Data, Service> {
+    readonly kind: 'command';
+    readonly exchange: Exchange;
+    /** The command's queue, which is also its routing key. It applies only on the shared command exchange. */
+    readonly queue: string;
+    readonly routingKey?: RoutingKey | undefined;
+    /** Set for a command of `withLocalCommands`, which never travels. */
+    readonly isLocal?: true;
+  }
+  /** The data of a message, at its current version. */
+  export type DataOf<Message extends (data: never) => Named> = ReturnType<Message>['data'];
+  /** A service's commands, events and questions, which are all that other services know of it. */
+  export interface Contract<Service extends string = string> {
+    readonly service: Service;
+    readonly commands: Readonly<Record<string, CommandType>>;
+    readonly events: Readonly<Record<string, EventType>>;
+    readonly questions?: Readonly<Record<string, QuestionType>>;
+    /** What is probably a mistake in the options of the contract and of its messages; absent if nothing is. */
+    readonly warnings?: readonly string[];
+  }
+  /** Any event of a contract, as the domain sees it. */
+  export type EventIn<C extends Contract> = ReturnType<C['events'][keyof C['events']]>;
+  type LightSpec = Omit<DetailedSpec, 'schema' | 'earlier'> & { schema: import('tradewind/internal/schema.ts').Schema; earlier?: unknown };
+  type Specs = Record<string, import('tradewind/internal/schema.ts').Schema | LightSpec>;
+  type SchemaOf<Spec> = Spec extends import('tradewind/internal/schema.ts').Schema ? Spec : Spec extends LightSpec ? Spec['schema'] : never;
+  type Defined<Spec> = {
+    readonly definition: {
+      schema: SchemaOf<Spec>;
+    };
+  };
+  type Retirement<Spec> = Spec extends {
+    retired: true;
+  } ? {
+    readonly retired: true;
+  } : unknown;
+  type Commands<S extends string, C> = {
+    readonly [N in keyof C & string]: CommandType<N, z.output<SchemaOf<C[N]>>, S> & Defined<C[N]>;
+  };
+  type Events<S extends string, E> = {
+    readonly [N in keyof E & string]: EventType<N, z.output<SchemaOf<E[N]>>, S> & Defined<E[N]> & Retirement<E[N]>;
+  };
+  type None = Record<never, never>;
+  /** A contract with each of its messages under its name: `rooms.Hold`. */
+  export type ContractOf<S extends string, C, E, Q extends Record<string, QuestionSpec> = None> = Commands<S, C> & Events<S, E> & Questions<Q> & {
+    readonly service: S;
+    readonly commands: Commands<S, C>;
+    readonly events: Events<S, E>;
+    readonly questions: Questions<Q>;
+  };
+  /**
+   * Declares the commands that a service takes, the events that it publishes, and the questions that it answers.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function contract<const S extends string, C extends Specs = None, E extends Specs = None, Q extends Record<string, QuestionSpec> = None>(service: S, messages?: {
+    commands?: C;
+    events?: E;
+    questions?: Q;
+  }): ContractOf<S, C, E, Q>;
+  /**
+   * Adds commands that only the routes of the contract's own service send. They have no queue, and no other service sees them.
+   * Give the result to `aggregate`, and the contract itself to `service`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function withLocalCommands<C extends Contract, Local extends Record<string, z.ZodType>>(base: C, schemas: Local): C & Commands<C['service'], Local> & {
+    readonly commands: Commands<C['service'], Local>;
+  };
+  /** Returns the service whose contract has made a command, since two services may have commands of the same name. */
+  export function serviceOfCommand(command: unknown): string | undefined;
+  /** A version of a message that has no upcaster from the version before it. */
+  export interface MissingUpcaster {
+    service: string;
+    name: string;
+    version: number;
+  }
+  /** Returns the message version that lacks an upcaster, if that is why `contract` threw this error. */
+  export function missingUpcasterOf(error: unknown): MissingUpcaster | undefined;
+  /** Returns a message's qualified name, such as `rooms.Hold`, for error messages. */
+  export function nameOf({ service, type }: Pick<EventType, 'service' | 'type'>): string;
+  export {};
+}
+
+declare module 'tradewind/internal/messages/decider.ts' {
+  /**
+   * All behaviour of an aggregate, as pure functions.
+   *
+   * `decide` returns the events that follow from a command: none if there is nothing to do, such as for a repeated command.
+   * It throws a `Refusal` if the state does not allow the command. `evolve` never throws.
+   */
+  export interface Decider<Command, Event, State> {
+    decide(command: Command, state: State): Event[];
+    evolve(state: State, event: Event): State;
+    initial: State;
+  }
+  /** A command that the state does not allow. `code` is stable and listed in docs/reference/errors.md. */
+  export class Refusal extends Error {
+    readonly name = "Refusal";
+    readonly code: string;
+    constructor(code: string, detail: string);
+  }
+  /** Returns the state after `events`, from `state` or from the initial one. */
+  export function fold<State, Event>(decider: Pick<Decider<never, Event, State>, 'evolve' | 'initial'>, events: Iterable<Event>, state?: State): State;
+}
+
+declare module 'tradewind/internal/messages/define-message.ts' {
+  import type { z } from 'zod';
+  /** An event or command: its wire type, its current schema, and how older versions become the current one. */
+  export interface MessageDefinition<Schema extends import('tradewind/internal/schema.ts').Schema = z.ZodType> {
+    /** Wire type without its version. */
+    type: string;
+    /** Current version, counted from 1. */
+    version: number;
+    /** Schema of each version; the last is the current one. */
+    versions: z.ZodType[];
+    /** `upcasters[n]` turns data of version n + 1 into version n + 2. */
+    upcasters: ((data: never) => unknown)[];
+    /** Set while the version before the current one is still written: it turns current data into that version. */
+    writeOld?: (data: never) => unknown;
+    schema: Schema;
+    summary: string;
+    /** For an event, the schemas of its contract's commands. A conversion that they have has run before the event is made. */
+    passed?: readonly z.ZodType[];
+    /** For an event, the wire types of all events of its contract, without their versions. */
+    siblings?: readonly string[];
+  }
+  interface DefinitionInput<Schema extends import('tradewind/internal/schema.ts').Schema> {
+    type: string;
+    schema: Schema;
+    summary: string;
+    versions?: z.ZodType[];
+    upcasters?: ((data: never) => unknown)[];
+    writeOld?: (data: never) => unknown;
+  }
+  /** Defines an event or a command; without `versions` it is at version 1. */
+  export function defineMessage<Schema extends import('tradewind/internal/schema.ts').Schema>(definition: DefinitionInput<Schema>): MessageDefinition<Schema>;
+  export {};
+}
+
+declare module 'tradewind/internal/messages/duration.ts' {
+  const UNIT_MS: {
+    ms: number;
+    s: number;
+    m: number;
+    h: number;
+    d: number;
+  };
+  /** A length of time, such as `500ms`, `10s`, `15m`, `2h` or `30d`. */
+  export type Duration = `${number}${keyof typeof UNIT_MS}`;
+  /** Parses a duration into milliseconds; undefined if the text is not a duration. */
+  export function readDuration(text: string): number | undefined;
+  /**
+   * Converts a declared duration to milliseconds.
+   * @param what has this duration, for the error message.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function toMilliseconds(duration: Duration, what: string): number;
+  export {};
+}
+
+declare module 'tradewind/internal/messages/envelope.ts' {
+  /**
+   * The kinds of principal, as the CloudEvents extension Auth Context names them: a customer is an `app_user`, a person
+   * with the role `operator` a `user`, and another service a `service_account`.
+   */
+  export const authTypes: readonly ["app_user", "user", "service_account", "unauthenticated", "system", "unknown"];
+  /** Who caused a message: the caller of a request, or the system itself. */
+  export interface Principal {
+    authtype: (typeof authTypes)[number];
+    /** The id of the customer, staff member or service. */
+    authid?: string;
+    /** The roles of the system's own that the caller had, separated by commas. Releases up to 0.4.0 do not write it. */
+    authroles?: string;
+  }
+  /**
+   * Where a message comes from: what caused it, and which process and trace it belongs to.
+   * `correlationid` is the id of the saga that it takes part in, or that of its aggregate where no saga is involved;
+   * `causationid` is the id of the message or request that led to this one. The runtime adds the principal; messages of
+   * releases up to 0.2.0 have none.
+   */
+  export interface Lineage extends Partial<Principal> {
+    correlationid: string;
+    causationid: string;
+    /** W3C trace context, as in the HTTP header of that name. */
+    traceparent?: string;
+    /** The tenant that the message belongs to, in a system that has tenants. */
+    tenant?: string;
+  }
+  /** The content type of a whole message on a broker, by which CloudEvents libraries recognise structured mode. */
+  export const CONTENT_TYPE = "application/cloudevents+json";
+  /** A message: a CloudEvents 1.0 envelope with the extensions that the platform relies on. */
+  export interface Envelope<Data = unknown> extends Lineage {
+    specversion: '1.0';
+    id: string;
+    /** The service that wrote the message, such as `/tradewind/rooms`. */
+    source: string;
+    /** Versioned wire type, such as `tradewind.rooms.held.v1`. */
+    type: string;
+    /** The stream of an event, such as `room-12`; the target of a command. */
+    subject: string;
+    /** When the message was created, in RFC 3339 format with UTC and milliseconds. */
+    time: string;
+    datacontenttype: 'application/json';
+    /** The key that decides the log partition. Messages of one key keep their order. */
+    partitionkey: string;
+    /** Position of an event in its stream, counted from 1; absent on commands. */
+    streamversion?: number;
+    /** On the first event of a request with an idempotency key: a keyed digest of that key and of the request. */
+    keydigest?: string;
+    data: Data;
+  }
+  /** An event that is not stored yet: the store adds `subject` and `streamversion`. */
+  export type NewEvent = Omit<Envelope, 'subject' | 'streamversion'>;
+}
+
+declare module 'tradewind/internal/messages/id.ts' {
+  import { z } from 'zod';
+  /** The form of every id: up to 64 letters, digits, `-`, `_` and `.`, but no dot first. */
+  export const id: z.ZodString;
+  /** An integer of up to 20 digits, such as another system's 64-bit id. JSON may have it as a number or as a text, and its value is the text. */
+  export const int64: z.ZodPipe<z.ZodPipe<z.ZodUnion<readonly [z.ZodString, z.ZodNumber]>, z.ZodTransform<string, string | number>>, z.ZodString>;
+}
+
 declare module 'tradewind/internal/messages/large-integers.ts' {
   /** Whether a text is an integer that would come out with other digits if it were read as a number. */
   export function losesDigits(text: unknown): text is string;
@@ -6780,6 +6633,47 @@ declare module 'tradewind/internal/messages/large-integers.ts' {
   export function listRoundings(text: string): string[];
 }
 
+declare module 'tradewind/internal/messages/money.ts' {
+  import { z } from 'zod';
+  /**
+   * The largest amount of a field, such as IDR 10 trillion. It is exact in every JSON reader, and so is a sum of nine
+   * such amounts.
+   */
+  export const MAX_AMOUNT = 1000000000000000;
+  /** The schema of an amount of money: minor units, such as cents, with an ISO 4217 code. */
+  export const money: z.ZodObject<{
+    amount: z.ZodInt;
+    currency: z.ZodString;
+  }, z.core.$strict>;
+  export type Money = z.infer<typeof money>;
+}
+
+declare module 'tradewind/internal/messages/names.ts' {
+  /** Partitions of a new topic, unless `KAFKA_PARTITIONS` says otherwise. No code may assume that a topic has this number. */
+  export const PARTITIONS = 4;
+  /** An exchange of the work queue. */
+  export interface Exchange {
+    name: string;
+    kind: 'direct' | 'fanout' | 'topic';
+  }
+  /** The exchange of all commands that have a queue of their own. The routing key is the name of that queue. */
+  export const commandExchange: Exchange;
+  /** Returns the topic that has the events of a service. */
+  export function topicOf(service: string): string;
+  /** Returns the `source` of the messages that a service writes. */
+  export function sourceOf(service: string): string;
+  /** Converts a name to kebab case, such as `HoldRoom` to `hold-room`. */
+  export function kebabCase(name: string): string;
+  /** Converts a name to Pascal case, such as `hold-room` to `HoldRoom`. */
+  export function pascalCase(name: string): string;
+  /** Returns the topics that carry these events. */
+  export function topicsOfEvents(events: readonly {
+    service: string;
+  }[]): string[];
+  /** Returns the name of an environment variable, such as `ORDER_HISTORY_URL` for `order-history` and `URL`. */
+  export function toVariable(name: string, suffix: string): string;
+}
+
 declare module 'tradewind/internal/messages/options.ts' {
   /**
    * All options of a declaration. A `guard` is an option whose absence allows more, or checks less. The compiler keeps
@@ -6794,6 +6688,64 @@ declare module 'tradewind/internal/messages/options.ts' {
    * @throws CodedError `declaration-invalid` if an unknown option looks like a guard that is not given
    */
   export function reviewOptions(subject: string, options: unknown, known: KnownOptions<Record<string, unknown>>): string[];
+}
+
+declare module 'tradewind/internal/messages/personal.ts' {
+  import type { z } from 'zod';
+  /** What code sees in the place of an erased value, unless its field names another placeholder. */
+  export const ERASED = "[erased]";
+  export interface PersonalOptions<Value = unknown> {
+    /**
+     * The name of the field that holds the person's id: in the same object, or else in the nearest enclosing object that
+     * has it.
+     */
+    subject: string;
+    /** What code sees after an erasure. It must fit the schema. Default: `'[erased]'`. */
+    erased?: Value;
+    /** An environment variable, such as `SEAL_NAMES`. New values are then sealed only while it is `true`. */
+    setting?: string;
+  }
+  /** A personal field of a message or a row. */
+  export interface PersonalField extends PersonalOptions {
+    /** The keys that lead to the field. `null` stands for each item of a list or a record. */
+    path: (string | null)[];
+    /** How many keys of `path` lead to the object that holds the person's id. */
+    subjectDepth: number;
+    /** The path as a text, such as `guests.*.name`. */
+    name: string;
+    /** What is probably a mistake in the field's options. */
+    warnings?: string[];
+  }
+  /** One value of a personal field, sealed or not. */
+  export interface PersonalValue {
+    field: PersonalField;
+    subject: string;
+    value: unknown;
+  }
+  /** Returns what is to stand in the place of a personal value. */
+  export type Replace = (found: PersonalValue) => unknown;
+  /**
+   * Marks a field as personal data, which is stored and sent only sealed with its subject's key. The schema accepts the
+   * same values as before, except an object with the field `$sealed`, and has the same type.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function personal<Schema extends import('tradewind/internal/schema.ts').Schema>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema;
+  /**
+   * Lists the personal fields of a schema.
+   * @param owner what the schema describes, for error messages.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function personalFieldsOf(owner: string, schema: z.ZodType): PersonalField[];
+  /**
+   * Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay.
+   * @param tenant scopes the people in the data, so that one id in two tenants has two keys.
+   * @param hasTenants whether data without a tenant is that of a first tenant, beside others.
+   */
+  export function replacePersonal<Data>(fields: readonly PersonalField[], data: Data, replace: Replace, tenant?: string, hasTenants?: boolean): Data;
+  /** Maps the values of an object or a list. @returns the same object if no value has changed */
+  export function mapEntries<Value extends object>(value: Value, map: (key: string, inner: unknown) => unknown): Value;
+  /** Replaces a personal value by its placeholder. */
+  export const blank: Replace;
 }
 
 declare module 'tradewind/internal/messages/question.ts' {
@@ -6820,6 +6772,450 @@ declare module 'tradewind/internal/messages/question.ts' {
   export type Questions<Specs extends Record<string, QuestionSpec>> = {
     readonly [Name in keyof Specs & string]: QuestionType<z.output<Specs[Name]['question']>, z.output<Specs[Name]['answer']>>;
   };
+}
+
+declare module 'tradewind/internal/messages/versions.ts' {
+  import type { z } from 'zod';
+  /** The current schema of a message, and the versions before it. */
+  export interface Versioned<Schema extends import('tradewind/internal/schema.ts').Schema = z.ZodType> {
+    schema: Schema;
+    /** The earlier versions, oldest first, each with the upcaster that turns its data into the next version. */
+    earlier: {
+      schema: z.ZodType;
+      upcast: (data: never) => unknown;
+      writeOld?: (data: never) => unknown;
+    }[];
+    /**
+     * Adds a version. A published version never changes.
+     * @param options.writeOld turns the new data into the old. While it is given, the release reads the new version, but still
+     * writes the old one, and so can be taken back.
+     */
+    next<Next extends import('tradewind/internal/schema.ts').Schema>(schema: Next, upcast: (old: z.output<Schema>) => z.output<Next>, options?: {
+      writeOld?: (data: z.output<Next>) => z.output<Schema>;
+    }): Versioned<Next>;
+  }
+  /** Begins the versions of a message: `versions(first).next(second, (old) => …)`. */
+  export function versions<Schema extends import('tradewind/internal/schema.ts').Schema>(first: Schema): Versioned<Schema>;
+}
+
+declare module 'tradewind/internal/platform/cli/api.ts' {
+  import type { TokenSubject } from 'tradewind/internal/chassis/jose/issuer.ts';
+  import type { ClientReply, ClientRequest } from 'tradewind/internal/platform/client/client.ts';
+  import type { Command } from 'commander';
+  import { UserError, type CommandContext } from 'tradewind/internal/platform/cli/terminal.ts';
+  /** The platform refused a request. */
+  export class Refused extends UserError {
+    readonly name = "Refused";
+    readonly code: string;
+    readonly status: number;
+    constructor(code: string, status: number, message: string);
+  }
+  /** A client of the public API that authenticates as an operator. */
+  export interface OperatorApi {
+    /** The gateway's origin. */
+    readonly origin: string;
+    /** The number of requests that had to be sent more than once. */
+    readonly resent: number;
+    /**
+     * Sends a request, and resolves with the response, whatever its status.
+     * @throws UserError when there is none within the retry window.
+     */
+    send(what: ClientRequest): Promise<ClientReply>;
+    /** Gives up at the next failure instead of retrying. */
+    stopRetrying(): void;
+    /**
+     * Sends a request, and returns the response's body.
+     * @throws Refused if the response is a problem.
+     */
+    request<Body>(what: ClientRequest): Promise<Body>;
+  }
+  interface ApiOptions {
+    /** How long to retry during an outage. */
+    retryWindowMs?: number;
+    /** The command's idempotency key, with which a user can safely run it again. */
+    key?: string;
+    /**
+     * Set if the command continues where it stopped when run again, so that no advice about uncertain changes is needed.
+     */
+    resumable?: true;
+    /**
+     * The caller whose token is sent. Default: the operator `cli`, with the name of the person at the shell as its actor.
+     */
+    caller?: TokenSubject;
+    /** The tenant of that caller. */
+    tenant?: string | undefined;
+  }
+  /**
+   * Runs `work` with a client for the platform that the command names.
+   * @throws UncertainOutcome if a change may have been made, or was made in part.
+   */
+  export function withApi<T>(command: Command, terminal: CommandContext, work: (api: OperatorApi) => Promise<T>, { retryWindowMs, key, resumable, caller, tenant }?: ApiOptions): Promise<T>;
+  /** Returns the caller that `--customer` and `--roles` name; undefined for the operator. */
+  export function callerOf({ customer, roles }: {
+    customer?: string;
+    roles?: string[];
+  }): TokenSubject | undefined;
+  /** Names the field at a JSON pointer into a request: `/body/name` is `name`. */
+  export function fieldAt(pointer: string): string;
+  /**
+   * Turns a problem response into an error with a one-line reason.
+   * @param name gives the name of a field by its JSON pointer.
+   */
+  export function refusalFrom({ status, body }: ClientReply, name?: (pointer: string) => string): Refused;
+  /** A template tag that builds an API path, and escapes the ids in it. */
+  export function apiPath(parts: TemplateStringsArray, ...ids: string[]): string;
+  export {};
+}
+
+declare module 'tradewind/internal/platform/cli/colour-states.ts' {
+  import type { Terminal } from 'tradewind/internal/platform/cli/terminal.ts';
+  /** Colours the names of states in a text, if the terminal shows colours. */
+  export function colourStates({ colour }: Pick<Terminal, 'colour'>, text: string): string;
+}
+
+declare module 'tradewind/internal/platform/cli/command-help.ts' {
+  import { Option, type Command } from 'commander';
+  /** The text of a command's help, apart from its options. */
+  export interface CommandHelp {
+    summary: string;
+    /** The full description. Default: the summary, as a sentence. */
+    description?: string;
+    /** Example command lines, without the leading `tradewind`. */
+    examples: string[];
+    /** The meaning of each exit code. The meaning of exit code 2 is added to every command. */
+    exits: Record<number, string>;
+    /** Whether the command asks the platform to change something. */
+    changes?: true;
+  }
+  /**
+   * Adds a command with its help and the option `--json`.
+   * @param usage its name and arguments, as `get <order>`.
+   */
+  export function addCommand(parent: Command, usage: string, { summary, description, examples, exits, changes }: CommandHelp): Command;
+  /**
+   * Creates the option `--key` for a command that changes something.
+   * @param without the help's text on what happens without the option
+   */
+  export function idempotencyKeyOption(without: string): Option;
+  /** Adds a command that only groups subcommands. */
+  export function addCommandGroup(parent: Command, name: string, { summary, description, examples }: Omit<CommandHelp, 'exits' | 'changes'>): Command;
+  /** Creates the option that names a tenant. @param what what the command does for that tenant. */
+  export function tenantOption(what: string): Option;
+  /** Creates the option that gives a customer's token roles of the system's own. */
+  export function rolesOption(): Option;
+}
+
+declare module 'tradewind/internal/platform/cli/duration.ts' {
+  /** Parses `60s`, `5m`, `1h` or `250ms` into milliseconds. The amount is a whole number of up to nine digits. */
+  export function parseDuration(text: string): number;
+}
+
+declare module 'tradewind/internal/platform/cli/extension.ts' {
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { Command } from 'commander';
+  import type { OperatorApi } from 'tradewind/internal/platform/cli/api.ts';
+  import type { CommandContext, Wording } from 'tradewind/internal/platform/cli/terminal.ts';
+  /** Adds a command, or a group of commands, to the program. */
+  export type AddCommand = (program: Command, context: CommandContext) => void;
+  /** The commands, filters and wording that a system adds to the command line. */
+  export interface ExtensionDefinition extends Wording {
+    commands?: readonly AddCommand[];
+    /**
+     * Examples for `tradewind --help`: each key is a command line without `tradewind`, and its value says what it does.
+     */
+    examples?: Record<string, string>;
+    /** Options that the user adds to `events tail`, to filter the events. */
+    eventFilters?: readonly EventFilter[];
+    /** Read models that are written by hand, for `projections`. */
+    projections?: readonly OwnProjection[];
+    /** The user's handlers for `sagas list`, `show` and `resume`, used unless an option that selects sagas is given. */
+    sagas?: OwnSagas;
+  }
+  export interface Extension extends ExtensionDefinition {
+    readonly kind: 'extension';
+  }
+  export interface EventFilter {
+    /** An option that takes a value, such as `--room <id>`. */
+    flags: string;
+    description: string;
+    matches(event: Envelope, value: string): boolean;
+  }
+  /** A read model that serves `/rebuild` and `/retired` beneath its path, as a view does. */
+  export interface OwnProjection {
+    name: string;
+    path: string;
+    /** The read model's consumer group. */
+    group: string;
+    /**
+     * The read model's word for a row, such as `order`. Each generation reports its row count under the plural, `orders`.
+     */
+    row: string;
+    /** Summarises the `live` or `candidate` generation of a comparison in one line. */
+    summarise(generation: never): string;
+  }
+  export interface OwnSagas {
+    /** The path of a `GET` that these handlers need. On a platform that lacks it, the general commands are used. */
+    route: string;
+    list(api: OperatorApi, context: CommandContext, options: {
+      json?: true;
+    }): Promise<void>;
+    show(api: OperatorApi, context: CommandContext, options: {
+      id: string;
+      json?: true;
+    }): Promise<void>;
+    resume(api: OperatorApi, context: CommandContext, options: {
+      id: string;
+      json?: true;
+    }): Promise<void>;
+  }
+  /** Declares what a system adds to the command line: the default export of the `commands.ts` beside its file. */
+  export function extension(definition: ExtensionDefinition): Extension;
+}
+
+declare module 'tradewind/internal/platform/cli/number-format.ts' {
+  /** Formats a number with thousands separators, such as `1,250`. */
+  export function formatNumber(value: number): string;
+  /** Formats a count with its noun, such as `1 order` or `2,000 orders`. */
+  export function formatCount(value: number, what: string): string;
+}
+
+declare module 'tradewind/internal/platform/cli/pagination.ts' {
+  import type { OperatorApi } from 'tradewind/internal/platform/cli/api.ts';
+  /**
+   * Fetches up to `limit` items of a paginated list.
+   * @param query its filters; undefined ones are left out.
+   */
+  export function fetchItems<Item>(api: OperatorApi, path: string, query: Record<string, string | undefined>, limit: number): Promise<Item[]>;
+}
+
+declare module 'tradewind/internal/platform/cli/system-names.ts' {
+  import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
+  /** A route, as a manifest and the OpenAPI document both name it. */
+  interface RouteName {
+    method: string;
+    path: string;
+  }
+  /** The names in a system that commands take, for help and completion. */
+  export interface SystemNames {
+    services: string[];
+    /** The services that have a topic. */
+    publishers: string[];
+    queues: string[];
+    /** The consumer groups that park records. */
+    groups: string[];
+    sagas: string[];
+    /** The views and projections, as `SERVICE.VIEW`. */
+    views: string[];
+    /** The public routes, without those that the runtime adds for sagas, views, consumer groups and topics. */
+    routes: RouteName[];
+  }
+  export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'routes'>): SystemNames;
+  /** Finds a system's sagas, views and consumer groups by the administration routes that the runtime adds for each. */
+  export function partsIn(routes: readonly RouteName[]): {
+    sagas: string[];
+    aggregates: string[];
+    views: string[];
+    projections: string[];
+    withTables: string[];
+    groups: string[];
+    sources: string[];
+    personal: string[];
+    searchable: string[];
+    archives: string[];
+    withWorkers: string[];
+    isGenerated: ({ path }: RouteName) => boolean;
+  };
+  export {};
+}
+
+declare module 'tradewind/internal/platform/cli/table.ts' {
+  /**
+   * Formats rows as a table with a header. Columns are as wide as their content, and numeric ones are aligned to the
+   * right.
+   */
+  export function formatTable(heads: string[], rows: string[][]): string;
+  /** Formats `name: value` lines with aligned values. Undefined values are left out. */
+  export function formatFields(entries: Record<string, string | undefined>): string;
+}
+
+declare module 'tradewind/internal/platform/cli/terminal.ts' {
+  import type { Screen } from 'tradewind/internal/platform/client/progress.ts';
+  import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
+  import type { SystemNames } from 'tradewind/internal/platform/cli/system-names.ts';
+  /** The output streams, environment and signals that a command uses. */
+  export interface Terminal {
+    env: NodeJS.ProcessEnv;
+    /** Writes a line, or several. */
+    out(text: string): void;
+    err(text: string): void;
+    /**
+     * Resolves when all output has been written.
+     * @throws Error if writing failed
+     */
+    written?(): Promise<void>;
+    /** Says that the command has failed if a closed pipe ends it early. By default, it has printed all that was wanted. */
+    mustFinish?(): void;
+    /** Sends what the user's code logs with `console` to standard error, so that a program can read the output. */
+    reserveOutput?(): void;
+    /** The stream on which long-running work shows its progress. */
+    screen: Screen;
+    /** Whether `out` shows colours. */
+    colour: boolean;
+    /** Returns a signal that aborts at Ctrl-C. A command that uses it must then end by itself, with INTERRUPTED. */
+    interrupted(): AbortSignal;
+  }
+  /** The system that applies when no other is named: for `start`, for platforms of earlier releases, and in a cluster. */
+  export interface DefaultSystem {
+    name: string;
+    file: string;
+  }
+  /** The user's terms, for help, tables and messages. */
+  export interface Wording {
+    /** The system's word for the key that correlates its messages, such as `order`. Default: `key`. */
+    keyName?: string | undefined;
+    /**
+     * For each field of a request, the options that it may come from, so that a refusal names the option. Default: the
+     * option of the same name.
+     */
+    fieldOptions?: Record<string, string[]> | undefined;
+  }
+  /** The context that each command is registered with. `exit` sets the program's exit code; `args` are its arguments. */
+  export interface CommandContext extends Terminal {
+    edition: {
+      system: DefaultSystem;
+    };
+    /** The system that the command is about. */
+    system: Wording & {
+      /** The system's names for help and completion. They are empty otherwise, since finding them may take a second. */
+      names: SystemNames;
+      /**
+       * Returns the system's manifest. The call may import the system's source files.
+       * @throws Error in one line
+       */
+      manifest(): Promise<Manifest>;
+    };
+    args: string[];
+    exit(code: number): void;
+  }
+  /** The exit code of a command that Ctrl-C ended. */
+  export const INTERRUPTED = 130;
+  /** An error that is shown to the user in one line, and ends the command with exit code 2. */
+  export class UserError extends Error {
+    readonly name: string;
+  }
+  /** The exit code of a command whose change may or may not have been made. */
+  export const UNCERTAIN = 4;
+  /** The error for a change whose outcome is unknown. Its message says how to retry safely. */
+  export class UncertainOutcome extends UserError {
+    readonly name = "Uncertain";
+    readonly exitCode: number;
+    constructor(message: string, exitCode?: number);
+  }
+  /** Returns the first line of an error's message. */
+  export function firstLine(error: unknown): string;
+  /** Waits for the output. @throws UserError where it cannot be written, such as to a full disk. */
+  export function flushOutput({ written }: Terminal): Promise<void>;
+  /** Prints a result, as JSON or as text. */
+  export function writeResult({ out }: Terminal, json: true | undefined, value: unknown, text: () => string): void;
+}
+
+declare module 'tradewind/internal/platform/cli/whole-number.ts' {
+  /** Creates an option parser for a whole number from `low` to `high`. */
+  export function wholeNumberParser(low: number, high: number): (text: string) => number;
+}
+
+declare module 'tradewind/internal/platform/client/client.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  /** An HTTP response. `tries` is how often the request was sent in all. */
+  export interface ClientReply {
+    status: number;
+    headers: Record<string, string>;
+    body: unknown;
+    tries: number;
+  }
+  /** Where the platform is, and whose token to use. `retryWindowMs`: how long to retry during an outage. */
+  export interface ClientOptions {
+    origin: () => string;
+    token: () => Promise<string>;
+    retryWindowMs: number;
+    transport?: Partial<Transport>;
+    /** The clock for the pauses between attempts. Default: the system clock. */
+    clock?: Pick<Clock, 'elapsed' | 'sleep'>;
+  }
+  /** Connection settings. Timeouts are in milliseconds; `keepAlive` says whether connections are reused. */
+  export interface Transport {
+    connectTimeout: number;
+    answerTimeout: number;
+    keepAlive: boolean;
+  }
+  export interface ClientRequest {
+    method: string;
+    path: string;
+    body?: unknown;
+    /** Whether the body of a successful answer is wanted as a Buffer, whatever its type. */
+    asBytes?: boolean;
+    /** The request's `Idempotency-Key`. */
+    key?: string;
+    /** The `Accept` header. Default: JSON. */
+    accept?: string;
+    /**
+     * Called when an attempt ends and it is unknown whether it took effect. A later answer under the same key settles
+     * that.
+     */
+    onUncertain?: () => void;
+  }
+  /**
+   * An HTTP client that retries a request with the same idempotency key while the platform is unreachable, answers 429,
+   * 503 or 504, or cuts the connection. It honours Retry-After.
+   */
+  export class RetryingClient {
+    #private;
+    /** The number of retries by their cause: the previous response, or the code of an error. */
+    readonly resends: Map<string, number>;
+    constructor(options: ClientOptions);
+    send(what: ClientRequest): Promise<ClientReply>;
+    /** The total number of retries. */
+    get resent(): number;
+    /** Stops retrying; a request in flight may still be answered. */
+    stopRetrying(): void;
+    /** Cancels the requests in flight. */
+    close(): Promise<void>;
+  }
+  /** Returns why a request failed: status and code of the answer, or the code of an error. */
+  export function describeCause(reply: ClientReply | Error): string;
+}
+
+declare module 'tradewind/internal/platform/client/progress.ts' {
+  import type { Share } from 'tradewind/internal/chassis/share.ts';
+  /** The output for progress: a terminal, or any stream that takes text. */
+  export interface Screen {
+    write(text: string): unknown;
+    isTTY?: boolean | undefined;
+    columns?: number | undefined;
+  }
+  /**
+   * A progress display. On a terminal it rewrites one line, at most ten times a second; elsewhere it prints a line every
+   * few seconds, and the last.
+   */
+  export interface Progress {
+    /** @param share adds the time left to the line, once the step has run for a second. */
+    show(text: string, share?: Share): void;
+    /** Prints a permanent line above the progress line. */
+    say(text: string): void;
+    end(): void;
+  }
+  /** The escape sequence that clears the current line before it is rewritten. */
+  export const CLEAR_LINE = "\r\u001B[K";
+  /** @param options with `keepsLast: false`, the last line does not stay, so short work leaves no output. */
+  export function createProgress(out: Screen, { keepsLast }?: {
+    keepsLast?: boolean | undefined;
+  }): Progress;
+  /** Returns a function that shows a step of some work with its bar, and the time left. */
+  export function showSteps(progress: Progress): (doing: string, share?: Share) => void;
+  /** Formats a progress bar with counts, such as `[████····] 1,000/2,000`. */
+  export function progressBar(done: number, of: number): string;
+  /** Formats a progress bar such as `[████····]`. It is full only when all is done. */
+  export function progressBlocks(done: number, of: number, width?: number): string;
 }
 
 declare module 'tradewind/internal/platform/client/typed/client.ts' {
@@ -6870,13 +7266,13 @@ declare module 'tradewind/internal/platform/client/typed/client.ts' {
 }
 
 declare module 'tradewind/internal/platform/client/typed/routes.ts' {
-  import type { Aggregate } from 'tradewind/declaration/parts/aggregate.ts';
+  import type { Aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
   import type { Chosen, EndpointName, EndpointOf } from 'tradewind/internal/declaration/routes/endpoint.ts';
   import type { BodySchemaOf, Method } from 'tradewind/internal/declaration/routes/own-route-types.ts';
-  import type { Contract } from 'tradewind/messages/contract.ts';
-  import type { Saga } from 'tradewind/sagas/saga.ts';
+  import type { Contract } from 'tradewind/internal/messages/contract.ts';
+  import type { Saga } from 'tradewind/internal/sagas/saga.ts';
   import type { Query, QueryOptions } from 'tradewind/internal/tables/query/definition.ts';
-  import type { Page, QueryOf, ViewTotals } from 'tradewind/views/declared-view.ts';
+  import type { Page, QueryOf, ViewTotals } from 'tradewind/internal/views/declared-view.ts';
   import type { z } from 'zod';
   /** The paths that the services offer for a method. */
   export type PathOf<Services, Method extends 'GET' | 'POST'> = PathIn<EndpointName<Services>, Method>;
@@ -7124,7 +7520,7 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
 }
 
 declare module 'tradewind/internal/platform/embed/embed.ts' {
-  import type { SystemDeclaration } from 'tradewind/declaration/system.ts';
+  import type { SystemDeclaration } from 'tradewind/internal/declaration/system.ts';
   import type { Embedded, EmbedOptions } from 'tradewind/internal/platform/embed/types.ts';
   /**
    * Starts a system in this process, on one PostgreSQL database, which it migrates. It opens no port, installs no signal
@@ -7137,13 +7533,13 @@ declare module 'tradewind/internal/platform/embed/embed.ts' {
 
 declare module 'tradewind/internal/platform/embed/types.ts' {
   import type { IncomingMessage, ServerResponse } from 'node:http';
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Port } from 'tradewind/declaration/part.ts';
-  import type { CommandType, DataOf, Named } from 'tradewind/messages/contract.ts';
-  import type { Saga } from 'tradewind/sagas/saga.ts';
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
+  import type { Port } from 'tradewind/internal/declaration/part.ts';
+  import type { CommandType, DataOf, Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Saga } from 'tradewind/internal/sagas/saga.ts';
   import type { OrmConnection } from 'tradewind/internal/tables/orm-statements.ts';
   import type { Query, QueryOptions } from 'tradewind/internal/tables/query/definition.ts';
-  import type { ListOptions, Page, PageOptions, Queries, ReadOptions, View, ViewTotals } from 'tradewind/views/declared-view.ts';
+  import type { ListOptions, Page, PageOptions, Queries, ReadOptions, View, ViewTotals } from 'tradewind/internal/views/declared-view.ts';
   export interface EmbedOptions<Adapters extends unknown[] = unknown[]> {
     /** The database of the system. Default: `DATABASE_URL` of `env`. */
     databaseUrl?: string | undefined;
@@ -7268,58 +7664,58 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
 
 declare module 'tradewind/internal/platform/library/declare/index.ts' {
   export { z } from 'zod';
-  export { contract, withLocalCommands, type CommandType, type Contract, type DataOf, type EventType, } from 'tradewind/messages/contract.ts';
-  export { versions } from 'tradewind/messages/versions.ts';
-  export { personal } from 'tradewind/messages/personal.ts';
-  export { id, int64 } from 'tradewind/messages/id.ts';
-  export { textLine } from 'tradewind/chassis/http/fields.ts';
+  export { contract, withLocalCommands, type CommandType, type Contract, type DataOf, type EventType, } from 'tradewind/internal/messages/contract.ts';
+  export { versions } from 'tradewind/internal/messages/versions.ts';
+  export { personal } from 'tradewind/internal/messages/personal.ts';
+  export { id, int64 } from 'tradewind/internal/messages/id.ts';
+  export { textLine } from 'tradewind/internal/chassis/http/fields.ts';
   export { parseExactJson } from 'tradewind/internal/messages/large-integers.ts';
-  export { money, type Money } from 'tradewind/messages/money.ts';
-  export type { Duration } from 'tradewind/messages/duration.ts';
-  export { system } from 'tradewind/declaration/system.ts';
+  export { money, type Money } from 'tradewind/internal/messages/money.ts';
+  export type { Duration } from 'tradewind/internal/messages/duration.ts';
+  export { system } from 'tradewind/internal/declaration/system.ts';
   export { standIn } from 'tradewind/internal/declaration/stand-in.ts';
-  export { service } from 'tradewind/declaration/service.ts';
-  export { aggregate } from 'tradewind/declaration/parts/aggregate.ts';
-  export { worker } from 'tradewind/declaration/parts/worker.ts';
-  export { saga } from 'tradewind/sagas/saga.ts';
+  export { service } from 'tradewind/internal/declaration/service.ts';
+  export { aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
+  export { worker } from 'tradewind/internal/declaration/parts/worker.ts';
+  export { saga } from 'tradewind/internal/sagas/saga.ts';
   export { schedule } from 'tradewind/internal/sagas/schedules/schedule.ts';
   export { on } from 'tradewind/internal/declaration/reactions/on.ts';
   export { ask } from 'tradewind/internal/declaration/questions/ask.ts';
   export { answer } from 'tradewind/internal/declaration/questions/answer.ts';
-  export type { QueryOf } from 'tradewind/views/declared-view.ts';
-  export { view } from 'tradewind/views/view.ts';
+  export type { QueryOf } from 'tradewind/internal/views/declared-view.ts';
+  export { view } from 'tradewind/internal/views/view.ts';
   export { tables } from 'tradewind/internal/tables/tables.ts';
   export { projection } from 'tradewind/internal/tables/projection/projection.ts';
   export { query } from 'tradewind/internal/tables/query/query.ts';
-  export { post } from 'tradewind/declaration/routes/post.ts';
-  export { get } from 'tradewind/declaration/routes/route.ts';
+  export { post } from 'tradewind/internal/declaration/routes/post.ts';
+  export { get } from 'tradewind/internal/declaration/routes/route.ts';
   export { route } from 'tradewind/internal/declaration/routes/own-route.ts';
   export { webhook } from 'tradewind/internal/declaration/webhooks/webhook.ts';
   export { source } from 'tradewind/internal/declaration/sources/source.ts';
   export { remote } from 'tradewind/internal/declaration/programs/remote.ts';
   export { upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
   export { counter } from 'tradewind/internal/declaration/parts/counter.ts';
-  export { port } from 'tradewind/declaration/parts/port.ts';
-  export { settings } from 'tradewind/declaration/parts/settings.ts';
-  export { Refusal } from 'tradewind/messages/decider.ts';
+  export { port } from 'tradewind/internal/declaration/parts/port.ts';
+  export { settings } from 'tradewind/internal/declaration/parts/settings.ts';
+  export { Refusal } from 'tradewind/internal/messages/decider.ts';
   export { RetryAfter } from 'tradewind/internal/declaration/workers/retries.ts';
-  export { invariant } from 'tradewind/ledger/invariant.ts';
-  export { workload, type Visitor } from 'tradewind/declaration/workload.ts';
-  export { part } from 'tradewind/declaration/parts/custom.ts';
-  export { handler, type CommandContext } from 'tradewind/declaration/parts/handler.ts';
-  export { callerOf, router } from 'tradewind/declaration/express/router.ts';
-  export type { Part, PartContext, Port } from 'tradewind/declaration/part.ts';
-  export { defineRoute, type Caller } from 'tradewind/chassis/http/route.ts';
-  export { Problem } from 'tradewind/chassis/http/problem.ts';
-  export { audit, type Finding } from 'tradewind/ledger/audit.ts';
-  export { Breaches } from 'tradewind/ledger/breaches.ts';
-  export type { OwnSource } from 'tradewind/ledger/sources.ts';
+  export { invariant } from 'tradewind/internal/ledger/invariant.ts';
+  export { workload, type Visitor } from 'tradewind/internal/declaration/workload.ts';
+  export { part } from 'tradewind/internal/declaration/parts/custom.ts';
+  export { handler, type CommandContext } from 'tradewind/internal/declaration/parts/handler.ts';
+  export { callerOf, router } from 'tradewind/internal/declaration/express/router.ts';
+  export type { Part, PartContext, Port } from 'tradewind/internal/declaration/part.ts';
+  export { defineRoute, type Caller } from 'tradewind/internal/chassis/http/route.ts';
+  export { Problem } from 'tradewind/internal/chassis/http/problem.ts';
+  export { audit, type Finding } from 'tradewind/internal/ledger/audit.ts';
+  export { Breaches } from 'tradewind/internal/ledger/breaches.ts';
+  export type { OwnSource } from 'tradewind/internal/ledger/sources.ts';
 }
 
 declare module 'tradewind/internal/platform/simulator/given.ts' {
-  import type { Named } from 'tradewind/messages/contract.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
   import { type Projection } from 'tradewind/internal/tables/projection/definition.ts';
-  import { given as givenInMemory } from 'tradewind/testing/given.ts';
+  import { given as givenInMemory } from 'tradewind/internal/testing/given.ts';
   import { ProjectionScenario } from 'tradewind/internal/platform/simulator/projections/scenario.ts';
   interface GivenProjection {
     /** Begins a scenario of a projection that has folded these events. Its assertions run on a real PostgreSQL. */
@@ -7331,7 +7727,7 @@ declare module 'tradewind/internal/platform/simulator/given.ts' {
 }
 
 declare module 'tradewind/internal/platform/simulator/projections/scenario.ts' {
-  import type { Contract, Named } from 'tradewind/messages/contract.ts';
+  import type { Contract, Named } from 'tradewind/internal/messages/contract.ts';
   import type { Projection } from 'tradewind/internal/tables/projection/definition.ts';
   import type { Query } from 'tradewind/internal/tables/query/definition.ts';
   /** A given-when-then test of one projection. Scenarios are immutable. Each assertion makes a database, so await it. */
@@ -7366,17 +7762,87 @@ declare module 'tradewind/internal/platform/simulator/projections/scenario.ts' {
   }
 }
 
+declare module 'tradewind/internal/platform/simulator/simulate-in-test.ts' {
+  export interface SimulateInTestOptions {
+    /** How many seeds to play. Default 100. */
+    seeds?: number;
+    /** The first seed to play. Default 1. */
+    from?: number;
+    /** Plays this seed only, such as one that once had a breach. */
+    seed?: number;
+    /** With `seed`: writes the records of its log to this file, as lines of JSON. */
+    log?: string;
+    /** In each seed, restores databases from an earlier backup or loses the log, and then runs the recovery. */
+    restores?: boolean;
+    /** In each seed, upgrades from this version: a git ref, or a folder. */
+    against?: string;
+    /** With `against`: services that are always upgraded in this order. */
+    order?: readonly string[];
+    /** With `against`: false if this release is never rolled back. */
+    rollback?: boolean;
+  }
+  export interface SimulatedInTest {
+    /** The number of seeds that were played. */
+    seeds: number;
+    /** How often each route answered with each status (`POST /rooms 200`), and each event was stored (`rooms.Added`). */
+    seen: Record<string, number>;
+  }
+  /**
+   * Plays seeds as `tradewind simulate` does. It starts a process of its own, so a test runner's modules, mocks and
+   * timers play no part.
+   * @param file of the system; a path is taken from the current folder.
+   * @throws Error whose message is the story of the first breach, or the line that says why no seed could be played
+   */
+  export function simulate(file: string | URL, options?: SimulateInTestOptions): Promise<SimulatedInTest>;
+}
+
+declare module 'tradewind/internal/privacy/cipher.ts' {
+  export const SECRET_BYTES = 32;
+  export const NONCE_BYTES = 12;
+  /** Names one key of a person. */
+  export interface KeyName {
+    subject: string;
+    key: string;
+  }
+  /** An encrypted personal value. `$sealed` is the nonce, the ciphertext and the authentication tag, in base64url. */
+  export interface Sealed extends KeyName {
+    $sealed: string;
+  }
+  /** An encrypted value that may hold data of several people. It can be decrypted only while all their keys exist. */
+  export interface SealedBox {
+    $sealed: string;
+    keys: KeyName[];
+  }
+  export function isSealed(value: unknown): value is Sealed;
+  export function isSealedBox(value: unknown): value is SealedBox;
+  /**
+   * Returns a key's public id, a hash of its secret. A person has several keys if two processes made one at the same
+   * time.
+   */
+  export function keyIdOf(secret: string): string;
+  /** Derives the encryption key of a `SealedBox` from the secrets of all people whose data it holds. */
+  export function joinSecrets(secrets: string[]): string;
+  /**
+   * Encrypts a JSON value.
+   * @param place names where the value belongs, such as person and field. It is authenticated data, so a ciphertext that
+   *   is copied elsewhere cannot be decrypted.
+   */
+  export function encrypt(value: unknown, secret: string, place: string[], nonce: Uint8Array): string;
+  /** Reverses `encrypt`. @throws CodedError `sealed-value-invalid` */
+  export function decrypt(text: string, secret: string, place: string[]): unknown;
+}
+
 declare module 'tradewind/internal/privacy/erasure-journal.ts' {
-  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import { z } from 'zod';
-  import type { Erasure } from 'tradewind/privacy/keys/port.ts';
+  import type { Erasure } from 'tradewind/internal/privacy/keys/port.ts';
   export const erasureSchema: z.ZodObject<{
     subject: z.ZodString;
     by: z.ZodString;
     at: z.ZodISODateTime;
   }, z.core.$strip>;
-  export const SubjectErased: import("tradewind/messages/contract.ts").EventType<"SubjectErased", {
+  export const SubjectErased: import("tradewind/internal/messages/contract.ts").EventType<"SubjectErased", {
     subject: string;
     by: string;
     at: string;
@@ -7404,10 +7870,10 @@ declare module 'tradewind/internal/privacy/erasure-journal.ts' {
 }
 
 declare module 'tradewind/internal/privacy/keyring.ts' {
-  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
-  import { type KeyName } from 'tradewind/privacy/cipher.ts';
+  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
+  import { type KeyName } from 'tradewind/internal/privacy/cipher.ts';
   import type { ErasureJournal } from 'tradewind/internal/privacy/erasure-journal.ts';
-  import type { Erasure, KeyStore } from 'tradewind/privacy/keys/port.ts';
+  import type { Erasure, KeyStore } from 'tradewind/internal/privacy/keys/port.ts';
   /**
    * A process uses cached keys, and values decrypted with them, for at most this long after its last poll for erasures.
    */
@@ -7454,4207 +7920,7 @@ declare module 'tradewind/internal/privacy/keyring.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/privacy/known-values.ts' {
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Keyring } from 'tradewind/internal/privacy/keyring.ts';
-  /**
-   * Remembers the personal values that a process has had in clear, to take them out of error texts. An error may quote
-   * any of them: one of its message, of a cached state, or of a row that a worker has read.
-   */
-  export class KnownValues {
-    #private;
-    constructor(keyring: Pick<Keyring, 'epoch' | 'forget'>);
-    /** Remembers the texts and numbers in a value. */
-    add(value: unknown): void;
-    hideIn(text: string): string;
-    /** Returns a redacted copy of an error, or the error itself if it quotes nothing. */
-    hideInError(error: unknown): unknown;
-    /** Decorates a logger, so that the fields `err`, `reason` and `detail` of its lines are redacted. */
-    hideInLog(logger: Logger): Logger;
-  }
-}
-
-declare module 'tradewind/internal/privacy/settings.ts' {
-  import type { PersonalField } from 'tradewind/messages/personal.ts';
-  import { z } from 'zod';
-  import type { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
-  /** A service with tenants has this variable too, since the key store has their deletions on record. */
-  export const keyStoreSetting: {
-    PERSONAL_KEYS_URL: z.ZodOptional<z.ZodString>;
-  };
-  /** Returns the environment variables of a service with these personal fields. */
-  export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape;
-  /** Whether new values of a field are sealed under these settings. */
-  export function isSealing({ setting }: PersonalField, settings: Record<string, unknown>): boolean;
-}
-
-declare module 'tradewind/internal/privacy/system-keys.ts' {
-  import type { Keyring } from 'tradewind/internal/privacy/keyring.ts';
-  import { SYSTEM_SUBJECT } from 'tradewind/internal/privacy/tenant-erasure.ts';
-  export { SYSTEM_SUBJECT };
-  /** What the runtime needs of the key store to keep personal values unique. */
-  export interface SystemKeys {
-    /**
-     * Returns a secret that belongs to no person, with its public id.
-     * @param key the id of the secret. Without it, any is returned, and one is made if there is none.
-     * @throws CodedError `personal-key-unavailable` · `keys-unavailable`
-     */
-    secret(key?: string): Promise<{
-      key: string;
-      secret: string;
-    }>;
-    /** Learns of all erasures so far, without waiting for the next poll. */
-    learnErasures(): Promise<void>;
-  }
-  export function systemKeysOf(keyring: Keyring): SystemKeys;
-}
-
-declare module 'tradewind/internal/privacy/tenant-erasure.ts' {
-  /** The key store keeps the secret of unique values under this id, so that backups and moves of the keys include it. */
-  export const SYSTEM_SUBJECT = "tradewind:unique";
-  /** Returns the subject of the erasure that deletes a tenant. @param tenant as messages name it */
-  export function subjectOfTenant(tenant: string | undefined): string;
-  export function isTenantSubject(subject: string): boolean;
-  /** Returns the tenant that an erasure deletes; undefined if it erases a person. @param first the first tenant's name */
-  export function tenantErasedBy(subject: string, first: string | undefined): string | undefined;
-  /** Returns the subject whose erasure takes a key with it: for a person, that of their tenant. */
-  export function enclosingSubjectOf(subject: string): string;
-}
-
-declare module 'tradewind/internal/sagas/deadlines/deadlines.ts' {
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
-  import type { SagaInputs } from 'tradewind/sagas/runtime/inputs.ts';
-  /** The steps of one saga that are about to give up, and the time up to which an answer counts. */
-  export interface Deadline {
-    id: string;
-    at: number;
-    steps: StepDefinition[];
-  }
-  type Context = Pick<PartContext, 'log' | 'lot' | 'outboxOf' | 'runtime'>;
-  /** Holds a deadline back while an answer that came in time may not have been handled. */
-  export class Deadlines {
-    #private;
-    constructor(definition: SagaDefinition, inputs: SagaInputs, context: Context);
-    /** Whether steps must wait before they give up. They also wait while the log cannot be read. */
-    mustWait({ id, at, steps }: Deadline): Promise<boolean>;
-    /**
-     * Whether a saga has an unhandled event for a step, which is stamped up to this time.
-     * @throws CodedError `log-unavailable`
-     */
-    hasUnread(id: string, until: number, step: string): Promise<boolean>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/deadlines/limits.ts' {
-  import type { StepDefinition } from 'tradewind/sagas/definition.ts';
-  import type { AwaitedStep } from 'tradewind/sagas/runtime/timer.ts';
-  /** What a process knows of the times at which no timer of its service could be handled. Times are epoch milliseconds. */
-  export interface OwnOutage {
-    /** When the saga's own database last came back. */
-    databaseBackAt: number;
-    /** When this process began to poll. Others may have run before. */
-    startedAt: number;
-  }
-  /** Whether a step waits for an event until a deadline. */
-  export function hasDeadline({ kind, timeoutMs, due }: StepDefinition): boolean;
-  /** Whether a step gives up when this wait for it expires. */
-  export function isLastWait(step: StepDefinition, { attempt }: AwaitedStep): boolean;
-  /** Whether an outage has taken the time of a command's attempt, which is then made again without being counted. */
-  export function isExcused(step: StepDefinition, { dueAt, forMs }: AwaitedStep, outage?: OwnOutage): boolean;
-}
-
-declare module 'tradewind/internal/sagas/domain/abandoned-steps.ts' {
-  import type { PendingStep, SagaState } from 'tradewind/sagas/domain/state.ts';
-  import { type SagaInput, type Transition } from 'tradewind/sagas/domain/transition.ts';
-  /** A step that had no answer when its saga was cancelled. */
-  export interface AbandonedStep extends PendingStep {
-    hasUndo: boolean;
-  }
-  /**
-   * Lists the steps that a transition abandons by cancelling its saga. A step whose compensation is sent in the same
-   * transition is left out, since that keeps its command from beginning.
-   */
-  export function abandonedSteps(input: SagaInput, before: SagaState, result: Transition): AbandonedStep[];
-}
-
-declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
-  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
-  import type { SagaInput, SagaRules } from 'tradewind/sagas/domain/transition.ts';
-  /** An input that ends a step. With `isAnswer`, the step's own command has caused its event. */
-  export type StepInput = Extract<SagaInput, {
-    type: 'done' | 'rejected';
-  }> & {
-    isAnswer?: boolean;
-  };
-  /** An input that changes no saga, since no step has an empty name. */
-  export const NO_STEP: StepInput;
-  /**
-   * Chooses the step that an event ends, among several that wait for its type: the one whose command it answers, or
-   * else the first that is pending, or else the first `waitFor` that is still to come.
-   */
-  export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleOf: SagaRules['ruleOf']): StepInput;
-}
-
-declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
-  import { z } from 'zod';
-  import { openStates, sagaStates } from 'tradewind/internal/sagas/inspection/states.ts';
-  export { openStates, sagaStates };
-  export const filterSchema: z.ZodObject<{
-    step: z.ZodOptional<z.ZodString>;
-    reason: z.ZodOptional<z.ZodString>;
-    olderThan: z.ZodOptional<z.ZodString>;
-    newerThan: z.ZodOptional<z.ZodString>;
-  }, z.core.$strict>;
-  const waitSchema: z.ZodObject<{
-    step: z.ZodString;
-    for: z.ZodEnum<{
-      unknown: "unknown";
-      answer: "answer";
-      child: "child";
-      parent: "parent";
-      event: "event";
-      time: "time";
-      operator: "operator";
-    }>;
-    message: z.ZodOptional<z.ZodString>;
-    attempt: z.ZodOptional<z.ZodInt>;
-    command: z.ZodOptional<z.ZodObject<{
-      service: z.ZodString;
-      id: z.ZodString;
-    }, z.core.$strict>>;
-    item: z.ZodOptional<z.ZodString>;
-    saga: z.ZodOptional<z.ZodString>;
-    until: z.ZodOptional<z.ZodISODateTime>;
-  }, z.core.$strict>;
-  const summarySchema: z.ZodObject<{
-    id: z.ZodString;
-    state: z.ZodEnum<{
-      confirmed: "confirmed";
-      cancelled: "cancelled";
-      running: "running";
-      completing: "completing";
-      compensating: "compensating";
-      "compensation-failed": "compensation-failed";
-    }>;
-    steps: z.ZodArray<z.ZodString>;
-    waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      step: z.ZodString;
-      for: z.ZodEnum<{
-        unknown: "unknown";
-        answer: "answer";
-        child: "child";
-        parent: "parent";
-        event: "event";
-        time: "time";
-        operator: "operator";
-      }>;
-      message: z.ZodOptional<z.ZodString>;
-      attempt: z.ZodOptional<z.ZodInt>;
-      command: z.ZodOptional<z.ZodObject<{
-        service: z.ZodString;
-        id: z.ZodString;
-      }, z.core.$strict>>;
-      item: z.ZodOptional<z.ZodString>;
-      saga: z.ZodOptional<z.ZodString>;
-      until: z.ZodOptional<z.ZodISODateTime>;
-    }, z.core.$strict>>>;
-    stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
-    since: z.ZodOptional<z.ZodISODateTime>;
-    startedAt: z.ZodISODateTime;
-    updatedAt: z.ZodISODateTime;
-    reason: z.ZodOptional<z.ZodString>;
-    detail: z.ZodOptional<z.ZodString>;
-    failure: z.ZodOptional<z.ZodObject<{
-      step: z.ZodString;
-      detail: z.ZodString;
-      since: z.ZodISODateTime;
-    }, z.core.$strict>>;
-    needsOperator: z.ZodOptional<z.ZodObject<{
-      step: z.ZodString;
-      since: z.ZodISODateTime;
-    }, z.core.$strict>>;
-    traceId: z.ZodOptional<z.ZodString>;
-  }, z.core.$strict>;
-  export const listSchema: z.ZodObject<{
-    name: z.ZodString;
-    service: z.ZodString;
-    idField: z.ZodString;
-    stepTimeoutMs: z.ZodOptional<z.ZodInt>;
-    isPatient: z.ZodOptional<z.ZodBoolean>;
-    counts: z.ZodRecord<z.ZodEnum<{
-      running: "running";
-      completing: "completing";
-      compensating: "compensating";
-      "compensation-failed": "compensation-failed";
-    }>, z.ZodInt>;
-    needOperator: z.ZodOptional<z.ZodInt>;
-    atSteps: z.ZodRecord<z.ZodString, z.ZodInt>;
-    waiting: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      message: z.ZodOptional<z.ZodString>;
-      step: z.ZodString;
-      for: z.ZodEnum<{
-        unknown: "unknown";
-        answer: "answer";
-        child: "child";
-        parent: "parent";
-        event: "event";
-        time: "time";
-        operator: "operator";
-      }>;
-      sagas: z.ZodInt;
-      since: z.ZodISODateTime;
-    }, z.core.$strict>>>;
-    timedOut: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      step: z.ZodString;
-      for: z.ZodEnum<{
-        unknown: "unknown";
-        answer: "answer";
-        child: "child";
-        parent: "parent";
-        event: "event";
-        time: "time";
-        operator: "operator";
-      }>;
-      sagas: z.ZodInt;
-      lastAt: z.ZodISODateTime;
-    }, z.core.$strict>>>;
-    complete: z.ZodBoolean;
-    ended: z.ZodOptional<z.ZodObject<{
-      confirmed: z.ZodInt;
-      cancelled: z.ZodInt;
-      complete: z.ZodBoolean;
-    }, z.core.$strict>>;
-    sagas: z.ZodArray<z.ZodObject<{
-      id: z.ZodString;
-      state: z.ZodEnum<{
-        confirmed: "confirmed";
-        cancelled: "cancelled";
-        running: "running";
-        completing: "completing";
-        compensating: "compensating";
-        "compensation-failed": "compensation-failed";
-      }>;
-      steps: z.ZodArray<z.ZodString>;
-      waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
-        step: z.ZodString;
-        for: z.ZodEnum<{
-          unknown: "unknown";
-          answer: "answer";
-          child: "child";
-          parent: "parent";
-          event: "event";
-          time: "time";
-          operator: "operator";
-        }>;
-        message: z.ZodOptional<z.ZodString>;
-        attempt: z.ZodOptional<z.ZodInt>;
-        command: z.ZodOptional<z.ZodObject<{
-          service: z.ZodString;
-          id: z.ZodString;
-        }, z.core.$strict>>;
-        item: z.ZodOptional<z.ZodString>;
-        saga: z.ZodOptional<z.ZodString>;
-        until: z.ZodOptional<z.ZodISODateTime>;
-      }, z.core.$strict>>>;
-      stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
-      since: z.ZodOptional<z.ZodISODateTime>;
-      startedAt: z.ZodISODateTime;
-      updatedAt: z.ZodISODateTime;
-      reason: z.ZodOptional<z.ZodString>;
-      detail: z.ZodOptional<z.ZodString>;
-      failure: z.ZodOptional<z.ZodObject<{
-        step: z.ZodString;
-        detail: z.ZodString;
-        since: z.ZodISODateTime;
-      }, z.core.$strict>>;
-      needsOperator: z.ZodOptional<z.ZodObject<{
-        step: z.ZodString;
-        since: z.ZodISODateTime;
-      }, z.core.$strict>>;
-      traceId: z.ZodOptional<z.ZodString>;
-    }, z.core.$strict>>;
-    nextCursor: z.ZodOptional<z.ZodString>;
-  }, z.core.$strict>;
-  const stepProgress: z.ZodObject<{
-    name: z.ZodString;
-    state: z.ZodEnum<{
-      done: "done";
-      failed: "failed";
-      waiting: "waiting";
-      "not-started": "not-started";
-      stopped: "stopped";
-    }>;
-    passed: z.ZodOptional<z.ZodEnum<{
-      tolerated: "tolerated";
-      skipped: "skipped";
-    }>>;
-    byHand: z.ZodOptional<z.ZodEnum<{
-      skipped: "skipped";
-      answered: "answered";
-    }>>;
-    attempts: z.ZodInt;
-    at: z.ZodOptional<z.ZodISODateTime>;
-    undoes: z.ZodOptional<z.ZodString>;
-    round: z.ZodOptional<z.ZodInt>;
-    items: z.ZodOptional<z.ZodObject<{
-      done: z.ZodInt;
-      all: z.ZodInt;
-    }, z.core.$strict>>;
-  }, z.core.$strict>;
-  const possibleAnswer: z.ZodObject<{
-    event: z.ZodString;
-    means: z.ZodEnum<{
-      done: "done";
-      rejected: "rejected";
-      tolerated: "tolerated";
-    }>;
-    fields: z.ZodArray<z.ZodString>;
-  }, z.core.$strict>;
-  export const storySchema: z.ZodObject<{
-    id: z.ZodString;
-    state: z.ZodEnum<{
-      confirmed: "confirmed";
-      cancelled: "cancelled";
-      running: "running";
-      completing: "completing";
-      compensating: "compensating";
-      "compensation-failed": "compensation-failed";
-    }>;
-    steps: z.ZodArray<z.ZodString>;
-    waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      step: z.ZodString;
-      for: z.ZodEnum<{
-        unknown: "unknown";
-        answer: "answer";
-        child: "child";
-        parent: "parent";
-        event: "event";
-        time: "time";
-        operator: "operator";
-      }>;
-      message: z.ZodOptional<z.ZodString>;
-      attempt: z.ZodOptional<z.ZodInt>;
-      command: z.ZodOptional<z.ZodObject<{
-        service: z.ZodString;
-        id: z.ZodString;
-      }, z.core.$strict>>;
-      item: z.ZodOptional<z.ZodString>;
-      saga: z.ZodOptional<z.ZodString>;
-      until: z.ZodOptional<z.ZodISODateTime>;
-    }, z.core.$strict>>>;
-    stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
-    since: z.ZodOptional<z.ZodISODateTime>;
-    startedAt: z.ZodISODateTime;
-    updatedAt: z.ZodISODateTime;
-    reason: z.ZodOptional<z.ZodString>;
-    detail: z.ZodOptional<z.ZodString>;
-    failure: z.ZodOptional<z.ZodObject<{
-      step: z.ZodString;
-      detail: z.ZodString;
-      since: z.ZodISODateTime;
-    }, z.core.$strict>>;
-    needsOperator: z.ZodOptional<z.ZodObject<{
-      step: z.ZodString;
-      since: z.ZodISODateTime;
-    }, z.core.$strict>>;
-    traceId: z.ZodOptional<z.ZodString>;
-    name: z.ZodString;
-    input: z.ZodUnknown;
-    progress: z.ZodArray<z.ZodObject<{
-      name: z.ZodString;
-      state: z.ZodEnum<{
-        done: "done";
-        failed: "failed";
-        waiting: "waiting";
-        "not-started": "not-started";
-        stopped: "stopped";
-      }>;
-      passed: z.ZodOptional<z.ZodEnum<{
-        tolerated: "tolerated";
-        skipped: "skipped";
-      }>>;
-      byHand: z.ZodOptional<z.ZodEnum<{
-        skipped: "skipped";
-        answered: "answered";
-      }>>;
-      attempts: z.ZodInt;
-      at: z.ZodOptional<z.ZodISODateTime>;
-      undoes: z.ZodOptional<z.ZodString>;
-      round: z.ZodOptional<z.ZodInt>;
-      items: z.ZodOptional<z.ZodObject<{
-        done: z.ZodInt;
-        all: z.ZodInt;
-      }, z.core.$strict>>;
-    }, z.core.$strict>>;
-    mendable: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      step: z.ZodString;
-      item: z.ZodOptional<z.ZodString>;
-      answers: z.ZodArray<z.ZodObject<{
-        event: z.ZodString;
-        means: z.ZodEnum<{
-          done: "done";
-          rejected: "rejected";
-          tolerated: "tolerated";
-        }>;
-        fields: z.ZodArray<z.ZodString>;
-      }, z.core.$strict>>;
-    }, z.core.$strict>>>;
-    byHand: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      step: z.ZodString;
-      action: z.ZodEnum<{
-        skipped: "skipped";
-        answered: "answered";
-      }>;
-      by: z.ZodString;
-      reason: z.ZodString;
-      at: z.ZodISODateTime;
-    }, z.core.$strict>>>;
-    events: z.ZodArray<z.ZodObject<{
-      version: z.ZodInt;
-      id: z.ZodString;
-      time: z.ZodISODateTime;
-      type: z.ZodString;
-      name: z.ZodString;
-      by: z.ZodString;
-      roles: z.ZodOptional<z.ZodArray<z.ZodString>>;
-      data: z.ZodUnknown;
-      traceId: z.ZodOptional<z.ZodString>;
-    }, z.core.$strict>>;
-  }, z.core.$strict>;
-  export const interventionResultSchema: z.ZodObject<{
-    sagas: z.ZodArray<z.ZodObject<{
-      id: z.ZodString;
-      state: z.ZodEnum<{
-        confirmed: "confirmed";
-        cancelled: "cancelled";
-        running: "running";
-        completing: "completing";
-        compensating: "compensating";
-        "compensation-failed": "compensation-failed";
-      }>;
-      steps: z.ZodArray<z.ZodString>;
-      waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
-        step: z.ZodString;
-        for: z.ZodEnum<{
-          unknown: "unknown";
-          answer: "answer";
-          child: "child";
-          parent: "parent";
-          event: "event";
-          time: "time";
-          operator: "operator";
-        }>;
-        message: z.ZodOptional<z.ZodString>;
-        attempt: z.ZodOptional<z.ZodInt>;
-        command: z.ZodOptional<z.ZodObject<{
-          service: z.ZodString;
-          id: z.ZodString;
-        }, z.core.$strict>>;
-        item: z.ZodOptional<z.ZodString>;
-        saga: z.ZodOptional<z.ZodString>;
-        until: z.ZodOptional<z.ZodISODateTime>;
-      }, z.core.$strict>>>;
-      stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
-      since: z.ZodOptional<z.ZodISODateTime>;
-      startedAt: z.ZodISODateTime;
-      updatedAt: z.ZodISODateTime;
-      reason: z.ZodOptional<z.ZodString>;
-      detail: z.ZodOptional<z.ZodString>;
-      failure: z.ZodOptional<z.ZodObject<{
-        step: z.ZodString;
-        detail: z.ZodString;
-        since: z.ZodISODateTime;
-      }, z.core.$strict>>;
-      needsOperator: z.ZodOptional<z.ZodObject<{
-        step: z.ZodString;
-        since: z.ZodISODateTime;
-      }, z.core.$strict>>;
-      traceId: z.ZodOptional<z.ZodString>;
-    }, z.core.$strict>>;
-    skipped: z.ZodArray<z.ZodObject<{
-      id: z.ZodString;
-      why: z.ZodString;
-    }, z.core.$strict>>;
-    nextCursor: z.ZodOptional<z.ZodString>;
-    progress: z.ZodOptional<z.ZodObject<{
-      searched: z.ZodNumber;
-      of: z.ZodOptional<z.ZodNumber>;
-    }, z.core.$strict>>;
-  }, z.core.$strict>;
-  export type SagaFilter = z.infer<typeof filterSchema>;
-  export type PossibleAnswer = z.infer<typeof possibleAnswer>;
-  export type Wait = z.infer<typeof waitSchema>;
-  export type InterventionResult = z.infer<typeof interventionResultSchema>;
-  export type SagaSummary = z.infer<typeof summarySchema>;
-  export type SagaList = z.infer<typeof listSchema>;
-  export type SagaStory = z.infer<typeof storySchema>;
-  export type StepProgress = z.infer<typeof stepProgress>;
-}
-
-declare module 'tradewind/internal/sagas/inspection/states.ts' {
-  export const openStates: readonly ["running", "completing", "compensating", "compensation-failed"];
-  export const sagaStates: readonly ["running", "completing", "compensating", "compensation-failed", "confirmed", "cancelled"];
-}
-
-declare module 'tradewind/internal/sagas/mending/answers.ts' {
-  import { type WireMessage } from 'tradewind/messages/codec.ts';
-  import type { StepDefinition } from 'tradewind/sagas/definition.ts';
-  import type { Underway } from 'tradewind/sagas/domain/state.ts';
-  import type { PossibleAnswer } from 'tradewind/internal/sagas/inspection/schemas.ts';
-  /** The answer that an operator gives to a step. `event` may be left out if only one event means that the step is done. */
-  export interface GivenAnswer {
-    event?: string | undefined;
-    data: unknown;
-  }
-  export function possibleAnswersOf(step: StepDefinition, saga: Underway): PossibleAnswer[];
-  /**
-   * Checks an operator's answer against the step's declaration and the event's contract.
-   * @throws Problem `saga-answer-invalid`
-   */
-  export function readAnswer(id: string, saga: Underway, step: StepDefinition, given: GivenAnswer): {
-    outcome: PossibleAnswer['means'];
-    answer: WireMessage;
-  };
-}
-
-declare module 'tradewind/internal/sagas/mending/to-input.ts' {
-  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
-  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
-  import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
-  import { type GivenAnswer } from 'tradewind/internal/sagas/mending/answers.ts';
-  /** An operator's request to end a step by hand. Without `answer`, the step is skipped. */
-  export interface Mending {
-    /** The name of the instance, such as `void`, or `hold.2` for the third item of a list. */
-    step: string;
-    by: string;
-    reason: string;
-    answer?: GivenAnswer | undefined;
-  }
-  /**
-   * Turns an operator's request into an input for a saga in this state.
-   * @throws Problem `saga-not-at-step` · `saga-step-not-skippable` · `saga-answer-invalid`
-   */
-  export function toMendInput(definition: SagaDefinition, id: string, state: SagaState, mending: Mending): SagaInput;
-}
-
-declare module 'tradewind/internal/sagas/runtime/committer.ts' {
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import { Draft, type Step } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
-  import type { Aggregates } from 'tradewind/event-store/aggregates.ts';
-  import type { AppendEffects, StoredResponse } from 'tradewind/event-store/port.ts';
-  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
-  import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
-  import type { JournalEntry } from 'tradewind/sagas/journal.ts';
-  import { type Cause, type SagaChanges } from 'tradewind/sagas/runtime/changes.ts';
-  import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
-  import type { TimerData } from 'tradewind/sagas/runtime/timer.ts';
-  export interface InputOptions {
-    cause: Cause;
-    /** Called with the saga as the store holds it now. It throws to refuse the input. */
-    check?(saga: SagaState): void;
-    /** Makes the response to store with the transition, from the version that the saga's stream gets. */
-    respond?(written: {
-      stream: string;
-      version: number;
-    }): StoredResponse | undefined;
-  }
-  /** One input for a saga, with what is known of the request, message or timer that brought it. */
-  export interface Handling extends InputOptions {
-    toInput(saga: SagaState): SagaInput | Promise<SagaInput>;
-    /** The inbox row of a message from the log. It is written only if the saga's state cannot detect a duplicate. */
-    inbox?: AppendEffects['inbox'];
-    /** The causation id of a message from the log, which may be the id of one of the saga's commands. */
-    answerTo?: string;
-    timer?: TimerData;
-    /** Set if the saga almost certainly does not exist yet. */
-    begins?: boolean;
-  }
-  interface Parts {
-    context: Pick<PartContext, 'runtime' | 'store' | 'sharedCommits'>;
-    states: Aggregates<SagaState, JournalEntry>;
-    commands: SagaCommands;
-    changes: SagaChanges;
-    streamOf(id: string): string;
-  }
-  /**
-   * Takes a saga through one input: load, decide, commit. The events, commands and timer of the transition are one commit,
-   * with its inbox row or response.
-   */
-  export class Committer {
-    #private;
-    constructor(parts: Parts);
-    handle(id: string, handling: Handling): Promise<void>;
-    /** Like `handle`, but the messages that wait for one saga share a commit. If that fails, each is handled alone. */
-    handleMessage(id: string, handling: Handling): Promise<void>;
-    /**
-     * Decides a start or an answer as a further step of a shared commit.
-     * @returns undefined if it changes nothing in the state that is known here, or needs an inbox row
-     */
-    prepare(id: string, draft: Draft, handling: Handling): Promise<Step | undefined>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/runtime/course.ts' {
-  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
-  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
-  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
-  /** A committed transition of a saga. */
-  export interface Move {
-    id: string;
-    before: SagaState;
-    after: SagaState;
-    /** The step whose answer caused the transition, if this process knows when its command was sent. */
-    answered: {
-      step: string;
-      tookMs: number;
-    } | undefined;
-    traceparent: string | undefined;
-  }
-  /**
-   * Reports the course of sagas in metrics and traces: their starts, the time of each step, and their outcomes.
-   * @returns a function that makes the reporter of one kind of saga.
-   */
-  export function reportCourse({ metrics, tracer, }: Pick<ServiceRuntime, 'metrics' | 'tracer'>): (definition: SagaDefinition) => (move: Move) => void;
-}
-
-declare module 'tradewind/internal/sagas/runtime/family.ts' {
-  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
-  import type { Plan } from 'tradewind/sagas/domain/events.ts';
-  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
-  import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
-  import type { Cause } from 'tradewind/sagas/runtime/changes.ts';
-  import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
-  /** The sagas of one kind, as their parents and children see them. */
-  export interface Kin {
-    definition: SagaDefinition;
-    chooseChildPlan(): Plan;
-    load(id: string): Promise<SagaState>;
-    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
-  }
-  /**
-   * Keeps parents and their children in step. A visit reads their states and does what follows from them, so it can be
-   * repeated, and run by several processes at once.
-   */
-  export class Family {
-    #private;
-    constructor(own: Kin, commands: SagaCommands, kinOf: (saga: string) => Kin);
-    /** @param about the ids of the children to look at. Default: the parent, and all children that the saga waits for. */
-    visit(id: string, cause: Cause, about?: string[]): Promise<void>;
-    /** Visits the sagas of a nudge. One that fails holds up none of the others, and its error keeps the nudge due. */
-    visitAll({ ids, about }: {
-      ids: string[];
-      about?: string[];
-    }, cause: Cause): Promise<void>;
-  }
-}
-
-declare module 'tradewind/internal/sagas/schedules/definition.ts' {
-  import type { CommandType, EventType } from 'tradewind/messages/contract.ts';
-  import type { Saga } from 'tradewind/sagas/saga.ts';
-  import type { Rule } from 'tradewind/internal/sagas/schedules/events.ts';
-  import type { Missed } from 'tradewind/internal/sagas/schedules/ticks.ts';
-  /** One tick of a schedule, as the user's code gets it. */
-  export interface Tick {
-    /** The same for every attempt at this tick, and for no other tick. It fits the schema `id`. */
-    runId: string;
-    /** When the tick was due, in RFC 3339 format. */
-    at: string;
-  }
-  /** A schedule as the engine runs it, without the types of its messages. `schedule.ts` builds it. */
-  export interface ScheduleDefinition {
-    name: string;
-    rule: Rule;
-    missed: Missed;
-    retired: boolean;
-    /** What each tick does. */
-    target: {
-      start: Saga;
-    } | {
-      send: CommandType;
-    };
-    /** Makes the input of the saga, or the data of the command. */
-    data(tick: Tick, event: unknown): unknown;
-    /** Absent for a schedule of the whole system. */
-    each?: {
-      key: string;
-      startOn: EventType;
-      endOn: readonly EventType[];
-      atStart: boolean;
-    };
-  }
-}
-
-declare module 'tradewind/internal/sagas/schedules/events.ts' {
-  import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import { type EventIn } from 'tradewind/messages/contract.ts';
-  import { z } from 'zod';
-  export const PERIODS: readonly ["day", "week", "month", "year"];
-  const rule: z.ZodUnion<readonly [z.ZodObject<{
-    cron: z.ZodString;
-    zone: z.ZodString;
-  }, z.core.$strip>, z.ZodObject<{
-    every: z.ZodEnum<{
-      day: "day";
-      week: "week";
-      month: "month";
-      year: "year";
-    }>;
-    zone: z.ZodString;
-  }, z.core.$strip>]>;
-  /** When a schedule ticks. It is stored, so that processes of two releases agree on the ticks. */
-  export type Rule = z.output<typeof rule>;
-  const trigger: z.ZodObject<{
-    stream: z.ZodString;
-    version: z.ZodInt;
-    key: z.ZodString;
-    at: z.ZodInt;
-  }, z.core.$strip>;
-  export type Trigger = z.output<typeof trigger>;
-  /** The events of a schedule. Each id of a schedule has its own stream. */
-  export const scheduleEvents: import("tradewind/messages/contract.ts").ContractOf<"engine", {}, {
-    ScheduleBegan: {
-      summary: string;
-      schema: z.ZodObject<{
-        rule: z.ZodUnion<readonly [z.ZodObject<{
-          cron: z.ZodString;
-          zone: z.ZodString;
-        }, z.core.$strip>, z.ZodObject<{
-          every: z.ZodEnum<{
-            day: "day";
-            week: "week";
-            month: "month";
-            year: "year";
-          }>;
-          zone: z.ZodString;
-        }, z.core.$strip>]>;
-        began: z.ZodInt;
-        next: z.ZodNullable<z.ZodInt>;
-        event: z.ZodOptional<z.ZodObject<{
-          type: z.ZodString;
-          data: z.ZodUnknown;
-        }, z.core.$strip>>;
-        trigger: z.ZodOptional<z.ZodObject<{
-          stream: z.ZodString;
-          version: z.ZodInt;
-          key: z.ZodString;
-          at: z.ZodInt;
-        }, z.core.$strip>>;
-      }, z.core.$strip>;
-    };
-    ScheduleChanged: {
-      summary: string;
-      schema: z.ZodObject<{
-        rule: z.ZodUnion<readonly [z.ZodObject<{
-          cron: z.ZodString;
-          zone: z.ZodString;
-        }, z.core.$strip>, z.ZodObject<{
-          every: z.ZodEnum<{
-            day: "day";
-            week: "week";
-            month: "month";
-            year: "year";
-          }>;
-          zone: z.ZodString;
-        }, z.core.$strip>]>;
-        next: z.ZodNullable<z.ZodInt>;
-      }, z.core.$strip>;
-    };
-    ScheduleTicked: {
-      summary: string;
-      schema: z.ZodObject<{
-        at: z.ZodInt;
-        ran: z.ZodBoolean;
-        next: z.ZodNullable<z.ZodInt>;
-      }, z.core.$strip>;
-    };
-    ScheduleEnded: {
-      summary: string;
-      schema: z.ZodObject<{
-        trigger: z.ZodOptional<z.ZodObject<{
-          stream: z.ZodString;
-          version: z.ZodInt;
-          key: z.ZodString;
-          at: z.ZodInt;
-        }, z.core.$strip>>;
-      }, z.core.$strip>;
-    };
-  }, {}>;
-  export type ScheduleEvent = EventIn<typeof scheduleEvents>;
-  export interface Running {
-    rule: Rule;
-    began: number;
-    /** The first tick that has not been handled. */
-    next: number | null;
-    /** The event that started the schedule. */
-    event?: WireMessage | undefined;
-  }
-  export interface ScheduleState {
-    running?: Running | undefined;
-    /** The last event that started or ended the schedule. */
-    last?: Trigger;
-    /** The highest version of such an event, for each stream that had one. */
-    seen: Record<string, number>;
-  }
-  export const scheduleFold: {
-    initial: ScheduleState;
-    evolve(state: ScheduleState, { type, data }: ScheduleEvent): ScheduleState;
-  };
-  /**
-   * Whether an event that starts or ends a schedule is neither a duplicate nor overtaken by a later one. The log orders
-   * the events of one key, and only their times can order others.
-   */
-  export function isNews({ seen, last }: ScheduleState, { stream, version, key, at }: Trigger): boolean;
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/schedules/schedule.ts' {
-  import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
-  import { type CommandType, type DataOf, type EventType } from 'tradewind/messages/contract.ts';
-  import { type Saga } from 'tradewind/sagas/saga.ts';
-  import type { Tick } from 'tradewind/internal/sagas/schedules/definition.ts';
-  import type { PERIODS } from 'tradewind/internal/sagas/schedules/events.ts';
-  import { type Missed } from 'tradewind/internal/sagas/schedules/ticks.ts';
-  interface ScheduleOptions<Start extends EventType, End extends EventType> {
-    /** When the schedule ticks: minute, hour, day, month and weekday, with seconds before them if there are six fields. */
-    cron?: string;
-    /** In the place of `cron`: repeats the moment at which the schedule began. A shorter month has its last day. */
-    every?: (typeof PERIODS)[number];
-    /** The IANA time zone of `cron` or `every`. Default: UTC. */
-    zone?: string;
-    /** Which of the ticks that an outage has missed are run afterwards. */
-    missed: Missed;
-    /** Makes it a schedule for each id. Such an event starts the schedule of its id, or starts it anew. */
-    startOn?: Start;
-    /** The events that end the schedule of their id. */
-    endOn?: End | readonly End[];
-    /** The field of those events that holds the id. */
-    key?: NoInfer<TextField<DataOf<Start | End>>>;
-    /** Whether the moment of `startOn` is a tick too. */
-    atStart?: boolean;
-    /** Ends the schedule for all ids, so that a later release can delete it. */
-    retired?: boolean;
-  }
-  type EventData<Start extends EventType> = [Start] extends [never] ? unknown : DataOf<Start>;
-  type RequiredKeys<Data> = {
-    [Field in keyof Data]-?: undefined extends Data[Field] ? never : Field;
-  }[keyof Data];
-  /** The option `data`. It is required unless the tick and the starting event have all that `Data` needs. */
-  type DataOption<Data, Event, Fits> = true extends Fits ? {
-    data?(tick: Tick, event: Event): Data;
-  } : {
-    data(tick: Tick, event: Event): Data;
-  };
-  type FitsCommand<Data, Event> = Tick & Event extends Data ? true : false;
-  /** One field of a saga's input may be missing, since its id is filled in. */
-  type FitsSaga<Input, Event> = {
-    [Id in TextField<Input>]: Tick & Event extends Pick<Input, Exclude<RequiredKeys<Input>, Id>> ? true : false;
-  }[TextField<Input>];
-  type Target<Input, Answers, Emits extends string, Command extends CommandType, Event> = {
-    /** The saga of this service that each tick starts. Its id is the tick's `runId`. */
-    start?: Saga<Input, Answers, Emits>;
-    /** In the place of `start`: the command that each tick sends. */
-    send?: Command;
-  } & NoInfer<[
-    Command
-  ] extends [never] ? DataOption<Input, Event, FitsSaga<Input, Event>> : DataOption<DataOf<Command>, Event, FitsCommand<DataOf<Command>, Event>>>;
-  /**
-   * Declares a schedule, which starts a saga or sends a command once for each tick.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function schedule<Input, Answers, Emits extends string = never, Command extends CommandType = never, Start extends EventType = never, End extends EventType = never>(name: string, options: ScheduleOptions<Start, End> & Target<Input, Answers, Emits, Command, EventData<Start>>): Part<undefined, NoInfer<Emits>>;
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/schedules/ticks.ts' {
-  import { type Rule } from 'tradewind/internal/sagas/schedules/events.ts';
-  /** What becomes of the ticks that have passed while no process ran them. */
-  export type Missed = 'all' | 'latest' | 'skip';
-  /** Returns the first tick after a time, or null if there is none. Times are epoch milliseconds. */
-  export type TickAfter = (time: number) => number | null;
-  /**
-   * Croner finds the wall times, and knows nothing of the zone, since its treatment of a change of the clocks depends on
-   * how a pattern is spelled.
-   * @param began the time whose day and time of day a rule with `every` repeats.
-   */
-  export function ticksOf(rule: Rule, began: number): TickAfter;
-  /** Writes the next three ticks of a cron as the clocks of its zone show them. */
-  export function describeNextTicks(rule: Extract<Rule, {
-    cron: string;
-  }>, now: number): string[];
-  /** Writes a rule's pattern, or its period such as `every month`. */
-  export function describeRule(rule: Rule): string;
-  /**
-   * Chooses which of the ticks from `first` up to `until` comes next, and whether it runs.
-   * @param first a tick that is not after `until`.
-   */
-  export function chooseTick(tickAfter: TickAfter, missed: Missed, { first, until, now }: {
-    first: number;
-    until: number;
-    now: number;
-  }): {
-    at: number;
-    runs: boolean;
-    next: number | null;
-  };
-  /**
-   * Validates the options that say when a schedule ticks.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function toRule(subject: string, options: {
-    cron?: string;
-    every?: string;
-    zone?: string;
-  }): Rule;
-  /** Lists what is probably a mistake in a valid rule, a sentence for each. */
-  export function doubtsOf(subject: string, rule: Rule): string[];
-}
-
-declare module 'tradewind/internal/sagas/step-flow.ts' {
-  import type { EventType } from 'tradewind/messages/contract.ts';
-  import type { StepDefinition, StepFunction } from 'tradewind/sagas/definition.ts';
-  /** The options that make a step more than a point on a straight line, with their types removed. */
-  export interface FlowOptions {
-    when?: unknown;
-    tolerated?: unknown;
-    each?: unknown;
-    by?: string;
-    atOnce?: number;
-    key?: string;
-  }
-  /**
-   * Refuses unknown options. Node.js runs a file whatever its types say, and a misspelt option would silently change the
-   * saga.
-   */
-  export function checkOptions(what: string, options: object, known: string): void;
-  /** The data of a step without `data`: the saga's input, with the fields of the item. */
-  export function defaultData(input: unknown, _: unknown, { item }?: {
-    item?: unknown;
-  }): unknown;
-  export function functionOf(what: string, option: string, value: unknown): StepFunction<unknown>;
-  /** Checks a condition. It is a function, or an event that must be among the answers. */
-  export function conditionOf(what: string, option: string, condition: unknown): StepFunction<unknown> | EventType;
-  export function isEvent(value: unknown): value is EventType;
-  /** Checks the options of a step's flow, and returns the fields of its definition. */
-  export function flowingOf(what: string, options: FlowOptions, due?: StepDefinition['due']): {
-    due?: {
-      returns: "duration" | "date";
-      compute: StepFunction<unknown>;
-    } | undefined;
-    list?: {
-      each: StepFunction<unknown>;
-      by?: string;
-      atOnce: number;
-    } | undefined;
-    when?: StepFunction<unknown> | undefined;
-    traits: ("check" | "when" | "date" | "repeat" | "tolerated" | "each" | "child" | "branch")[];
-  };
-  export function countOf(what: string, option: string, count: number, most: number): number;
-}
-
-declare module 'tradewind/internal/sagas/step-options.ts' {
-  import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
-  import type { CommandType, DataOf, EventType } from 'tradewind/messages/contract.ts';
-  import type { Duration } from 'tradewind/messages/duration.ts';
-  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
-  export interface PlacementOptions {
-    /**
-     * The step's name, which is unique in the saga and stored with it. Default: the name of the command or event, such as
-     * `reserve-stock`.
-     */
-    name?: string;
-    /** Runs the step in parallel with the previous one. */
-    alongside?: boolean;
-    /** Retires the step: new sagas leave it out, while those in flight still do it, and undo it. */
-    retired?: boolean;
-  }
-  export type OneOrMore<T> = T | readonly T[];
-  export type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
-  /** Refuses an empty list of events, from which no type is inferred. */
-  export type AtLeastOne<Event> = [Event] extends [never] ? 'at least one event' : unknown;
-  export interface CommandOptions<Done extends EventType, Rejected extends EventType> {
-    done: OneOrMore<Done> & AtLeastOne<NoInfer<Done>>;
-    rejected?: OneOrMore<Rejected>;
-    /**
-     * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow
-     * a provider's callback.
-     */
-    key?: TextField<DataOf<Done | Rejected>>;
-    /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
-    detail?(event: DataOf<Rejected>): string;
-    /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
-    timeout?: Duration;
-  }
-  export interface StepOptions extends PlacementOptions {
-    /**
-     * The number of unanswered attempts after which the saga is cancelled. Default: 3, but with the defaults 0.8 a step
-     * without `timeout` has no limit. Write `Infinity` for a step that cannot be undone.
-     */
-    attempts?: number;
-    /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
-    reason?: string;
-  }
-  /** A function that is called once, when the saga reaches its step. `now` is that time, in epoch milliseconds. */
-  export type Decide<Input, Answers, Result> = (input: Input, answers: Answers, occasion: {
-    round: number;
-    now: number;
-  }) => Result;
-  /** A date, as an object, as ISO 8601 text, or in epoch milliseconds. */
-  export type PointInTime = Date | string | number;
-  export type AnswerName<Answers> = keyof Answers & string;
-  /** A function, or an event that must be among the answers. */
-  export type Condition<Input, Answers, Name = AnswerName<Answers>> = Decide<Input, Answers, boolean> | {
-    kind: 'event';
-    type: Name;
-  };
-  export interface WhenOption<Input, Answers, Known> {
-    /** The step runs only if this holds. With an event, the step's functions can count on that answer. */
-    when?: Condition<Input, Answers, Known>;
-  }
-  /** The answers, of which those named `Known` are certain. */
-  export type Given<Answers, Known extends keyof Answers> = [Known] extends [never] ? Answers : Answers & Required<Pick<Answers, Known>>;
-  export interface ListOptions<Input, Answers, Item> {
-    /** Returns the items for which the step runs. It is called again for each item, and must return the same ones. */
-    each?(input: Input, answers: Answers, occasion: {
-      round: number;
-    }): readonly Item[];
-    /** The field that tells the items apart, and keys their answers. Default: a text or number itself, else the position. */
-    by?: NoInfer<Item> extends infer Each ? keyof Each & string : never;
-    /** The most items that run at the same time. Default 1. */
-    atOnce?: number;
-  }
-  type WithItem<Input, Item> = [Item] extends [never] ? Input : [Item] extends [object] ? Omit<Input, keyof Item> & Item : Input;
-  /** The option `data`. It is required unless the saga's input, with the fields of the item, already fits. */
-  export type DataOption<Input, Answers, Item, Data> = {
-    data?(input: Input, answers: Answers, occasion: {
-      round: number;
-      item: Item;
-    }): Data;
-  } & ([WithItem<Input, Item>] extends [Data] ? unknown : DataNeeded<Item>);
-  /** TypeScript checks a call once before it infers the item from `each`, so that check must pass without `data`. */
-  type DataNeeded<Item> = [Item] extends [never] ? {
-    each: unknown;
-  } | {
-    data: unknown;
-  } : {
-    data: unknown;
-  };
-  /**
-   * Adds a step's answers to the known ones. They are optional, since a step that is skipped, retired or had nothing to
-   * do leaves none. Those of a list are keyed by item.
-   */
-  export type With<Answers, Event extends EventType, Item = never> = Answers & ([Item] extends [never] ? {
-    [Each in Event as Each['type']]?: DataOf<Each>;
-  } : {
-    [Each in Event as Each['type']]: Record<string, DataOf<Each>>;
-  });
-  export interface WaitForOptions<Input, Answers, Event extends EventType> {
-    key: TextField<DataOf<Event>>;
-    /** How long to wait before the saga is cancelled. */
-    timeout?: Duration;
-    /** Computes the deadline, in place of `timeout`. */
-    until?: Decide<Input, Answers, PointInTime>;
-    /** Lets the saga go on at the deadline, without an answer. */
-    tolerated?: boolean;
-  }
-  export interface RepeatOptions<Input, Answers> {
-    /** Is asked after each round. A step that has run in several rounds gives its last answer. */
-    until: Condition<Input, Answers, unknown extends Answers ? string : AnswerName<Answers>>;
-    /** The most rounds. If `until` does not hold after the last one, the saga is cancelled for `NAME-exhausted`. */
-    atMost: number;
-    /** Lets the saga go on after the last round instead. */
-    tolerated?: boolean;
-    retired?: boolean;
-  }
-  /** The name of a saga, and the field of its input that has its id. */
-  export interface SagaNames {
-    name: string;
-    id: string;
-  }
-  /** The saga that the function of a branch or a round returns. */
-  export interface Steps<Answers, Emits> {
-    definition: SagaDefinition;
-    emits?: Emits;
-    types?: {
-      answers: Answers;
-    };
-  }
-  export type ChildSaga<Input, Emits, Names> = Part & {
-    emits?: Emits;
-    definition: SagaDefinition;
-    types?: {
-      input: Input;
-      names: Names;
-    };
-  };
-  export interface ChildOptions<Name> extends Omit<PlacementOptions, 'name'> {
-    /** The step's name, and that of its answer. Default: the child's name. */
-    name?: Name;
-    /** The reason of the cancellation if the child is cancelled. Default: `STEP-rejected`. */
-    reason?: string;
-    /** Lets the saga go on if the child is cancelled. */
-    tolerated?: boolean;
-  }
-  export type ChildData<Input, Id extends string> = Omit<Input, Id> & Partial<Input>;
-  /** The answer of a child saga. `cancelledFor` is its reason, if it was cancelled and that is tolerated. */
-  export interface ChildAnswer {
-    id: string;
-    cancelledFor?: string;
-  }
-  export type WithChild<Answers, Name extends string, Item> = Answers & ([Item] extends [never] ? {
-    [Each in Name]?: ChildAnswer;
-  } : {
-    [Each in Name]: Record<string, ChildAnswer>;
-  });
-  export {};
-}
-
-declare module 'tradewind/internal/simulation/checks/limits.ts' {
-  import type { ServicePorts } from 'tradewind/internal/declaration/runtime/service-ports.ts';
-  import type { Plan } from 'tradewind/simulation/plan/plan.ts';
-  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
-  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
-  /** The parts of a simulation that the watch uses. */
-  interface Watched {
-    clock: {
-      now(): number;
-    };
-    plan: Plan;
-    breaches: Breach[];
-  }
-  /** Counts the calls of the workers that have limits, in true time and over all processes, and reports one too many. */
-  export class LimitWatch {
-    #private;
-    constructor(simulation: Watched);
-    /** Returns the ports of a process with its calls watched. A restore takes the shares back, so its runs are not judged. */
-    watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/simulation/checks/timeouts.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
-  import type { EventStore } from 'tradewind/event-store/port.ts';
-  import type { Plan } from 'tradewind/simulation/plan/plan.ts';
-  import type { FaultTargets } from 'tradewind/simulation/plan/targets.ts';
-  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
-  interface Simulation {
-    plan: Plan;
-    durable: SystemMemory;
-    clock: Clock;
-    system: {
-      targets: FaultTargets;
-    };
-    breaches: Breach[];
-    declarationOf(service: string): DeclaredService | undefined;
-  }
-  /** Checks each commit by which a saga gives up a step: somebody has declared that limit, and no answer came in time. */
-  export class TimeoutWatch {
-    #private;
-    constructor(simulation: Simulation);
-    /** Notes that the databases of these services have been away since a time, and are back now. */
-    noteAbsence(services: string[], from: number): void;
-    /** Wraps the store of a service. After a restore or between two versions, a timer may not fit its saga, so nothing is checked. */
-    around<Store extends EventStore>(store: Store, name: string): Store;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/simulation/faults/slow-server.ts' {
-  import type { Fault } from 'tradewind/simulation/plan/faults.ts';
-  import { type Dependency } from 'tradewind/simulation/plan/targets.ts';
-  type SlowServerFault = Extract<Fault, {
-    kind: 'slow-server';
-  }>;
-  /** A server that stands still and runs in turns. It refuses no call. Times are the scheduler's, in microseconds. */
-  export class SlowServer {
-    #private;
-    begin(fault: SlowServerFault, now: number): void;
-    isSlowAt(now: number): boolean;
-    /** Returns how long a call that is made now waits for its dependency to run. */
-    waitUs(target: Dependency, now: number): number;
-    end(): void;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
-  import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
-  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
-  import type { Replica } from 'tradewind/simulation/runtime/replica.ts';
-  /**
-   * Makes the replicas with one index behave as a process of `tradewind serve`: they claim each other's commands, share
-   * commits, and end together.
-   */
-  export class OneDatabase {
-    #private;
-    constructor(replicas: Replica[]);
-    /** Lists the replicas in the same process as this one, itself included. */
-    togetherWith(machine: SimulatedProcess['machine']): Replica[];
-    sharedCommitsOf(process: SimulatedProcess, create: () => SharedCommits): SharedCommits;
-  }
-}
-
-declare module 'tradewind/internal/simulation/runtime/pod-signals.ts' {
-  import { HintOutlet } from 'tradewind/internal/chassis/hints/outlet.ts';
-  import { type Wakeup } from 'tradewind/chassis/wakeup.ts';
-  import { type Outbox } from 'tradewind/event-store/outbox.ts';
-  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
-  /** Connects processes as pods are: a wakeup stays in its process, but for the notices to a relay and the hints to a gateway. */
-  export class PodSignals {
-    #private;
-    /** Makes a process a pod until it ends. @returns its `Wakeup` */
-    add(process: SimulatedProcess, service: string): HintOutlet;
-    /** Opens a store that exchanges notices, as one on PostgreSQL does. @returns undefined if the process is no pod */
-    openStore<Store extends Outbox>(process: SimulatedProcess, open: (wakeup: Wakeup) => Store): Store | undefined;
-  }
-}
-
-declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
-  import type { EventStore } from 'tradewind/event-store/port.ts';
-  /** Limit on the jumps to ticks, so that a frequent schedule does not make a long wait take minutes. */
-  export const MOST_TICKS = 2000;
-  /** Holds back the ticks of all schedules once no visit needs them, since a run could never come to rest otherwise. */
-  export class SimulatedSchedules {
-    #private;
-    /** How often the clocks have jumped to a tick. */
-    jumps: number;
-    get isExhausted(): boolean;
-    /** Lets the schedules go on, or stops them at `now`. */
-    keepRunning(isNeeded: boolean, now: number): void;
-    holdsBack(tick?: number): boolean;
-    /** Wraps a store so that the timers of ticks that are held back are never due. */
-    around<Store extends EventStore>(store: Store): Store;
-  }
-}
-
-declare module 'tradewind/internal/simulation/story/shared-stories.ts' {
-  import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
-  import type { CommitMoment } from 'tradewind/simulation/story/moment.ts';
-  type Append = Pick<PlannedAppend, 'writes' | 'effects'>;
-  /** Remembers the steps of shared commits, so that a story tells them in their order, and not store by store. */
-  export class SharedStories {
-    #private;
-    note(steps: readonly Append[]): void;
-    /** Returns the steps to tell for a store's part of a shared commit: all for the first part, and none for the others. */
-    stepsOf(append: Append): readonly Append[] | undefined;
-  }
-  /** @param store the service whose store has made the append. A step of a shared commit may be another service's. */
-  export function toCommitMoment(append: Append, store: string): CommitMoment | undefined;
-  export {};
-}
-
-declare module 'tradewind/internal/tables/definition.ts' {
-  import type { PartContext, Port } from 'tradewind/declaration/part.ts';
-  import type { Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
-  import type pg from 'pg';
-  import type { TableStore } from 'tradewind/internal/tables/port.ts';
-  export interface TablesDefinition<Db = unknown, StandIn = unknown> {
-    /** A folder of `.sql` files, or their texts by name. Each runs once, in the order of the names. */
-    migrations?: URL | Readonly<Record<string, string>>;
-    /**
-     * Makes the object that your code gets as `db`, such as `({ pool }) => drizzle(pool)`. All that goes through `pool` is
-     * part of the transaction that your code was called in. Default: the pool itself.
-     */
-    orm?(context: {
-      pool: pg.Pool;
-      schema: string;
-    }): Db;
-    /** The schema of tables that an application has already, such as `public`. Default: one of the service's own. */
-    schema?: string;
-    /**
-     * Refuses an object that could mix tenants, and a migration that could run twice. Without this, each gets a warning.
-     */
-    strict?: boolean;
-    /** Makes the plain data that stands in for one tenant's tables in a simulation. Default: `{}`. */
-    simulate?(): StandIn;
-  }
-  /** A service's own tables. In the checks of a workload, `use(it).standIn(tenant)` gives what the steps have committed. */
-  export interface Tables<Db = unknown, StandIn = unknown> extends Port<{
-    standIn(tenant?: string): StandIn;
-  }>, Pick<Transactional<Db, StandIn>, 'begin'> {
-    readonly definition: TablesDefinition<Db, StandIn>;
-  }
-  export function isTables(part: unknown): part is Tables;
-  /** Returns the database of a service's tables; undefined in a simulation, which runs no SQL. */
-  export function storeOf<Db>(context: Pick<PartContext, 'use'>, tables: Tables<Db>): TableStore<Db> | undefined;
-}
-
-declare module 'tradewind/internal/tables/orm-statements.ts' {
-  /** A connection or a transaction of pg, Drizzle, Kysely or Prisma. Each is known by a method, so none is imported. */
-  export type OrmConnection = {
-    query(text: string, values: string[]): PromiseLike<{
-      rows: unknown[];
-    } | unknown[]>;
-  } | {
-    $queryRawUnsafe(text: string, ...values: string[]): PromiseLike<unknown>;
-  } | {
-    executeQuery(compiled: never): PromiseLike<{
-      rows: unknown[];
-    }>;
-  } | {
-    execute(text: string): PromiseLike<unknown>;
-  };
-  /** Sends a statement with the parameters `$1`, `$2` and so on. It resolves to the rows, or to `{ rows }`. */
-  export type SendStatement = (text: string, values: string[]) => PromiseLike<unknown>;
-  /** Returns the function that sends our own statements through a library's object; undefined for an unknown library. */
-  export function senderOf(given: unknown): SendStatement | undefined;
-  /** Returns the rows of a result that is a list, or has one as `rows`. */
-  export function rowsIn(result: unknown): unknown[] | undefined;
-  /** Whether a value is a statement that Kysely has built. Unlike those of the others, it does not run when it is awaited. */
-  export function isUnsent(value: unknown): boolean;
-}
-
-declare module 'tradewind/internal/tables/port.ts' {
-  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
-  import type { OpenTransaction } from 'tradewind/internal/declaration/workers/transactional.ts';
-  import type { ProjectionState, StoredState } from 'tradewind/internal/tables/projection/state.ts';
-  /** A `step` writes too, and its code may answer a conflict with another transaction itself. */
-  export type Purpose = 'read' | 'write' | 'step';
-  /** A service's own tables in PostgreSQL. Each method may throw CodedError `tables-unavailable` (canRetry). */
-  export interface TableStore<Db = unknown> {
-    readonly kind: 'database';
-    /** Begins a transaction, which the caller must `end`. One that reads sees one snapshot. */
-    begin(purpose: Purpose): Promise<TableTransaction<Db>>;
-    /** Runs `work` in a transaction, and commits unless it throws. */
-    transact<Result>(purpose: Purpose, work: (transaction: TableTransaction<Db>) => Promise<Result>): Promise<Result>;
-    /** Returns the progress of a projection, as a transaction sees it, or else as it is committed. */
-    progressOf(projection: string, transaction?: TableTransaction<Db>): Progress;
-    /** Returns the tables as a whole, as a transaction sees them. */
-    contentsIn(transaction: TableTransaction<Db>): Contents;
-    /** Identifies the open transactions of all processes that may write the tables. */
-    writers(): Promise<string[]>;
-    ping(): Promise<void>;
-    close(): Promise<void>;
-  }
-  export interface TableTransaction<Db = unknown> extends Required<OpenTransaction> {
-    /**
-     * Runs the user's code, which reaches the rows of this tenant only. Its deferred constraints are checked when it returns.
-     * @param through wraps the connection on which the code's statements are sent.
-     */
-    runFor<Result>(tenant: string | undefined, work: (db: Db) => Result | PromiseLike<Result>, through?: (connection: Connection) => Connection): Promise<Result>;
-  }
-  /** What is stored about one projection. */
-  export interface Progress {
-    /** Reads the states of the service's other projections, and keeps the writers of all waiting until the transaction ends. */
-    lockOthers(): Promise<{
-      name: string;
-      state: ProjectionState;
-    }[]>;
-    /** Stores the first state, unless there is one. */
-    create(state: ProjectionState): Promise<void>;
-    read(): Promise<StoredState | undefined>;
-    /** Reads the state, and keeps all other writers of the projection waiting until the transaction ends. */
-    lock(): Promise<StoredState>;
-    /** Stores the state under the next revision, with the new versions of streams. The version 0 deletes a stream's row. */
-    save(state: ProjectionState, streams?: ReadonlyMap<string, number>): Promise<void>;
-    /** Returns the last folded version of each of these streams that has one. */
-    versionsOf(streams: string[]): Promise<Map<string, number>>;
-    /** Returns those of these people whose erasure has reached the projection. */
-    erasedAmong(subjects: string[]): Promise<Set<string>>;
-    addErasure(subject: string): Promise<void>;
-    /** Records the columns in which an erased person's data has stayed, as `TABLE.COLUMN`. */
-    noteRemnants(subject: string, columns: string[]): Promise<void>;
-    /** Deletes the versions of streams and the remnants. The erasures stay. */
-    reset(): Promise<void>;
-  }
-  /** A column in which some of a person's values were found. */
-  export interface Remnant {
-    table: string;
-    column: string;
-    rows: number;
-    /** Whether those rows also have the person's id. Otherwise they may be a namesake's. */
-    namesPerson: boolean;
-  }
-  export interface Contents {
-    /** Says why a projection cannot fill these tables. @param adopted those of them that it has filled before. */
-    findUnfit(tables: readonly string[], adopted: readonly string[]): Promise<string | undefined>;
-    /** Deletes the rows of all tenants. */
-    empty(tables: readonly string[]): Promise<void>;
-    /** Counts the rows of all tenants. The count of a large table is the server's estimate. */
-    count(tables: readonly string[]): Promise<number>;
-    /** Lists the tables that the user's code has written to in this transaction. */
-    written(): Promise<string[]>;
-    /** Lists the tables that this transaction has read. One that was truncated or rewritten since its snapshot `isReplaced`. */
-    read(): Promise<{
-      name: string;
-      isReplaced: boolean;
-    }[]>;
-    /** Searches all rows of a tenant for texts. */
-    search(tenant: string | undefined, person: {
-      id: string;
-      texts: string[];
-    }): Promise<Remnant[]>;
-  }
-}
-
-declare module 'tradewind/internal/tables/projection/definition.ts' {
-  import type { DataNamed } from 'tradewind/declaration/handled-events.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
-  import type { Contract, EventType } from 'tradewind/messages/contract.ts';
-  import type { ReadOptions } from 'tradewind/views/declared-view.ts';
-  import type { ViewedEvent } from 'tradewind/views/definition.ts';
-  import type { Tables } from 'tradewind/internal/tables/definition.ts';
-  /** The metadata of an event that a projection's handler gets besides its data. */
-  export interface ProjectedEvent extends ViewedEvent {
-    tenant: string | undefined;
-  }
-  export type Handler<Db, Data> = (db: Db, data: Data, event: ProjectedEvent) => PromiseLike<unknown> | undefined;
-  /** A projection's definition without its events. */
-  interface Filling<Db> {
-    /** The service's tables. */
-    into: Tables<Db>;
-    /** The names of the tables that the handlers write. They belong to the projection: a rebuild empties them. */
-    fills: readonly string[];
-    /** Raise it when a handler changes: the tables are then emptied, and filled again from the log. Default 1. */
-    version?: number;
-    /**
-     * Removes a person's data from the tables, possibly more than once. Only with this function may the handlers read
-     * personal fields, which are then in clear in the tables and in their backups.
-     */
-    erase?(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
-    /**
-     * With `retention`: how the rows of a saga or an aggregate go, by its `SERVICE.NAME`. `key` is the field with its id. A rebuild
-     * calls `remove` after each event that has outlived it. With `never`, rows outlive their events.
-     */
-    expiresWith?: Record<`${string}.${string}`, {
-      key: string;
-      remove(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
-    }> | 'never';
-  }
-  export interface ProjectionDefinition<Db, C extends Contract, Name extends string> extends Filling<Db> {
-    /** The contracts whose events the projection reads. */
-    from: readonly C[];
-    /** A function for each event that changes the tables. Other events are skipped. */
-    on: {
-      [N in Name]: Handler<NoInfer<Db>, DataNamed<C, N>>;
-    };
-  }
-  export interface AnyDefinition<Db = unknown> extends Filling<Db> {
-    from: readonly Contract[];
-    on: Record<string, Handler<never, never>>;
-  }
-  /** What a query needs of a running projection. */
-  export interface Freshness {
-    /** Waits until the tables show the writes of `after`. @throws CodedError `view-behind` */
-    awaitWrites(options: ReadOptions): Promise<void>;
-    /** Returns a number that changes whenever the tables are emptied. @throws CodedError `view-rebuilding` unless they are whole */
-    currentBuild(): Promise<number>;
-  }
-  /** A declared projection. It is a part of a service, and a source for `query`. */
-  export interface Projection<Db = unknown> extends Part<Freshness, never> {
-    readonly kind: 'projection';
-    readonly name: string;
-    readonly version: number;
-    readonly definition: AnyDefinition<Db>;
-    readonly handlers: readonly {
-      event: EventType;
-      handle: Handler<never, never>;
-    }[];
-    readonly topics: readonly string[];
-  }
-  export function isProjection(part: {
-    kind: string;
-  }): part is Projection;
-  export {};
-}
-
-declare module 'tradewind/internal/tables/projection/projection.ts' {
-  import { type EventName } from 'tradewind/declaration/handled-events.ts';
-  import { type Contract } from 'tradewind/messages/contract.ts';
-  import type { Projection, ProjectionDefinition } from 'tradewind/internal/tables/projection/definition.ts';
-  /**
-   * Declares a projection: handlers that write events into the service's own tables, each event once.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function projection<Db, C extends Contract, Name extends EventName<C>>(name: string, definition: ProjectionDefinition<Db, C, Name>): Projection<Db>;
-}
-
-declare module 'tradewind/internal/tables/projection/state.ts' {
-  import type { Position } from 'tradewind/internal/views/store/port.ts';
-  /** How far the tables of a projection are filled. Times are in epoch milliseconds. */
-  export type Phase = 
-  /** The tables are about to be emptied. */
-  {
-    type: 'emptying';
-    startedAt: number;
-  }
-  /** The tables are incomplete until the positions reach `ends`, where the log ended when they were emptied. */
-   | {
-    type: 'filling';
-    startedAt: number;
-    ends: Position[];
-  } | {
-    type: 'whole';
-    startedAt: number;
-    endedAt: number;
-    records: number;
-  };
-  export interface ProjectionState {
-    /** The version of the projection whose processes may write. */
-    version: number;
-    /** How often the tables were emptied. */
-    build: number;
-    /** The tables that any release of the projection has filled, and that no other projection has adopted since. */
-    tables: readonly string[];
-    /** The events that had a handler when the tables were last emptied, by their wire types. */
-    handled?: readonly string[];
-    /** Whether a build began after events had gone. Release 0.6.0 builds without noting that. */
-    lack?: {
-      build: number;
-      lacksEvents: boolean;
-    };
-    positions: Position[];
-    phase: Phase;
-  }
-  export interface StoredState {
-    /** Each change of the state raises it by one. */
-    revision: number;
-    state: ProjectionState;
-  }
-  export function firstState(version: number, now: number): ProjectionState;
-  /** Returns the next offset to fold in a partition. */
-  export function positionIn(positions: Position[], place: Omit<Position, 'next'>): number;
-  /** Counts the records from some positions up to others. */
-  export function countBehind(positions: Position[], ends: Position[]): number;
-  /** Begins a rebuild by a version of the projection. */
-  export function askRebuild(state: ProjectionState, version: number, now: number): ProjectionState;
-  /** Returns the state of tables that have just been emptied, while the log has these ends. */
-  export function emptied(state: ProjectionState, ends: Position[], now: number): ProjectionState;
-  /** Moves the positions forward, and ends a rebuild that has reached its ends. */
-  export function advance(state: ProjectionState, reached: Position[], now: number): ProjectionState;
-}
-
-declare module 'tradewind/internal/tables/query/definition.ts' {
-  import type { Readable } from 'tradewind/declaration/routes/route.ts';
-  import type { RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
-  import type { z } from 'zod';
-  import type { Tables } from 'tradewind/internal/tables/definition.ts';
-  import type { Projection } from 'tradewind/internal/tables/projection/definition.ts';
-  export interface QueryContext {
-    caller: RuleCaller;
-    /** For a list: pass both to your statement. If `run` reads neither, it returns all rows, and the page is cut from them. */
-    limit: number;
-    offset: number;
-  }
-  /** A value as a driver may give it for a schema: a time as a `Date`, a number as a bigint or a text, and nothing as null. */
-  type FromSql<Value> = Value extends undefined ? null | undefined : Value extends number ? Value | bigint | string : Value extends string ? string | Date | bigint : Value extends object ? {
-    [Field in keyof Value]: FromSql<Value[Field]>;
-  } : Value;
-  type Found<Schema> = FromSql<z.input<Schema>>;
-  type Rows<Schema> = readonly Found<Schema>[] | {
-    rows: readonly Found<Schema>[];
-  };
-  export interface QueryDefinition<Db, Input, Row, Single> {
-    /** The projections whose tables the query reads. If it reads none, the service's tables. */
-    from: Projection<Db> | readonly Projection<Db>[] | Tables<Db>;
-    /** The parameters of the path and of the query string. */
-    input?: Input;
-    /** The schema of a row. The answer leaves out the fields that it lacks. */
-    row: Row;
-    /** With `true`, the answer is one row, or 404. Default: it is a page of rows. */
-    single?: Single;
-    /** Reads the rows, in a read-only transaction of the request's tenant. A list needs an order in which no rows tie. */
-    run(db: NoInfer<Db>, input: NoInfer<z.output<Input>>, context: QueryContext): NoInfer<PromiseLike<Single extends true ? Rows<Row> | Found<Row> | null | undefined : Rows<Row>>>;
-  }
-  /** A declared query. It is a target for `get`. */
-  export interface Query<Input = unknown, Row = unknown, Single extends boolean = boolean> extends Readable<Row> {
-    readonly kind: 'query';
-    readonly name: string;
-    readonly tables: Tables;
-    readonly projections: readonly Projection[];
-    readonly input: z.ZodObject;
-    readonly row: z.ZodObject;
-    readonly single: Single;
-    run(db: unknown, input: unknown, context: QueryContext): PromiseLike<unknown>;
-    /** A phantom field that is never set. The typed client reads the types from it. */
-    readonly types?: {
-      input: Input;
-      row: Row;
-    };
-  }
-  /** The parameters that the route of a query has besides its input. */
-  export type QueryOptions<Single> = {
-    after?: string | undefined;
-  } & (Single extends true ? unknown : {
-    cursor?: string | undefined;
-    limit?: number | undefined;
-  });
-  export {};
-}
-
-declare module 'tradewind/internal/tables/query/query.ts' {
-  import { z } from 'zod';
-  import type { Query, QueryDefinition } from 'tradewind/internal/tables/query/definition.ts';
-  type InputOf<Input extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Input['shape'] extends never ? unknown : z.input<Input>;
-  /**
-   * Declares a query over a service's own tables, which `get` serves as JSON or CSV.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function query<Db, Row extends import('tradewind/internal/schema.ts').ObjectSchema, Input extends import('tradewind/internal/schema.ts').ObjectSchema = z.ZodObject<Record<never, never>>, Single extends boolean = false>(name: string, definition: QueryDefinition<Db, Input, Row, Single>): Query<InputOf<Input>, z.output<Row>, NoInfer<Single>>;
-  export {};
-}
-
-declare module 'tradewind/internal/tables/tables.ts' {
-  import type pg from 'pg';
-  import { type Tables, type TablesDefinition } from 'tradewind/internal/tables/definition.ts';
-  /**
-   * Declares a service's own tables, which projections and workers write, and which queries read.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function tables<Db = Pick<pg.Pool, 'query'>, StandIn = Record<string, unknown>>(definition: TablesDefinition<Db, StandIn>): Tables<Db, StandIn>;
-}
-
-declare module 'tradewind/internal/views/fold/changes.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { Fold, Step } from 'tradewind/views/fold/fold.ts';
-  /** The change that a log record implies for a view, worked out before any row is loaded. */
-  export interface Intent {
-    /** The event's stream, as `streamOf` names it, and its version there. */
-    stream: string;
-    version: number;
-    /** The event's effect on its row; undefined if the view skips the event. */
-    step: Step | undefined;
-    /** For a notice of retention: the rows to delete, and the streams whose versions to forget. */
-    expired?: {
-      keys: string[];
-      streams: string[];
-    };
-  }
-  /** The loaded rows by scoped key, and the last folded version of each stream. Anything missing here does not exist. */
-  export interface Known {
-    rows: Map<string, string>;
-    streams: Map<string, number>;
-  }
-  /** A value before and after a batch. A store applies the change only if the stored value still equals `before`. */
-  export interface Change<Value> {
-    key: string;
-    before: Value;
-    after: Value;
-  }
-  export interface Folded {
-    rows: Change<string | undefined>[];
-    streams: Change<number>[];
-    /** How many of the intents are done. If that is not all of them, the next one failed with `error`. */
-    count: number;
-    error?: unknown;
-    /** The number of events that a handler ran for, and of duplicates that had been folded before. */
-    applied: number;
-    duplicates: number;
-  }
-  /** Returns a stream's name qualified by its topic and tenant, so that it is unique among all services and scopes. */
-  export function streamOf(topic: string, stream: string, tenant: string | undefined): string;
-  /**
-   * Works out what a record means for a view. A skipped event still advances its stream's version, because a read may
-   * wait for that version.
-   * @returns undefined if nothing is to be remembered of the record
-   */
-  export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined;
-  /** Returns the streams that a notice of retention declares deleted, as `streamOf` names them. */
-  export function streamsExpiredBy({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): string[];
-  /** Returns an event's place. One that the relay derived has no version, and counts as a stream of its own, by its id. */
-  export function streamVersionOf({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Omit<Intent, 'step'>;
-  /** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
-  export function foldIntents(intents: readonly (Intent | undefined)[], known: Known): Folded;
-  /**
-   * Folds records into rows that are kept in memory, as a view does into its store: for tests and audits.
-   * @returns `known`, which it has changed
-   * @throws what the first event that cannot be folded throws; `known` then has the events before it
-   */
-  export function foldRecords(fold: Fold, records: readonly Pick<LogRecord, 'topic' | 'envelope'>[], known?: Known): Known;
-  /** Returns the scoped keys of the rows that a record changes. */
-  export function keysOfIntent(intent: Intent | undefined): string[];
-}
-
-declare module 'tradewind/internal/views/indexes/indexes.ts' {
-  import type { AnyDefinition } from 'tradewind/views/definition.ts';
-  import { type Column } from 'tradewind/internal/views/indexes/kinds.ts';
-  /** The indexes that a view declares besides `by`. */
-  export interface Indexes {
-    sort: Column[];
-    search: string[];
-    totals: Grouping[];
-  }
-  /** One entry of a view's `totals`. */
-  export interface Grouping {
-    name: string;
-    by: Column[];
-    sum: readonly string[];
-  }
-  export function indexesOf({ row, sort, search, totals }: AnyDefinition): Indexes;
-  /** Names an index with all that decides its entries. Two versions of a view can read each other's index of one name. */
-  export const indexName: {
-    sort: (column: Column) => string;
-    search: (fields: string[]) => string;
-    totals: ({ name, by, sum }: Grouping) => string;
-  };
-  /** Returns the names of all indexes, sorted. */
-  export function indexNamesOf({ sort, search, totals }: Indexes): string[];
-}
-
-declare module 'tradewind/internal/views/indexes/kinds.ts' {
-  import { z } from 'zod';
-  /** What a field of a row holds besides null. `texts` is a list of texts, and `json` is anything else. */
-  export type Kind = 'integer' | 'number' | 'text' | 'instant' | 'date' | 'boolean' | 'texts' | 'json';
-  /** A field of a row, with its kind. */
-  export interface Column {
-    field: string;
-    kind: Kind;
-  }
-  /** Reads the kinds of fields from the schema of a row. */
-  export function columnsOf(row: z.ZodObject, fields: readonly string[]): Column[];
-  /** Returns the schema of a field's values, without what makes the field optional. */
-  export function unwrapped(field: unknown): unknown;
-}
-
-declare module 'tradewind/internal/views/rebuild/read-by-time.ts' {
-  import type { Log, LogRecord } from 'tradewind/log/port.ts';
-  /** The offsets of a partition from `from` up to, but not including, `to`. */
-  export interface OffsetRange {
-    topic: string;
-    partition: number;
-    from: number;
-    to: number;
-  }
-  /**
-   * Reads partitions together, in batches. Each keeps its order; between them the older event comes first. A replay thus
-   * sees a cause before its effect in another partition, as a consumer that keeps up usually does.
-   */
-  export function readByTime(log: Pick<Log, 'read'>, ranges: OffsetRange[], batchSize: number): AsyncIterable<LogRecord[]>;
-}
-
-declare module 'tradewind/internal/views/store/port.ts' {
-  import type { Change, Known } from 'tradewind/internal/views/fold/changes.ts';
-  import type { Column } from 'tradewind/internal/views/indexes/kinds.ts';
-  /**
-   * Keeps the views of one service. Each version of a view has a catalogue, which names its generations; a generation
-   * has rows, an index, the versions of streams, and positions in the log. A method that takes a `Scope` is for that one:
-   * the others take and give the scoped keys of all.
-   * Every method may throw CodedError `view-unavailable` (canRetry).
-   */
-  export interface ViewStore {
-    /** The catalogues of all versions of a view, the highest version first. */
-    catalogues(view: string): Promise<StoredCatalogue[]>;
-    /**
-     * Stores a catalogue if it is still at `revision`, which is 0 for a new one. Once this resolves, no commit changes a
-     * generation that the catalogue does not list as writable.
-     * @returns whether it was stored
-     */
-    saveCatalogue(of: ViewVersion, catalogue: Catalogue, revision: number): Promise<boolean>;
-    /** Loads the wanted rows and stream versions from one consistent snapshot. Missing ones are left out. */
-    load(generation: string, wanted: {
-      keys: string[];
-      streams: string[];
-    }): Promise<Known>;
-    /** Applies all changes or none. */
-    commit(to: ViewVersion & Target, changes: Changes): Promise<CommitResult>;
-    /**
-     * Returns a generation's log positions, sorted by topic and partition. A partition that is not listed stands at 0.
-     */
-    positions(generation: string): Promise<Position[]>;
-    /** @param upTo the count stops at this number. */
-    countRows(generation: string, upTo?: number): Promise<number>;
-    /**
-     * Looks at a generation's next `limit` rows of all scopes, in an order of the store's, and finds those without a term.
-     * @param after `last` of the call before.
-     * @returns `last` is undefined once the generation has no further rows
-     */
-    findWithout(generation: string, page: {
-      term: string;
-      after: string | undefined;
-      limit: number;
-    }): Promise<{
-      rows: StoredRow[];
-      last: string | undefined;
-    }>;
-    /** Deletes some or all of a generation that is no longer writable. @returns whether to call it again */
-    purge(generation: string): Promise<boolean>;
-    /**
-     * Reads rows of one scope of the live generation, in the order of their keys.
-     * @returns undefined if the version has no live generation
-     */
-    read(of: Scope, query: RowQuery): Promise<StoredRow[] | undefined>;
-    /**
-     * Reads rows of one scope of the live generation, in the order of their terms and then of their keys.
-     * @returns undefined if the version has no live generation
-     */
-    scan(of: Scope, scan: Scan): Promise<(StoredRow & Entry)[] | undefined>;
-    /** Counts the index entries in each range, and stops at `most`. */
-    countEntries(of: Scope, ranges: TermRange[], most: number): Promise<number[]>;
-    /**
-     * Reads the totals of groups, in the order of their terms.
-     * @returns undefined if the version has no live generation
-     */
-    totals(of: Scope, range: TermRange, limit: number): Promise<StoredTotal[] | undefined>;
-    /** The last version of a stream that the live generation has folded; 0 if there is none. */
-    streamVersion(of: ViewVersion, stream: string): Promise<number>;
-    /** Opens a snapshot of a generation, which later commits do not change. */
-    snapshot(generation: string): Promise<Snapshot>;
-    /**
-     * Makes a version's live rows readable by SQL under the view's name, or with `undefined` ends that. A store without SQL
-     * does nothing.
-     * @param first the tenant that owns the rows without a tenant.
-     */
-    publish(of: ViewVersion, columns: Column[] | undefined, first?: string): Promise<void>;
-    ping(): Promise<void>;
-    close(): Promise<void>;
-  }
-  export interface ViewVersion {
-    view: string;
-    version: number;
-  }
-  /** The data of one tenant in a view, or the data without a tenant. */
-  export interface Scope extends ViewVersion {
-    tenant?: string | undefined;
-  }
-  /**
-   * The generation that a commit is for, with the role that its writer assumes. A retired generation can come back in
-   * another role.
-   */
-  export interface Target {
-    generation: string;
-    isLive: boolean;
-  }
-  export interface Catalogue {
-    /** The generation that serves reads. */
-    live: string | undefined;
-    /** The generations that take commits. */
-    writable: string[];
-    /** Opaque JSON that the store keeps with the catalogue. */
-    notes: unknown;
-  }
-  export interface StoredCatalogue extends Catalogue {
-    version: number;
-    revision: number;
-  }
-  /** The next offset to fold in one partition. */
-  export interface Position {
-    topic: string;
-    partition: number;
-    next: number;
-  }
-  export interface Changes {
-    positions: (Position & {
-      from: number;
-    })[];
-    streams: Change<number>[];
-    /** The changed rows. `terms` are a row's index terms after the change. */
-    rows: (Change<string | undefined> & {
-      terms: string[];
-    })[];
-    totals?: TotalChange[];
-  }
-  /** The totals of one group. A group without rows is not stored. */
-  export interface StoredTotal {
-    term: string;
-    /** The values that form the group, as JSON text. */
-    fields: string;
-    count: number;
-    /** Whole numbers of any size, as text. */
-    sums: string[];
-  }
-  /** What a commit adds to the totals of a group. `key` is the group's term as a scoped key. */
-  export type TotalChange = Omit<StoredTotal, 'term'> & {
-    key: string;
-  };
-  /**
-   * The result of a commit. `closed`: the generation is not writable, or has another role. `overtaken`: a position is not
-   * at its `from`. `conflict`: a row or a stream is not as it was `before`.
-   */
-  export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
-  /** One row by its key, or the rows after a key that have all of the terms. The index of the first term is used. */
-  export type RowQuery = {
-    key: string;
-  } | {
-    terms: string[];
-    afterKey: string;
-    limit: number;
-  };
-  /** The terms from `from` on, and before `to`, in the order of `compareKeys`. */
-  export interface TermRange {
-    from: string;
-    to: string;
-  }
-  /** An entry of the index. */
-  export interface Entry {
-    term: string;
-    key: string;
-  }
-  /** A walk through a range of the index. A row with several terms in the range counts once, under the first. */
-  export interface Scan {
-    range: TermRange;
-    /** A row must also have a term in each of these ranges. */
-    having: TermRange[];
-    /** A term of `by` that the ranges imply, if there is one. It tells which changes can concern the result. */
-    filter: string | undefined;
-    descending: boolean;
-    /** The entry of the range after which the walk begins. */
-    after: Entry | undefined;
-    limit: number;
-  }
-  export interface StoredRow {
-    key: string;
-    /** The row as JSON text. */
-    row: string;
-  }
-  export interface Snapshot {
-    readonly generation: string;
-    /** The rows are the fold of the log up to here, without the records that are parked or dropped. */
-    readonly positions: Position[];
-    /** All rows, or those with the given keys, in the order of `compareKeys`. They are fetched a page at a time. */
-    rows(keys?: string[]): AsyncIterable<StoredRow>;
-    close(): Promise<void>;
-  }
-  /** Compares row keys by their bytes in UTF-8. */
-  export function compareKeys(a: string, b: string): number;
-  export function isInRange(term: string, { from, to }: TermRange): boolean;
-  export function partitionName({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string;
-}
-
-declare module 'tradewind/ledger/audit.ts' {
-  import type { System, SystemInvariant } from 'tradewind/declaration/system.ts';
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { Contract, EventIn, Named } from 'tradewind/messages/contract.ts';
-  import type { Breaches } from 'tradewind/ledger/breaches.ts';
-  import type { CheckResult, InvariantResult } from 'tradewind/ledger/check-result.ts';
-  import type { LedgerExpiry } from 'tradewind/internal/ledger/expiry.ts';
-  import type { SagaProgress } from 'tradewind/ledger/saga-progress.ts';
-  import type { LedgerSources, StoreRow } from 'tradewind/ledger/sources.ts';
-  import type { KeptTable, StateTable } from 'tradewind/ledger/tables.ts';
-  /** One or more hand-written invariants, for checks that the per-key fold of `invariant()` cannot express. */
-  export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
-    readonly kind: 'audit';
-    /**
-     * Source text that identifies this version of the audit. If it changes, the next check ignores its saved state and
-     * reads everything. Default: the source text of the function `begin`.
-     */
-    readonly text?: string;
-  }
-  interface AuditDefinition<From extends readonly Contract[], Event> {
-    /** The services whose stores and topics the audit reads. An external service shows only events and records. */
-    readonly from: From;
-    /** A service of `from` whose store must be read before the others. */
-    readonly first?: From[number];
-    /** The name prefixes of the levels that the audit reads. */
-    readonly levels?: readonly string[];
-    /**
-     * Whether the audit can continue from an earlier check. It is then shown each event and record only once, and must
-     * store whatever it needs later in `context.keep`. If any audit is not resumable, every check reads all data.
-     */
-    readonly resumable?: boolean;
-    /** Creates the audit's state, once for each check. */
-    begin(context: AuditContext): AuditRun<Event>;
-  }
-  export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
-    readonly system: System;
-    /** Set if the system has `retention`. An audit must not judge what has expired. */
-    readonly expiry?: LedgerExpiry | undefined;
-    /** Creates a table for states. Only states in tables can be spilled to disk. */
-    table<State>(): StateTable<State>;
-    /** Opens a table that is saved for the next check to continue from. Its name must be unique in the audit. */
-    keep<State>(name: string): KeptTable<State>;
-    /** Creates a list of breaches that can be spilled to disk. */
-    breaches(): Breaches;
-    /**
-     * If this check continues an earlier one: a time in epoch milliseconds, such that the earlier check could read all
-     * data with an earlier timestamp. Undefined in a full check.
-     */
-    readonly continuedSince: number | undefined;
-    /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
-    predatesCheck(at: number): boolean;
-    /**
-     * Returns the progress of the sagas with this id; undefined if there are none. `ended` means that they had ended
-     * before any store was read, so that every store shows all their effects. Call it only in `findings`.
-     */
-    sagaProgress(id: string): SagaProgress | undefined;
-    /**
-     * Whether the external ones among these services have published all that follows from an event of this time (epoch
-     * ms). Call it only in `findings`, for something that looks like a breach: the report gives the reason for each `false`.
-     */
-    haveCaughtUp(services: readonly string[], at: number): boolean;
-    /** Lists the ids whose sagas have not ended, or whose reactions are under way. Call it only in `findings`. */
-    unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
-  }
-  export interface AuditRun<Event = Named> {
-    /**
-     * Handlers for the data, called in this order: the ids that clients were told are accepted, a snapshot of each store,
-     * the log.
-     */
-    on?: Handlers<Event>;
-    /**
-     * Returns the audit's findings, once, after the log was read. Data further downstream, such as a read model, is read
-     * here.
-     */
-    findings(): Finding[] | Promise<Finding[]>;
-    /** Called after `findings`. `lines` replace the summary of the report, and `fields` are added to its JSON. */
-    summarize?(result: CheckResult): {
-      lines: string[];
-      fields?: object;
-    };
-  }
-  /** One item that the ledger has read. `event` is absent if the service's contract does not list its type. */
-  export type Observation<Event = Named> = {
-    service: string;
-  } & (Exclude<StoreRow, {
-    type: 'event';
-  }> | (Extract<StoreRow, {
-    type: 'event';
-  }> & {
-    event: Event | undefined;
-  }) | {
-    type: 'record';
-    record: LogRecord;
-    event: Event | undefined;
-  });
-  export type Handlers<Event = Named> = {
-    [Type in Observation['type']]?: (seen: Extract<Observation<Event>, {
-      type: Type;
-    }>) => void;
-  } & {
-    /**
-     * Called with each id that a client was told is accepted. If an audit has this handler, the ledger leaves the
-     * checking of these ids to that audit.
-     */
-    acknowledged?: (id: string) => void;
-  };
-  /** The result of checking one invariant in an audit. */
-  export interface Finding extends Omit<InvariantResult, 'holds' | 'breaches'> {
-    breaches: Breaches;
-  }
-  /** The union of all events of the given contracts. */
-  export type EventFrom<C extends Contract> = C extends Contract ? EventIn<C> : never;
-  /** Declares invariants that are written by hand. @throws CodedError `declaration-invalid` */
-  export function audit<const From extends readonly Contract[]>(definition: AuditDefinition<From, EventFrom<From[number]>>): Audit;
-  export {};
-}
-
-declare module 'tradewind/ledger/breaches.ts' {
-  import type { StateTable } from 'tradewind/ledger/tables.ts';
-  /** The most breaches that can be acknowledged at one time. */
-  export const MAX_ACKNOWLEDGED = 50000;
-  /** The number of breaches of an invariant that a result names. */
-  export const NAMED = 10;
-  export interface Breach {
-    subject: string;
-    detail: string;
-    /** What distinguishes this breach from others with the same subject, for acknowledgements. Default: `detail`. */
-    identity?: string;
-  }
-  /** Counts breaches, and lists as many as may be needed to find the first few that are not acknowledged. */
-  export class Breaches {
-    #private;
-    count: number;
-    /** @param table where the breaches are listed. Default: in memory. */
-    constructor(table?: StateTable<Breach>);
-    /**
-     * Records a breach.
-     * @param subject the stream, key or id that is wrong.
-     * @param identity the text that identifies the breach for an acknowledgement, instead of `detail`. Give it if the
-     * detail has figures that change in ordinary use, or if the detail stays the same when the breach gets worse.
-     */
-    add(subject: string, detail: string, identity?: string): void;
-    listed(): Iterable<Breach>;
-  }
-}
-
-declare module 'tradewind/ledger/check-result.ts' {
-  /**
-   * The result of a ledger check. `tradewind ledger check --json` prints it, with the fields that the system's audits
-   * add.
-   */
-  export interface CheckResult {
-    /** Whether no invariant is broken. Work in flight was not checked. */
-    holds: boolean;
-    /** The largest number of items that any one invariant could not check yet; 0 when everything has settled. */
-    inFlight: number;
-    /** The result of each invariant: first those that always hold, then those that hold once work has settled. */
-    invariants: InvariantResult[];
-    /** The parked records of each consumer group. Their keys count as in flight until a person redrives the records. */
-    parkedRecords: {
-      group: string;
-      keys: number;
-      records: number;
-    }[];
-    /** The number of log records that repeat an event. */
-    duplicatesDelivered: number;
-    /** The lines of the report between the invariants and the conclusion. */
-    summary: string[];
-    /** The number of breaches that a person has acknowledged, if there are any. They break no invariant. */
-    acknowledgedBreaches?: number;
-    /** The steps that operators have ended by hand, and the dead letters that they have archived, if there are any. */
-    byHand?: {
-      count: number;
-      latest: HandAction[];
-    };
-    /** The external services, whose stores are not read, and how many invariants over them were left out, and why. */
-    unchecked?: {
-      services: string[];
-      invariants: number;
-      reasons: string[];
-    };
-    /** Why keys that do not hold count as in flight: an external service may still publish what they lack. */
-    notCaughtUp?: string[];
-    /** The services that run without being in the checked system, and the other system files that processes run. */
-    alsoRunning?: {
-      services: string[];
-      files: string[];
-    };
-    /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
-    reading?: Reading;
-  }
-  export interface HandAction {
-    /** The id of the saga, or the correlation id of the dead letter. */
-    subject: string;
-    /** Completes "The operator has …", such as `skipped void`. */
-    what: string;
-    by: string;
-    reason: string;
-    /** The time in RFC 3339 format. */
-    at: string;
-  }
-  export type Reading = {
-    kind: 'full';
-    why: string;
-  }
-  /** `since` is when the check before began, and `lastFull` when the last full one did, in RFC 3339 format. */
-   | {
-    kind: 'continued';
-    since: string;
-    lastFull: string;
-  };
-  export interface InvariantResult {
-    name: string;
-    /** The invariant, as a sentence. */
-    says: string;
-    /**
-     * When the invariant must hold. `always`: at any time. `settled`: once the work on an item has ended; until then it
-     * is in flight.
-     */
-    kind: 'always' | 'settled';
-    holds: boolean;
-    /** The number of items checked, which `of` names, as in `500 customers`. */
-    judged: number;
-    of: string;
-    inFlight: number;
-    /**
-     * The number of items that were not checked because their saga waits for a time or an external event. They are not in
-     * flight.
-     */
-    waiting?: number;
-    /** Why the verdict does not rest on all events. */
-    caveat?: string;
-    /**
-     * The number of breaches, and the first ten with their stream, key or id. Those that are acknowledged are counted
-     * apart.
-     */
-    breaches: {
-      count: number;
-      first: {
-        subject: string;
-        detail: string;
-      }[];
-      acknowledged?: number;
-    };
-  }
-  /** Returns the exit code: 0 if all invariants hold, 1 for a breach, 3 if something is still in flight. */
-  export function exitCode({ holds, inFlight }: CheckResult): 0 | 1 | 3;
-}
-
-declare module 'tradewind/ledger/invariant.ts' {
-  import { type DataNamed, type EventFacts, type EventName, type FieldsOf } from 'tradewind/declaration/handled-events.ts';
-  import { type ExpiresWith } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import type { Contract } from 'tradewind/messages/contract.ts';
-  import type { Audit } from 'tradewind/ledger/audit.ts';
-  type Key = string | number;
-  /**
-   * The type of an invariant's handler. It is conditional so that a literal such as 'open' does not widen to string in
-   * the handler's body.
-   */
-  type Step<State, Data> = [State] extends [unknown] ? (state: State, data: Data, event: EventFacts & {
-    key: string;
-  }) => State : never;
-  export interface InvariantDefinition<C extends Contract, State, Name extends string> {
-    /**
-     * The contracts whose stored events the invariant folds. Those of one service come in order; services come in no set
-     * order.
-     */
-    from: readonly C[];
-    /** A field that all handled events have, or a function that gives an event's key, its keys, or none. */
-    key: NoInfer<FieldsOf<DataNamed<C, Name>, Key | undefined> | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)>;
-    /** The initial state, as a JSON value. Each key gets its own copy. */
-    initial: State;
-    /** Gives the state of a key after an event. Other events are skipped. */
-    on: {
-      [N in Name]: Step<NoInfer<State>, DataNamed<C, N>>;
-    };
-    /** Checks a key's state. It returns true, or else false or a sentence that says what is wrong. */
-    holds(state: NoInfer<State>): boolean | string;
-    /**
-     * An extra condition for checking a key. A key is checked once the sagas that its events correlate with have ended,
-     * and this is true.
-     */
-    settled?(state: NoInfer<State>): boolean;
-    /** Checks each key after each of its events, instead of once it has settled. All events must be of one service. */
-    always?: boolean;
-    /** With `retention`: the saga or aggregate whose id is the key. Once it has expired, its key is not checked. With `never`, each is. */
-    expiresWith?: ExpiresWith | 'never';
-    /** The invariant's name in reports and scripts. Default: the sentence, with hyphens. */
-    name?: string;
-    /** What the keys name, in the plural. Default `keys`. */
-    of?: string;
-  }
-  /**
-   * Declares something that must be true of each key, as a fold over events.
-   * @param says what must be true, in a sentence.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function invariant<C extends Contract, State, Name extends EventName<C>>(says: string, definition: InvariantDefinition<C, State, Name>): Audit;
-  export {};
-}
-
-declare module 'tradewind/ledger/postgres/snapshot.ts' {
-  import type { PostgresClient } from 'tradewind/chassis/postgres/client.ts';
-  import pg from 'pg';
-  /** One database as of one instant. */
-  export interface Snapshot {
-    /** Rows of a query, fetched in batches. Read one query to its end before the next. */
-    rows<Row extends pg.QueryResultRow>(query: string, values?: unknown[]): AsyncIterable<Row>;
-  }
-  /**
-   * Reads a database as of one instant, on a read-only connection that is closed at the end. Values are read as a port's
-   * other statements read them: by the parsers of `pg.types`, and in the database's time zone.
-   * @throws CodedError `source-unavailable` (canRetry)
-   */
-  export function snapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
-  /** Works like `snapshot`, for the platform's own tables. */
-  export function standardSnapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
-  /** Returns all rows of a query that has few. */
-  export function allRows<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row[]>;
-  /** Works like `allRows`, on a read-only connection of its own. */
-  export function readRows<Row extends pg.QueryResultRow>(url: string, query: string, values?: unknown[]): Promise<Row[]>;
-  /** Returns the first row of a query that has few. */
-  export function firstRow<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row | undefined>;
-  /** Reads the rows of a query in batches, within the client's transaction. */
-  export function rowsOf<Row extends pg.QueryResultRow>(client: PostgresClient, query: string, values: unknown[]): AsyncIterable<Row>;
-}
-
-declare module 'tradewind/ledger/saga-progress.ts' {
-  /**
-   * A saga's progress. `waiting` means that it waits for a time or an external event, so that nothing of it is in flight.
-   */
-  export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
-  /** Combines the progress of two sagas. `waiting` wins, since the pair will not settle soon even if the other ends. */
-  export function slower(a: SagaProgress | undefined, b: SagaProgress | undefined): SagaProgress;
-}
-
-declare module 'tradewind/ledger/sources.ts' {
-  import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
-  import type { Horizon } from 'tradewind/internal/event-store/horizon.ts';
-  import type { Level, StoredResponse, Removing, EventStore } from 'tradewind/event-store/port.ts';
-  import type { ExcludedRecord } from 'tradewind/log/parking/port.ts';
-  import type { Log } from 'tradewind/log/port.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { Tasks } from 'tradewind/tasks/port.ts';
-  /** The data that the ledger reads. It is all stored data, never a response of a service. */
-  export interface LedgerSources {
-    store(service: string): StoreSource;
-    log: Pick<Log, 'read' | 'ends' | 'lag'> & Partial<Pick<Log, 'groups'>>;
-    tasks: Pick<Tasks, 'depths' | 'deadLetters'> & Partial<Pick<Tasks, 'features'>>;
-    /** Lists the records that the consumer groups of all services have parked or dropped. */
-    setAside(): AsyncIterable<ExcludedRecord & {
-      group: string;
-      eventId?: string | undefined;
-    }>;
-    open<Reader>(source: OwnSource<Reader>): Reader;
-    /** Returns a fingerprint of each database, which changes whenever the database may have been restored. */
-    stamps?(): Promise<Record<string, string>>;
-  }
-  /** The event store of one service. */
-  export interface StoreSource {
-    /**
-     * Reads the whole store as of one instant. Events come in the order of their commits.
-     * @param levels the name prefixes of the levels to read.
-     * @param progress for a check with a state file: which events and responses to leave out.
-     */
-    read(levels?: readonly string[], progress?: StoreProgress): AsyncIterable<StoreRow>;
-    /**
-     * The streams whose names start with `prefix`, as of one instant.
-     * @param after leaves out the streams that have no event above this cursor's mark.
-     */
-    streams(prefix: string, after?: StoreCursor): AsyncIterable<{
-      stream: string;
-      version: number;
-    }>;
-    /** What retention has left. */
-    expiry?: Pick<Removing, 'findTombstones'> & {
-      readHorizon(): Promise<Horizon | undefined>;
-      /** Reads the events after a position that the log has dropped. */
-      readHistory(after: number, limit: number): ReturnType<EventStore['readAll']>;
-    };
-    /** Whether the store still has this event at this position. */
-    has?(event: NonNullable<StoreCursor['last']>): Promise<boolean>;
-  }
-  /** Which events of a store were read. */
-  export interface StoreCursor {
-    /** The high-water mark: all events up to this position were read, and none will be committed below it. */
-    mark: number;
-    /** The positions of the events above the mark that were read too. */
-    ahead: number[];
-    /** The event with the highest position. The next check looks it up, to verify that the store was not restored. */
-    last?: {
-      position: number;
-      id: string;
-    } | undefined;
-  }
-  export interface StoreProgress {
-    /** The cursor of the last check; absent in a full one. */
-    from?: StoreCursor | undefined;
-    /** Responses from before this time, in epoch milliseconds, are left out. */
-    responsesSince?: number | undefined;
-    /** Called with the cursor after this reading, unless the store cannot give one. */
-    reached(cursor: StoreCursor): void;
-  }
-  export type StoreRow = {
-    type: 'event';
-    envelope: Envelope;
-  }
-  /** An event that waits in the outbox, so the log may not have it yet. */
-   | {
-    type: 'unpublished';
-    stream: string;
-    version: number;
-  }
-  /** A command that waits in the outbox. */
-   | {
-    type: 'unsent';
-    message: Envelope;
-  } | {
-    type: 'level';
-    level: Level;
-  } | {
-    type: 'timer';
-    id: string;
-  }
-  /** A 2xx response that is stored under an idempotency key. `after` is the token of its write, if a header has that. */
-   | ({
-    type: 'response';
-    after?: string | null | undefined;
-  } & Pick<StoredResponse, 'status' | 'body' | 'at'>);
-  /** Data outside of the event stores and the log, such as tables of your own, with a way to read it in each topology. */
-  export interface OwnSource<Reader> {
-    /**
-     * Opens the reader on PostgreSQL.
-     * @param url gives a database's URL by its name. Its user may be read-only.
-     */
-    postgres(url: (database: string) => string): Reader;
-    /** Opens the reader on memory ports. `memory.keptBy` gives the state of a port's simulated adapter. */
-    memory(memory: SystemMemory): Reader;
-  }
-}
-
-declare module 'tradewind/ledger/tables.ts' {
-  /** States by key. A state is JSON, since it may leave memory at any time and come back as a copy. */
-  export interface StateTable<State> {
-    /** Returns a key's state. A change to it counts only once it is `set`. */
-    get(key: string): State | undefined;
-    set(key: string, state: State): void;
-    /** Lists the entries in the order in which the keys were first set. Do not `set` in this table meanwhile. */
-    entries(): Iterable<[key: string, state: State]>;
-  }
-  /**
-   * A table that is saved for the next check to continue from. A key is "due", and so must be judged, if this check has
-   * set it, or if the last check's verdict on it was `open`. In a full check every key is due.
-   */
-  export interface KeptTable<State> extends StateTable<State> {
-    /** Lists the entries that are due. Meanwhile you may `set` the keys that were listed already. */
-    due(): AsyncIterable<[key: string, state: State]>;
-    /**
-     * Judges each key that is due. Call it once in a check.
-     * @returns the sums of the latest counts of all keys, also of those that were not due.
-     */
-    review(judge: (state: State, key: string) => Verdict): Promise<Counts>;
-    clear(): void;
-  }
-  export type Counts = Partial<Record<string, number>>;
-  export interface Verdict {
-    /** What the key adds to the sums of its table, such as `{ judged: 1 }`. */
-    counts: Counts;
-    /** Whether the next check must judge the key again, even if it has not changed: it is in flight, or a breach. */
-    open: boolean;
-  }
-  /** The storage for states that do not fit into memory. */
-  export interface Spill {
-    createTable(): SpilledTable;
-  }
-  /** Keeps the states of one table outside of memory, as JSON text. */
-  export interface SpilledTable {
-    get(key: string): string | undefined;
-    /** Stores states. A key that exists already keeps its position in `entries`. */
-    put(entries: [key: string, json: string][]): void;
-    entries(): Iterable<[key: string, json: string]>;
-    clear(): void;
-  }
-  /** The storage in which a check leaves its kept tables for the next one. */
-  export interface StateFile {
-    /** Returns what the last check gave to `commit`, if there was one. */
-    checkpoint(): string | undefined;
-    /** Deletes everything at once. It must be called before any table is opened. */
-    reset(): void;
-    openTable(name: string): SavedTable;
-    /** Saves all changes or none. */
-    commit(checkpoint: string): void;
-  }
-  /** A table of a state file. `put` makes keys due. */
-  export interface SavedTable extends SpilledTable {
-    /** Lists the entries that are due. `record` replaces the verdict that the entry had. */
-    due(): Iterable<{
-      key: string;
-      json: string;
-      record(verdict: Verdict): void;
-    }>;
-    sums(): Counts;
-  }
-}
-
-declare module 'tradewind/log/correlation-key.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  /** Returns the key by which records stay in order across topics: their correlation id, such as that of a saga. */
-  export function correlationKey({ key, envelope }: LogRecord): string;
-}
-
-declare module 'tradewind/log/group/store.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  export interface TopicPartition {
-    topic: string;
-    partition: number;
-  }
-  /** A member of a group and the topics it reads. Member ids are never reused. */
-  export interface Membership {
-    group: string;
-    member: string;
-    topics: string[];
-  }
-  /** A partition as its group sees it. */
-  export interface PartitionHolder extends TopicPartition {
-    /** The member that holds the partition; absent if none does, or the lease has expired. */
-    holder?: string;
-    /** A fencing token that grows with each new holder. */
-    epoch: number;
-  }
-  export interface GroupView {
-    members: {
-      member: string;
-      topics: string[];
-    }[];
-    claims: PartitionHolder[];
-  }
-  /** A member's right to read a partition for its group. It ends when a new holder raises the epoch. */
-  export interface Lease extends TopicPartition {
-    group: string;
-    member: string;
-    epoch: number;
-  }
-  /** A new lease, and the group's position: the next offset to read. */
-  export interface AcquiredLease {
-    lease: Lease;
-    position: number;
-  }
-  export interface PartitionRead extends TopicPartition {
-    from: number;
-    limit: number;
-  }
-  /** The records of one fetch. `more` says that there may be more to read at once. */
-  export interface FetchResult {
-    records: LogRecord[];
-    more: boolean;
-  }
-  /** Storage of consumer groups. Every call may reject with `log-unavailable`. */
-  export interface GroupStore {
-    /** Gives the group a position in each partition where it has none. @throws CodedError `topic-unknown` */
-    join(membership: Membership, from: 'beginning' | 'end'): Promise<void>;
-    /** Extends the member's life and its leases by `ttlMs`. @returns the whole group, with all its topics. */
-    heartbeat(membership: Membership, ttlMs: number): Promise<GroupView>;
-    /** Leases the partitions that are free, or the member's own already. */
-    acquire(membership: Membership, partitions: TopicPartition[], ttlMs: number): Promise<AcquiredLease[]>;
-    /** Moves the position. @returns false, without any change, if the partition has another holder or epoch now. */
-    commit(lease: Lease, next: number): Promise<boolean>;
-    /** Ends the leases that are still valid. */
-    release(leases: Lease[]): Promise<void>;
-    /** Ends the membership and all its leases. */
-    leave(membership: Membership): Promise<void>;
-    /** Fetches records from each partition, in the order of `wanted`. */
-    fetch(wanted: PartitionRead[]): Promise<FetchResult[]>;
-  }
-  export function partitionName({ topic, partition }: TopicPartition): string;
-  /** Releases offer this type under its former name. */
-  export type { PartitionHolder as PartitionClaim };
-}
-
-declare module 'tradewind/log/memory/durable.ts' {
-  import type { PartitionHolder } from 'tradewind/log/group/store.ts';
-  import { type TopicPartition } from 'tradewind/log/group/store.ts';
-  import { type TopicSpec } from 'tradewind/log/port.ts';
-  /**
-   * The data of the in-memory log, which survives a simulated crash: topics with their records, and groups with their
-   * positions, members and leases.
-   */
-  export class DurableLog {
-    readonly topics: Map<string, MemoryTopic>;
-    readonly groups: Map<string, MemoryGroup>;
-    /** The number of members so far, over all restarts, so that each gets a unique name. */
-    members: number;
-    /**
-     * Looks up a topic.
-     * @throws CodedError `topic-unknown`
-     */
-    topic(name: string): MemoryTopic;
-    /**
-     * Looks up a partition.
-     * @throws CodedError `topic-unknown`
-     */
-    partition({ topic, partition }: TopicPartition): MemoryPartition;
-    group(name: string): MemoryGroup;
-  }
-  export interface StoredRecord {
-    at: number;
-    line: string;
-  }
-  export class MemoryPartition {
-    first: number;
-    readonly records: StoredRecord[];
-    get next(): number;
-    append(record: StoredRecord): number;
-    /** Records from `from` on, or from the first retained one. */
-    from(from: number, limit: number): {
-      offset: number;
-      record: StoredRecord;
-    }[];
-    forget(before: number): void;
-    truncate(before: number): void;
-  }
-  export class MemoryTopic {
-    readonly partitions: MemoryPartition[];
-    retentionMs: number | undefined;
-    constructor(spec: TopicSpec);
-    grow(total: number): void;
-    /** Deletes records past the retention of the topic. */
-    retain(now: number): void;
-  }
-  interface MemoryLease extends PartitionHolder {
-    position: number;
-    expiresAt: number;
-  }
-  export class MemoryGroup {
-    readonly leases: Map<string, MemoryLease>;
-    readonly members: Map<string, {
-      topics: string[];
-      expiresAt: number;
-    }>;
-    /** Sets the group's position in a partition, unless it has one there already. */
-    begin(where: TopicPartition, position: number): void;
-    live(now: number): {
-      member: string;
-      topics: string[];
-    }[];
-    claims(now: number): PartitionHolder[];
-  }
-  export {};
-}
-
-declare module 'tradewind/log/parking/memory/lot.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import { type ParkedRecord, type ParkingLot, type RecordLocation } from 'tradewind/log/parking/port.ts';
-  /** The data of the in-memory parking lot, which survives a simulated crash. */
-  export class DurableParkingLot {
-    readonly groups: Map<string, DurableParkingGroup>;
-    ids: number;
-    group(name: string): DurableParkingGroup;
-  }
-  interface ParkedKey {
-    wanted: boolean;
-    redrivenBy?: ParkedRecord['redrivenBy'];
-    holder?: string;
-    heldUntil: number;
-  }
-  class DurableParkingGroup {
-    /** The records by id, in the order of parking. */
-    readonly records: Map<string, ParkedRecord>;
-    /** The keys that have parked records. */
-    readonly keys: Map<string, ParkedKey>;
-    departed: number;
-    readonly reads: Set<string>;
-    at({ topic, partition, offset }: RecordLocation): ParkedRecord | undefined;
-    parked(key?: string): ParkedRecord[];
-    release(key: string): void;
-  }
-  /** Creates a parking lot in memory. Every operation is atomic; claims expire by the given clock. */
-  export function memoryParkingLot({ clock, durable, }: {
-    clock: Clock;
-    durable?: DurableParkingLot;
-  }): Required<ParkingLot>;
-  export {};
-}
-
-declare module 'tradewind/log/parking/parking-cache.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { ParkingState } from 'tradewind/log/parking/redelivery.ts';
-  import type { RecordLocation, ParkingStatus } from 'tradewind/log/parking/port.ts';
-  /**
-   * A group member's cached view of the parking lot. A key cached as parked may be free by now, so the lot is asked
-   * before another record of that key is parked. A key cached as free may have been parked only from another partition:
-   * the cache is reloaded whenever another member may have read this partition in between (`continuesAt`).
-   */
-  export class ParkingCache implements ParkingState {
-    #private;
-    get keys(): number;
-    get isEmpty(): boolean;
-    parked(key: string): boolean;
-    dropped(place: RecordLocation): boolean;
-    park(key: string): void;
-    release(key: string): void;
-    /** Loads the lot's state. The query starts after this call; concurrent calls share one that has not started. */
-    refresh(ask: () => Promise<ParkingStatus>): Promise<ParkingStatus>;
-    /**
-     * Whether the batch starts where this process's last batch of the partition ended. If so, no other member has handled
-     * records in between.
-     */
-    continuesAt([first]: LogRecord[]): boolean;
-    handled(batch: LogRecord[]): void;
-    failed([first]: LogRecord[]): void;
-  }
-  export function recordName({ topic, partition, offset }: RecordLocation): string;
-}
-
-declare module 'tradewind/log/parking/parking.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Registry } from 'prom-client';
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import { type RecordRetryPolicy } from 'tradewind/log/parking/redelivery.ts';
-  import { type HandlingFailure, type ParkingLot, type ParkingStatus, type RecordLocation } from 'tradewind/log/parking/port.ts';
-  import { ReadTypes } from 'tradewind/internal/log/parking/read-types.ts';
-  export interface ParkingOptions {
-    lot: ParkingLot;
-    group: string;
-    /** Returns the key whose records stay in order. Default: the record's own key. */
-    key?: (record: LogRecord) => string;
-    clock: Clock;
-    logger: Logger;
-    metrics: Registry;
-    /** How often a record is retried before it is parked. Default: five tries within a second. */
-    policy?: RecordRetryPolicy;
-    /** Most keys that may be parked. Beyond that, batches are redelivered as if nothing could be parked. Default 10,000. */
-    maxKeys?: number;
-    /** The events that this process reads. With them, an event of a type that only another release reads is left to that release. */
-    events?: ConstructorParameters<typeof ReadTypes>[0];
-  }
-  type Handle = (record: LogRecord) => Promise<void> | void;
-  /**
-   * Sits between a subscription and its handler. A record that cannot be handled is parked, and so are later records of its key,
-   * so that neither the partition nor other keys wait. Delivery stays at least once: the handler must be idempotent.
-   */
-  export class Parking {
-    #private;
-    readonly group: string;
-    readonly lot: ParkingLot;
-    readonly types: ReadTypes | undefined;
-    constructor({ lot, group, key, clock, logger, metrics, policy, maxKeys, events, }: ParkingOptions);
-    /**
-     * Handles consecutive records of a partition, different keys concurrently. It rejects only on an outage or a full
-     * parking lot: a record that fails is parked.
-     */
-    handleBatch(batch: LogRecord[], { width, cares }: {
-      width: number;
-      cares?: (record: LogRecord) => boolean;
-    }, handle: Handle): Promise<void>;
-    /** Runs `work` on consecutive records of a partition, after loading what earlier members have parked. */
-    runBatch(batch: LogRecord[], work: () => Promise<void>): Promise<void>;
-    /** Whether none of these records is parked, dropped, unreadable or possibly for another release, by the cached state. */
-    canHandleAll(records: LogRecord[]): boolean;
-    /**
-     * Parks a record if its key is parked.
-     * @returns true if the record must not be handled: it is dropped, unreadable or parked.
-     */
-    skipOrPark(record: LogRecord): Promise<boolean>;
-    /** Retries within the policy. @returns why the record must be parked, or undefined. @throws outages, which are not the record's fault */
-    handleWithRetries(record: LogRecord, handle: Handle): Promise<HandlingFailure | undefined>;
-    /**
-     * Parks a record that has failed.
-     * @throws CodedError `parking-full`
-     */
-    park(record: LogRecord, failure: HandlingFailure): Promise<void>;
-    refresh(): Promise<ParkingStatus>;
-    /** Tells the group which types this process reads. If one of them is new to the others, it waits until they know. */
-    join(): Promise<void>;
-    /** Adds the types of this process to those of its group, where they are missing. */
-    declareReads(): Promise<void>;
-    /** Takes the types of this process from those of its group. Other processes that read them add them again. */
-    leave(): Promise<void>;
-    noteFailure(record: RecordLocation & {
-      key: string;
-    }): void;
-    hasFailedOn(record: RecordLocation & {
-      key: string;
-    }): boolean;
-  }
-  export {};
-}
-
-declare module 'tradewind/log/parking/port.ts' {
-  import type { Envelope, Principal } from 'tradewind/messages/envelope.ts';
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  /**
-   * Where a consumer group puts records that it cannot handle, so that its partitions go on. It lives in the consumer's
-   * own database. Once a record is parked, later records of its key wait behind it, in order.
-   * Every method may throw CodedError `parking-unavailable` (canRetry).
-   */
-  export interface ParkingLot {
-    /** Returns the group's parking state, which a member must load before it handles records. */
-    standing(group: string): Promise<ParkingStatus>;
-    /**
-     * Parks a record: always if it failed, otherwise only while its key is parked. Durable once it resolves, and idempotent by
-     * topic, partition and offset.
-     * @returns the state of the record now; `free` if it may be handled.
-     */
-    park(group: string, arrival: ParkRequest): Promise<ParkResult>;
-    /**
-     * Requests that the records of a key, or of all keys, are handled again.
-     * @param by who asks for the redrive. Events that result from it name this principal.
-     * @returns how many records.
-     */
-    redrive(group: string, key?: string, by?: Principal): Promise<number>;
-    /**
-     * Claims, for `ttlMs`, the oldest record of each key that awaits a redrive, unless another holder has claimed it.
-     * Claims only avoid double work: if a holder outlives its claim, a record may be handled twice.
-     */
-    claim(group: string, holder: string, options: {
-      ttlMs: number;
-      limit: number;
-    }): Promise<ParkedRecord[]>;
-    /** Removes a handled record. Its key is free when none is left. */
-    markHandled(group: string, id: string): Promise<void>;
-    /** Keeps a record that failed again, with the new reason. Its key waits for another redrive. */
-    fail(group: string, id: string, failure: HandlingFailure): Promise<void>;
-    /**
-     * Gives up a record permanently; it stays stored as evidence. Later records of its key still wait for a redrive. If
-     * there are none, the key is no longer parked.
-     * @throws CodedError `parked-unknown` where none is parked under that id
-     */
-    drop(group: string, id: string, drop: DropDetails): Promise<ParkedRecord>;
-    /** Lists a group's records, oldest first. */
-    list(group: string, filter: {
-      key?: string;
-      state?: ParkedRecord['state'];
-      limit: number;
-    }): Promise<ParkedRecord[]>;
-    find(group: string, id: string): Promise<ParkedRecord | undefined>;
-    /** All parked or dropped records, which a replay of the log has to leave out. */
-    aside(group: string): Promise<ExcludedRecord[]>;
-    /**
-     * Changes the partition and offset of a parked or dropped record, after a recovery has republished events to the log.
-     * No other record of the group may have that position. A negative offset says that the log no longer has the record.
-     */
-    relocate(group: string, id: string, to: Omit<RecordLocation, 'topic'>): Promise<void>;
-    /** Changes `reads` of a group's standing. An adapter may lack the method. */
-    changeReads?(group: string, change: {
-      add?: string[];
-      remove?: string[];
-    }): Promise<void>;
-    close(): Promise<void>;
-  }
-  export interface RecordLocation {
-    topic: string;
-    partition: number;
-    offset: number;
-  }
-  export interface ExcludedRecord extends RecordLocation {
-    key: string;
-    state: 'parked' | 'dropped';
-  }
-  export interface ParkingStatus {
-    /** Keys with parked records. */
-    keys: string[];
-    dropped: RecordLocation[];
-    /** The number of parked records. */
-    records: number;
-    /** Whether a redrive was requested. */
-    wanted: boolean;
-    /** The number of records that were redriven successfully so far. */
-    departed: number;
-    /** The oldest record of each key that awaits no redrive, if that record has failed itself. */
-    failed?: FailedRecord[];
-    /** The types of events that processes of the group have said they read, without their versions. */
-    reads?: string[];
-  }
-  export type FailedRecord = Pick<ParkedRecord, 'id' | 'key' | 'code' | keyof RecordLocation>;
-  export interface ParkRequest {
-    record: LogRecord;
-    key: string;
-    /** Why the record failed; absent if it was not tried because its key is parked. */
-    failure?: HandlingFailure;
-    /** When the record is parked, in epoch milliseconds. */
-    at: number;
-  }
-  export interface HandlingFailure {
-    code: string;
-    /** The error's message and stack, cut to a maximum length. */
-    reason: string;
-    /** How often the record was tried. */
-    attempts: number;
-    /** The times of the first and the last attempt, in epoch milliseconds. */
-    firstAt: number;
-    lastAt: number;
-  }
-  export type ParkResult = 'parked' | 'dropped' | 'free';
-  export interface DropDetails {
-    by: string;
-    reason: string;
-    /** When the record was dropped, in epoch milliseconds. */
-    at: number;
-  }
-  export interface ParkedRecord extends RecordLocation, HandlingFailure {
-    /** The record's id. Ids ascend in the order of parking. */
-    id: string;
-    key: string;
-    envelope: Envelope;
-    /** When the log appended the record, in epoch milliseconds. */
-    takenAt: number;
-    state: 'parked' | 'dropped';
-    dropped?: DropDetails;
-    /** On a claimed record: who asked for the redrive, if that is known. */
-    redrivenBy?: Principal;
-  }
-  /** Code of a record that was not tried, because it waits behind another of its key. */
-  export const WAITS_BEHIND = "waits-behind";
-  /** Code of a record that a recovery has parked, since only a person can tell whether to handle it. No release retries it. */
-  export const AWAITS_PERSON = "awaits-person";
-  /** Builds the failure of a record that is parked untried, because it waits behind another. */
-  export function waitsBehind(at: number): HandlingFailure;
-  export const parkingErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"parking-unavailable" | "parking-full" | "parked-unknown">;
-}
-
-declare module 'tradewind/log/parking/redelivery.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { RecordLocation } from 'tradewind/log/parking/port.ts';
-  /** How often a record is tried before it is parked. The delay between attempts doubles each time. */
-  export interface RecordRetryPolicy {
-    attempts: number;
-    firstDelayMs: number;
-  }
-  /** The decision after a failed attempt. `give-back` means an outage, so the whole batch is redelivered. */
-  export type RedeliveryDecision = {
-    type: 'give-back';
-  } | {
-    type: 'again';
-    afterMs: number;
-  } | {
-    type: 'park';
-    code: string;
-    reason: string;
-  };
-  /**
-   * Decides what follows a failed attempt. An outage is not the record's fault, a permanent error parks it at once, and
-   * any other error is retried first.
-   * @param attempt number of this attempt, from 1.
-   */
-  export function decideRedelivery(error: unknown, attempt: number, { attempts, firstDelayMs }: RecordRetryPolicy): RedeliveryDecision;
-  export function isOutage(error: unknown): boolean;
-  /** What to do with a record: skip it as dropped, park it behind another of its key, or handle it. */
-  export type RecordDisposition = 'skip' | 'behind' | 'handle';
-  /** The cached state of a group's parking lot. */
-  export interface ParkingState {
-    parked(key: string): boolean;
-    dropped(place: RecordLocation): boolean;
-  }
-  export function dispositionOf(record: LogRecord, key: string, known: ParkingState): RecordDisposition;
-}
-
-declare module 'tradewind/log/parking/redriver.ts' {
-  import { type Clock } from 'tradewind/chassis/clock.ts';
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import type { Stoppable } from 'tradewind/chassis/service.ts';
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { Parking } from 'tradewind/log/parking/parking.ts';
-  import { type Unread } from 'tradewind/internal/log/parking/take-up.ts';
-  interface RedriverOptions {
-    parking: Parking;
-    clock: Clock;
-    random: Random;
-    logger: Logger;
-    /** How often the redriver checks for requests. Default 1 s. */
-    everyMs?: number;
-    /** Default `drop`. */
-    unread?: Unread;
-    handle(record: LogRecord): Promise<void>;
-  }
-  /**
-   * Handles parked records again, on request and as `TakeUp` decides: those of a key in order, one at a time, while new records of the key queue
-   * behind them. The resulting events name the principal who asked for the redrive. Several replicas may run a redriver.
-   */
-  export function startRedriver({ parking, clock, random, logger, everyMs, unread, handle, }: RedriverOptions): Stoppable;
-  export {};
-}
-
-declare module 'tradewind/log/parking/routes.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
-  import { type Route } from 'tradewind/chassis/http/route.ts';
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import { type ParkingLot } from 'tradewind/log/parking/port.ts';
-  interface ParkingRoutesOptions {
-    lot: ParkingLot;
-    group: string;
-    /** Part of the operation ids of this group: `Saga` makes `listParkedSagaRecords`. */
-    operation: string;
-    clock: Clock;
-    logger: Logger;
-  }
-  export const parkingProblems: ProblemKinds;
-  /** Creates the admin routes that list, redrive and drop the parked records of a consumer group. */
-  export function parkingRoutes(parts: ParkingRoutesOptions): Route[];
-  export {};
-}
-
-declare module 'tradewind/log/port.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  /**
-   * The port to the event log, which is retained, ordered by key, read by consumer groups, and replayable. It is Kafka or
-   * a replacement for it.
-   */
-  export interface Log {
-    readonly features: LogFeatures;
-    /**
-     * Creates the topics that do not exist.
-     * @throws CodedError `topic-differs` when a topic exists with other partitions, unless `acceptExisting`.
-     */
-    ensureTopics(topics: TopicSpec[]): Promise<void>;
-    /**
-     * Publishes in order; messages of one key land in one partition in this order. Resolves once all are
-     * durable; when it rejects, some may have been published (publish again: consumers deduplicate).
-     * @throws CodedError `topic-unknown` · `log-unavailable` (canRetry) · `message-too-large`
-     */
-    publish(topic: string, messages: Message[], options?: PublishOptions): Promise<Position[]>;
-    /**
-     * Reads as a member of `group`. Each partition belongs to one member at a time; its batches come in
-     * order, one at a time, partitions side by side. The position is committed after `handle` resolves;
-     * when it rejects, the same records come again after a delay that grows from 50 ms to 5 s.
-     */
-    subscribe(subscription: SubscribeOptions, handle: (batch: LogRecord[]) => Promise<void>): Promise<Subscription>;
-    /** Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end. */
-    read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]>;
-    /** On Kafka: like `read`, for a topic that holds no envelopes. It also returns the records of aborted transactions. */
-    readForeign?: Log['read'];
-    /** On Kafka: returns the id that tells a topic from an earlier one of its name, if the brokers keep ids. */
-    topicId?(topic: string): Promise<string | undefined>;
-    /**
-     * Returns each partition's first retained offset and next offset. A partition that was added shows within seconds.
-     */
-    ends(topic: string): Promise<PartitionEnds[]>;
-    /** How far a group lags, for each partition in which it has a position. */
-    lag(group: string): Promise<GroupLag[]>;
-    /** Lists the consumer groups that have positions. */
-    groups(): Promise<string[]>;
-    /** Lists the groups of all kinds, and says what the user's rights hide. A log that hides no group lacks the method. */
-    surveyGroups?(): Promise<GroupSurvey>;
-    /** Moves a group's positions, so that it reads on from there. @throws CodedError `group-active` while it has members. */
-    seek(group: string, topic: string, to: SeekTarget): Promise<void>;
-    /**
-     * Deletes the records of a partition that lie before an offset, as retention would. The others keep their offsets.
-     * @param before at most the partition's next offset.
-     */
-    truncate(topic: string, partition: number, before: number): Promise<void>;
-    /** Adds empty partitions until a topic has at least `total`. The log in PostgreSQL lacks the method. */
-    addPartitions?(topic: string, total: number): Promise<void>;
-    close(): Promise<void>;
-  }
-  export interface LogFeatures {
-    adapter: string;
-    /** Whether the log survives a restart of the process. */
-    durable: boolean;
-    /** Whether the consumers of one group may run in several processes. */
-    processes: boolean;
-    retention: boolean;
-  }
-  export interface TopicSpec {
-    name: string;
-    partitions: number;
-    /** Whether to accept an existing topic with the number of partitions that it has. */
-    acceptExisting?: boolean;
-    /** How long records are kept; undefined keeps them for ever. */
-    retentionMs?: number;
-  }
-  export interface PublishOptions {
-    /**
-     * Spreads keys over only this many partitions. A topic that has fewer is `log-unavailable`. Default: all that it has.
-     */
-    partitions?: number | undefined;
-  }
-  export interface Message {
-    key: string;
-    envelope: Envelope;
-  }
-  export interface Position {
-    partition: number;
-    offset: number;
-  }
-  export interface LogRecord extends Position {
-    topic: string;
-    key: string;
-    envelope: Envelope;
-    /** When the log appended the record, in epoch milliseconds. */
-    at: number;
-  }
-  export interface PartitionEnds {
-    partition: number;
-    first: number;
-    next: number;
-  }
-  export interface GroupSurvey {
-    /** Which groups are listed: all, all but those that a rule denies to the user, or only those that a rule allows. */
-    listed: 'all' | 'undenied' | 'allowed';
-    /** A group lacks `positions` if the log does not show them. A share group that has read all of a partition is at `Infinity` there. */
-    groups: {
-      group: string;
-      positions: Omit<GroupLag, 'next'>[] | undefined;
-    }[];
-  }
-  export interface GroupLag {
-    topic: string;
-    partition: number;
-    committed: number;
-    next: number;
-  }
-  /**
-   * Where to move a group: all partitions to the beginning, to the end, or to the first record appended at `time` (epoch
-   * milliseconds) or later; or one partition to an offset.
-   */
-  export type SeekTarget = 'beginning' | 'end' | {
-    partition: number;
-    offset: number;
-  } | {
-    time: number;
-  };
-  export interface SubscribeOptions {
-    group: string;
-    topics: string[];
-    /** The most records in one batch. Default 500. */
-    maxBatchSize?: number;
-    /**
-     * Under steady traffic, the least time between the starts of two batches, for a consumer whose batches cost about the
-     * same whatever their size. A record after a quiet time does not wait, and the last of a short burst waits a fifth of
-     * this time at most.
-     */
-    gatherMs?: number;
-    /**
-     * Whether a record is worth a fetch. Where [stores hold their topics](postgres/holding.ts), the others come with the next
-     * such record, or with the next poll. Default: each record is.
-     */
-    isUrgent?: ((envelope: Envelope) => boolean) | undefined;
-    /** On Kafka: the topics hold no envelopes, so each record is put into one, by [wrapForeign](foreign.ts). */
-    isForeign?: boolean;
-    /** Where a group without a position starts. Default `beginning`. */
-    from?: 'beginning' | 'end';
-    /**
-     * Returns the next offset to read, for a consumer that stores its position together with its effects. It overrides
-     * the group's position.
-     */
-    loadPosition?: (topic: string, partition: number) => Promise<number | undefined>;
-    /** On Kafka: called in place of a batch when the position moves over offsets without records, such as a transaction's marker. */
-    skip?: (topic: string, partition: number, next: number) => Promise<void>;
-    /** On Kafka: members share partitions only with those of their own installation. Each needs `loadPosition`. */
-    installation?: Installation | undefined;
-  }
-  /** The members of a group that store their effects in one place. */
-  export interface Installation {
-    /** Returns the name on which these members agree. It is asked at each rebalance. */
-    identify(): Promise<string>;
-    /** Learns at each rebalance whether the group has members of another installation. */
-    onShared(isShared: boolean): void;
-  }
-  export interface Subscription {
-    /** Partitions assigned to this member now. */
-    assigned(): {
-      topic: string;
-      partition: number;
-    }[];
-    /** Finishes the current batches, commits, and releases the partitions. */
-    stop(): Promise<void>;
-  }
-  export const logErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"topic-unknown" | "topic-differs" | "group-active" | "lease-lost" | "message-too-large" | "record-unreadable" | "log-forbidden" | "log-credentials-refused" | "log-unsupported" | "log-unavailable">;
-  /** The largest encoded message in bytes, which is Kafka's own default. */
-  export const MAX_MESSAGE_BYTES = 1000000;
-}
-
-declare module 'tradewind/log/unreadable.ts' {
-  import { type LogRecord } from 'tradewind/log/port.ts';
-  interface UnreadableRecord extends Pick<LogRecord, 'topic' | 'partition' | 'offset' | 'at'> {
-    /** The record's key; undefined if that cannot be decoded either, in which case the record gets a unique key. */
-    key: string | undefined;
-    reason: string;
-    /** The original bytes. */
-    value: Buffer | null;
-  }
-  /**
-   * Builds the placeholder that consumers receive for a record that cannot be decoded, so that they can park it in
-   * sequence.
-   */
-  export function unreadableRecord({ key, reason, value, ...place }: UnreadableRecord): LogRecord;
-  export function isUnreadable({ envelope }: Pick<LogRecord, 'envelope'>): boolean;
-  /**
-   * Throws the error for an unreadable record.
-   * @throws CodedError `record-unreadable`
-   */
-  export function refuseUnreadable({ envelope }: LogRecord): never;
-  export {};
-}
-
-declare module 'tradewind/messages/codec.ts' {
-  import type { Named } from 'tradewind/messages/contract.ts';
-  import type { MessageDefinition } from 'tradewind/messages/define-message.ts';
-  import type { Envelope, Lineage, NewEvent } from 'tradewind/messages/envelope.ts';
-  /** The attributes that an envelope needs besides its event or command. */
-  export interface EnvelopeAttributes extends Lineage {
-    id: string;
-    source: string;
-    partitionkey: string;
-    /** The message's time, in epoch milliseconds. */
-    now: number;
-  }
-  /** A message as it is stored and sent, without the rest of its envelope. */
-  export type WireMessage = Pick<Envelope, 'type' | 'data' | 'tenant'>;
-  /** The description of a message type that a codec works with. */
-  export interface KnownMessage {
-    /** The message's name in the domain, such as `Held`. */
-    type: string;
-    definition: MessageDefinition;
-  }
-  /** Decodes the envelopes of a given set of message types. */
-  export class Decoder<Known extends KnownMessage = KnownMessage> {
-    #private;
-    constructor(messages: Iterable<Known>);
-    /** Returns the type of the message in an envelope, in any version; undefined if it is none of these. */
-    find(message: Pick<Envelope, 'type'>): Known | undefined;
-    /**
-     * Upcasts older versions to the current one. The data is trusted, as that of stored events is.
-     * @throws CodedError `message-type-unknown`, `message-from-the-future`
-     */
-    decode(message: WireMessage): Named;
-    /**
-     * Upcasts, and parses the data with its schema: for commands, and for events that may not come from a store.
-     * @throws CodedError `message-invalid`, and as `decode`
-     */
-    parse(message: WireMessage): Named;
-    /**
-     * Like `parse`, for data that its writer has parsed already. The conversions of the schema do not run again.
-     * @throws as `parse`
-     */
-    check(message: WireMessage): Named;
-  }
-  /**
-   * Validates data against a message's schema, and returns it without unknown fields.
-   * @throws CodedError `message-invalid`
-   */
-  export function parseData(definition: MessageDefinition, data: unknown, type?: string): unknown;
-  /**
-   * Like `parseData`, for data that the user's code has made from other messages.
-   * @param sources those messages, besides the commands of an event's contract. A conversion that one of them has does not run again.
-   * @throws CodedError `message-invalid`
-   */
-  export function parseMadeData(definition: MessageDefinition, data: unknown, sources: readonly KnownMessage[], type?: string): unknown;
-  /** Returns the wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
-  export function wireType(definition: MessageDefinition): string;
-  /** Splits `tradewind.rooms.held.v2` into its type and its version. */
-  export function parseWireType(wire: string): {
-    type: string;
-    version: number;
-  };
-  /**
-   * Returns the wire type that a process could not read, if that is the reason of a failure. Another release may read it.
-   * @param reason an error, or its code and message, as a dead letter has them.
-   */
-  export function unreadableTypeIn(reason: unknown): string | undefined;
-  /** Returns the version in which a message is written: the current one, or with `writeOld` the one before. */
-  export function writtenVersion({ version, writeOld }: MessageDefinition): number;
-  /**
-   * Returns current data in the form in which it is stored or sent.
-   * @throws CodedError `message-invalid` if the version that is still written cannot carry it
-   */
-  export function toWritten(definition: MessageDefinition, data: unknown): WireMessage;
-  /** Whether `toWritten` has thrown an error because the old version would lose a value. */
-  export function isUnwritable(error: unknown): boolean;
-  /**
-   * Puts data into an envelope, in the version in which its message is written. The data is not validated.
-   * @throws as `toWritten`
-   */
-  export function encode(definition: MessageDefinition, data: unknown, attributes: EnvelopeAttributes): NewEvent;
-}
-
-declare module 'tradewind/messages/contract.ts' {
-  import { z } from 'zod';
-  import { type MessageDefinition } from 'tradewind/messages/define-message.ts';
-  import { type Exchange } from 'tradewind/messages/names.ts';
-  import type { Questions, QuestionSpec, QuestionType } from 'tradewind/internal/messages/question.ts';
-  import type { Versioned } from 'tradewind/messages/versions.ts';
-  /** A message as a contract lists it: its schema, or its schema with details. */
-  export type MessageSpec = z.ZodType | DetailedSpec;
-  export interface DetailedSpec extends Partial<Pick<Versioned, 'earlier'>> {
-    schema: z.ZodType;
-    summary?: string;
-    /** Wire type without its version. Default: `tradewind.SERVICE.NAME`. */
-    type?: string;
-    /** The name that the message was first deployed with. Its wire type, its queue and the names of steps stay as they were. */
-    formerly?: string;
-    /** Marks an event that is stored, but that no part publishes any more. */
-    retired?: true;
-    /**
-     * A custom exchange, for a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their
-     * own.
-     */
-    exchange?: Exchange;
-    /** How senders form the routing key of a command with a custom exchange. Only the generated documents use it. */
-    routingKey?: RoutingKey;
-  }
-  /** A routing key such as `due.{branch}`, with the meaning of each parameter. */
-  export interface RoutingKey {
-    template: string;
-    parameters: Record<string, {
-      description: string;
-      enum?: string[];
-    }>;
-  }
-  /** An event or a command as the domain sees it. */
-  export interface Named<Name extends string = string, Data = unknown> {
-    type: Name;
-    data: Data;
-  }
-  interface MessageType<Name extends string, Data, Service extends string> {
-    /** Makes a message of this type. */
-    (data: Data): Named<Name, Data>;
-    readonly type: Name;
-    /** The name from which the wire type, the queue and the names of steps derive, if that is not `type`. */
-    readonly formerly?: string;
-    readonly service: Service;
-    readonly definition: MessageDefinition;
-  }
-  export interface EventType<Name extends string = string, Data = any, Service extends string = string> extends MessageType<Name, Data, Service> {
-    readonly kind: 'event';
-  }
-  export interface CommandType<Name extends string = string, Data = any, Service extends string = string> extends MessageType<Name, Data, Service> {
-    readonly kind: 'command';
-    readonly exchange: Exchange;
-    /** The command's queue, which is also its routing key. It applies only on the shared command exchange. */
-    readonly queue: string;
-    readonly routingKey?: RoutingKey | undefined;
-    /** Set for a command of `withLocalCommands`, which never travels. */
-    readonly isLocal?: true;
-  }
-  /** The data of a message, at its current version. */
-  export type DataOf<Message extends (data: never) => Named> = ReturnType<Message>['data'];
-  /** A service's commands, events and questions, which are all that other services know of it. */
-  export interface Contract<Service extends string = string> {
-    readonly service: Service;
-    readonly commands: Readonly<Record<string, CommandType>>;
-    readonly events: Readonly<Record<string, EventType>>;
-    readonly questions?: Readonly<Record<string, QuestionType>>;
-    /** What is probably a mistake in the options of the contract and of its messages; absent if nothing is. */
-    readonly warnings?: readonly string[];
-  }
-  /** Any event of a contract, as the domain sees it. */
-  export type EventIn<C extends Contract> = ReturnType<C['events'][keyof C['events']]>;
-  type LightSpec = Omit<DetailedSpec, 'schema' | 'earlier'> & { schema: import('tradewind/internal/schema.ts').Schema; earlier?: unknown };
-  type Specs = Record<string, import('tradewind/internal/schema.ts').Schema | LightSpec>;
-  type SchemaOf<Spec> = Spec extends import('tradewind/internal/schema.ts').Schema ? Spec : Spec extends LightSpec ? Spec['schema'] : never;
-  type Defined<Spec> = {
-    readonly definition: {
-      schema: SchemaOf<Spec>;
-    };
-  };
-  type Retirement<Spec> = Spec extends {
-    retired: true;
-  } ? {
-    readonly retired: true;
-  } : unknown;
-  type Commands<S extends string, C> = {
-    readonly [N in keyof C & string]: CommandType<N, z.output<SchemaOf<C[N]>>, S> & Defined<C[N]>;
-  };
-  type Events<S extends string, E> = {
-    readonly [N in keyof E & string]: EventType<N, z.output<SchemaOf<E[N]>>, S> & Defined<E[N]> & Retirement<E[N]>;
-  };
-  type None = Record<never, never>;
-  /** A contract with each of its messages under its name: `rooms.Hold`. */
-  export type ContractOf<S extends string, C, E, Q extends Record<string, QuestionSpec> = None> = Commands<S, C> & Events<S, E> & Questions<Q> & {
-    readonly service: S;
-    readonly commands: Commands<S, C>;
-    readonly events: Events<S, E>;
-    readonly questions: Questions<Q>;
-  };
-  /**
-   * Declares the commands that a service takes, the events that it publishes, and the questions that it answers.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function contract<const S extends string, C extends Specs = None, E extends Specs = None, Q extends Record<string, QuestionSpec> = None>(service: S, messages?: {
-    commands?: C;
-    events?: E;
-    questions?: Q;
-  }): ContractOf<S, C, E, Q>;
-  /**
-   * Adds commands that only the routes of the contract's own service send. They have no queue, and no other service sees them.
-   * Give the result to `aggregate`, and the contract itself to `service`.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function withLocalCommands<C extends Contract, Local extends Record<string, z.ZodType>>(base: C, schemas: Local): C & Commands<C['service'], Local> & {
-    readonly commands: Commands<C['service'], Local>;
-  };
-  /** Returns the service whose contract has made a command, since two services may have commands of the same name. */
-  export function serviceOfCommand(command: unknown): string | undefined;
-  /** A version of a message that has no upcaster from the version before it. */
-  export interface MissingUpcaster {
-    service: string;
-    name: string;
-    version: number;
-  }
-  /** Returns the message version that lacks an upcaster, if that is why `contract` threw this error. */
-  export function missingUpcasterOf(error: unknown): MissingUpcaster | undefined;
-  /** Returns a message's qualified name, such as `rooms.Hold`, for error messages. */
-  export function nameOf({ service, type }: Pick<EventType, 'service' | 'type'>): string;
-  export {};
-}
-
-declare module 'tradewind/messages/decider.ts' {
-  /**
-   * All behaviour of an aggregate, as pure functions.
-   *
-   * `decide` returns the events that follow from a command: none if there is nothing to do, such as for a repeated command.
-   * It throws a `Refusal` if the state does not allow the command. `evolve` never throws.
-   */
-  export interface Decider<Command, Event, State> {
-    decide(command: Command, state: State): Event[];
-    evolve(state: State, event: Event): State;
-    initial: State;
-  }
-  /** A command that the state does not allow. `code` is stable and listed in docs/reference/errors.md. */
-  export class Refusal extends Error {
-    readonly name = "Refusal";
-    readonly code: string;
-    constructor(code: string, detail: string);
-  }
-  /** Returns the state after `events`, from `state` or from the initial one. */
-  export function fold<State, Event>(decider: Pick<Decider<never, Event, State>, 'evolve' | 'initial'>, events: Iterable<Event>, state?: State): State;
-}
-
-declare module 'tradewind/messages/declaration-error.ts' {
-  export const declarationErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"declaration-invalid">;
-  /**
-   * Throws the error for an invalid declaration.
-   * @param fault one line that names the subject and, if there is one, the fix.
-   */
-  export function refuseDeclaration(fault: string): never;
-  /** Validates a declared name. Names become parts of topics, queues, databases and ids, which all have limits. */
-  export function checkName(what: string, name: string, maxLength?: number): void;
-  /** Returns the first value that occurs twice. */
-  export function findRepeated<T>(values: Iterable<T>): T | undefined;
-}
-
-declare module 'tradewind/messages/define-message.ts' {
-  import type { z } from 'zod';
-  /** An event or command: its wire type, its current schema, and how older versions become the current one. */
-  export interface MessageDefinition<Schema extends import('tradewind/internal/schema.ts').Schema = z.ZodType> {
-    /** Wire type without its version. */
-    type: string;
-    /** Current version, counted from 1. */
-    version: number;
-    /** Schema of each version; the last is the current one. */
-    versions: z.ZodType[];
-    /** `upcasters[n]` turns data of version n + 1 into version n + 2. */
-    upcasters: ((data: never) => unknown)[];
-    /** Set while the version before the current one is still written: it turns current data into that version. */
-    writeOld?: (data: never) => unknown;
-    schema: Schema;
-    summary: string;
-    /** For an event, the schemas of its contract's commands. A conversion that they have has run before the event is made. */
-    passed?: readonly z.ZodType[];
-    /** For an event, the wire types of all events of its contract, without their versions. */
-    siblings?: readonly string[];
-  }
-  interface DefinitionInput<Schema extends import('tradewind/internal/schema.ts').Schema> {
-    type: string;
-    schema: Schema;
-    summary: string;
-    versions?: z.ZodType[];
-    upcasters?: ((data: never) => unknown)[];
-    writeOld?: (data: never) => unknown;
-  }
-  /** Defines an event or a command; without `versions` it is at version 1. */
-  export function defineMessage<Schema extends import('tradewind/internal/schema.ts').Schema>(definition: DefinitionInput<Schema>): MessageDefinition<Schema>;
-  export {};
-}
-
-declare module 'tradewind/messages/duration.ts' {
-  const UNIT_MS: {
-    ms: number;
-    s: number;
-    m: number;
-    h: number;
-    d: number;
-  };
-  /** A length of time, such as `500ms`, `10s`, `15m`, `2h` or `30d`. */
-  export type Duration = `${number}${keyof typeof UNIT_MS}`;
-  /** Parses a duration into milliseconds; undefined if the text is not a duration. */
-  export function readDuration(text: string): number | undefined;
-  /**
-   * Converts a declared duration to milliseconds.
-   * @param what has this duration, for the error message.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function toMilliseconds(duration: Duration, what: string): number;
-  export {};
-}
-
-declare module 'tradewind/messages/envelope.ts' {
-  /**
-   * The kinds of principal, as the CloudEvents extension Auth Context names them: a customer is an `app_user`, a person
-   * with the role `operator` a `user`, and another service a `service_account`.
-   */
-  export const authTypes: readonly ["app_user", "user", "service_account", "unauthenticated", "system", "unknown"];
-  /** Who caused a message: the caller of a request, or the system itself. */
-  export interface Principal {
-    authtype: (typeof authTypes)[number];
-    /** The id of the customer, staff member or service. */
-    authid?: string;
-    /** The roles of the system's own that the caller had, separated by commas. Releases up to 0.4.0 do not write it. */
-    authroles?: string;
-  }
-  /**
-   * Where a message comes from: what caused it, and which process and trace it belongs to.
-   * `correlationid` is the id of the saga that it takes part in, or that of its aggregate where no saga is involved;
-   * `causationid` is the id of the message or request that led to this one. The runtime adds the principal; messages of
-   * releases up to 0.2.0 have none.
-   */
-  export interface Lineage extends Partial<Principal> {
-    correlationid: string;
-    causationid: string;
-    /** W3C trace context, as in the HTTP header of that name. */
-    traceparent?: string;
-    /** The tenant that the message belongs to, in a system that has tenants. */
-    tenant?: string;
-  }
-  /** The content type of a whole message on a broker, by which CloudEvents libraries recognise structured mode. */
-  export const CONTENT_TYPE = "application/cloudevents+json";
-  /** A message: a CloudEvents 1.0 envelope with the extensions that the platform relies on. */
-  export interface Envelope<Data = unknown> extends Lineage {
-    specversion: '1.0';
-    id: string;
-    /** The service that wrote the message, such as `/tradewind/rooms`. */
-    source: string;
-    /** Versioned wire type, such as `tradewind.rooms.held.v1`. */
-    type: string;
-    /** The stream of an event, such as `room-12`; the target of a command. */
-    subject: string;
-    /** When the message was created, in RFC 3339 format with UTC and milliseconds. */
-    time: string;
-    datacontenttype: 'application/json';
-    /** The key that decides the log partition. Messages of one key keep their order. */
-    partitionkey: string;
-    /** Position of an event in its stream, counted from 1; absent on commands. */
-    streamversion?: number;
-    /** On the first event of a request with an idempotency key: a keyed digest of that key and of the request. */
-    keydigest?: string;
-    data: Data;
-  }
-  /** An event that is not stored yet: the store adds `subject` and `streamversion`. */
-  export type NewEvent = Omit<Envelope, 'subject' | 'streamversion'>;
-}
-
-declare module 'tradewind/messages/errors.ts' {
-  /** The meaning of a stable error code. `canRetry` says that the same call may succeed later. */
-  export interface ErrorKind {
-    title: string;
-    canRetry: boolean;
-  }
-  /** An error of a package or service. Callers tell errors apart only by their `code`. */
-  export class CodedError extends Error {
-    readonly name: string;
-    readonly code: string;
-    readonly canRetry: boolean;
-    readonly details?: Record<string, unknown>;
-    constructor(code: string, kind: ErrorKind, detail?: string, options?: ErrorOptions & {
-      details?: Record<string, unknown>;
-    });
-  }
-  export interface ErrorCatalogue<Code extends string> {
-    owner: string;
-    kinds: Record<Code, ErrorKind>;
-    error(code: Code, detail?: string, options?: ErrorOptions & {
-      details?: Record<string, unknown>;
-    }): CodedError;
-    is(error: unknown, code: Code): error is CodedError;
-  }
-  /** Defines the errors of one package or service. docs/reference/errors.md is generated from all catalogues. */
-  export function errorCatalogue<Code extends string>(owner: string, kinds: Record<Code, ErrorKind>): ErrorCatalogue<Code>;
-  export const messageErrors: ErrorCatalogue<"message-type-unknown" | "message-from-the-future" | "message-invalid">;
-}
-
-declare module 'tradewind/messages/format-money.ts' {
-  import type { Money } from 'tradewind/messages/money.ts';
-  /** Formats an amount, such as `EUR 12.05` for 1205 cents, without floating point. */
-  export function formatMoney({ amount, currency }: Money): string;
-}
-
-declare module 'tradewind/messages/id.ts' {
-  import { z } from 'zod';
-  /** The form of every id: up to 64 letters, digits, `-`, `_` and `.`, but no dot first. */
-  export const id: z.ZodString;
-  /** An integer of up to 20 digits, such as another system's 64-bit id. JSON may have it as a number or as a text, and its value is the text. */
-  export const int64: z.ZodPipe<z.ZodPipe<z.ZodUnion<readonly [z.ZodString, z.ZodNumber]>, z.ZodTransform<string, string | number>>, z.ZodString>;
-}
-
-declare module 'tradewind/messages/money.ts' {
-  import { z } from 'zod';
-  /**
-   * The largest amount of a field, such as IDR 10 trillion. It is exact in every JSON reader, and so is a sum of nine
-   * such amounts.
-   */
-  export const MAX_AMOUNT = 1000000000000000;
-  /** The schema of an amount of money: minor units, such as cents, with an ISO 4217 code. */
-  export const money: z.ZodObject<{
-    amount: z.ZodInt;
-    currency: z.ZodString;
-  }, z.core.$strict>;
-  export type Money = z.infer<typeof money>;
-}
-
-declare module 'tradewind/messages/names.ts' {
-  /** Partitions of a new topic, unless `KAFKA_PARTITIONS` says otherwise. No code may assume that a topic has this number. */
-  export const PARTITIONS = 4;
-  /** An exchange of the work queue. */
-  export interface Exchange {
-    name: string;
-    kind: 'direct' | 'fanout' | 'topic';
-  }
-  /** The exchange of all commands that have a queue of their own. The routing key is the name of that queue. */
-  export const commandExchange: Exchange;
-  /** Returns the topic that has the events of a service. */
-  export function topicOf(service: string): string;
-  /** Returns the `source` of the messages that a service writes. */
-  export function sourceOf(service: string): string;
-  /** Converts a name to kebab case, such as `HoldRoom` to `hold-room`. */
-  export function kebabCase(name: string): string;
-  /** Converts a name to Pascal case, such as `hold-room` to `HoldRoom`. */
-  export function pascalCase(name: string): string;
-  /** Returns the topics that carry these events. */
-  export function topicsOfEvents(events: readonly {
-    service: string;
-  }[]): string[];
-  /** Returns the name of an environment variable, such as `ORDER_HISTORY_URL` for `order-history` and `URL`. */
-  export function toVariable(name: string, suffix: string): string;
-}
-
-declare module 'tradewind/messages/personal.ts' {
-  import type { z } from 'zod';
-  /** What code sees in the place of an erased value, unless its field names another placeholder. */
-  export const ERASED = "[erased]";
-  export interface PersonalOptions<Value = unknown> {
-    /**
-     * The name of the field that holds the person's id: in the same object, or else in the nearest enclosing object that
-     * has it.
-     */
-    subject: string;
-    /** What code sees after an erasure. It must fit the schema. Default: `'[erased]'`. */
-    erased?: Value;
-    /** An environment variable, such as `SEAL_NAMES`. New values are then sealed only while it is `true`. */
-    setting?: string;
-  }
-  /** A personal field of a message or a row. */
-  export interface PersonalField extends PersonalOptions {
-    /** The keys that lead to the field. `null` stands for each item of a list or a record. */
-    path: (string | null)[];
-    /** How many keys of `path` lead to the object that holds the person's id. */
-    subjectDepth: number;
-    /** The path as a text, such as `guests.*.name`. */
-    name: string;
-    /** What is probably a mistake in the field's options. */
-    warnings?: string[];
-  }
-  /** One value of a personal field, sealed or not. */
-  export interface PersonalValue {
-    field: PersonalField;
-    subject: string;
-    value: unknown;
-  }
-  /** Returns what is to stand in the place of a personal value. */
-  export type Replace = (found: PersonalValue) => unknown;
-  /**
-   * Marks a field as personal data, which is stored and sent only sealed with its subject's key. The schema accepts the
-   * same values as before, except an object with the field `$sealed`, and has the same type.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function personal<Schema extends import('tradewind/internal/schema.ts').Schema>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema;
-  /**
-   * Lists the personal fields of a schema.
-   * @param owner what the schema describes, for error messages.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function personalFieldsOf(owner: string, schema: z.ZodType): PersonalField[];
-  /**
-   * Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay.
-   * @param tenant scopes the people in the data, so that one id in two tenants has two keys.
-   * @param hasTenants whether data without a tenant is that of a first tenant, beside others.
-   */
-  export function replacePersonal<Data>(fields: readonly PersonalField[], data: Data, replace: Replace, tenant?: string, hasTenants?: boolean): Data;
-  /** Maps the values of an object or a list. @returns the same object if no value has changed */
-  export function mapEntries<Value extends object>(value: Value, map: (key: string, inner: unknown) => unknown): Value;
-  /** Replaces a personal value by its placeholder. */
-  export const blank: Replace;
-}
-
-declare module 'tradewind/messages/principal.ts' {
-  import type { Principal } from 'tradewind/messages/envelope.ts';
-  /** The principal of messages that no request caused: steps of sagas, timers and other background work. */
-  export const SYSTEM: Principal;
-  export const UNKNOWN: Principal;
-  /** The words with which `formatPrincipal` begins. */
-  export const PRINCIPAL_KINDS: readonly string[];
-  /**
-   * Reads a message's principal. It is `unknown` if the message has none, as those of releases up to 0.2.0, or a kind
-   * that is not in `authTypes`.
-   */
-  export function principalOf({ authtype, authid, authroles }: Partial<Principal>): Principal;
-  /** Formats a message's principal: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
-  export function formatPrincipal(message: Partial<Principal>): string;
-  /** Who caused an event, as the routes for operators tell it. */
-  export interface Attribution {
-    /** The principal, as `formatPrincipal` gives it. */
-    by: string;
-    /** The roles of the system's own that the caller had; absent if there were none. */
-    roles?: string[] | undefined;
-  }
-  export function attributionOf(message: Partial<Principal>): Attribution;
-  /** Formats a caller for people, such as `customer:ada as organiser`. */
-  export function describeAttribution({ by, roles }: Attribution): string;
-}
-
-declare module 'tradewind/messages/versions.ts' {
-  import type { z } from 'zod';
-  /** The current schema of a message, and the versions before it. */
-  export interface Versioned<Schema extends import('tradewind/internal/schema.ts').Schema = z.ZodType> {
-    schema: Schema;
-    /** The earlier versions, oldest first, each with the upcaster that turns its data into the next version. */
-    earlier: {
-      schema: z.ZodType;
-      upcast: (data: never) => unknown;
-      writeOld?: (data: never) => unknown;
-    }[];
-    /**
-     * Adds a version. A published version never changes.
-     * @param options.writeOld turns the new data into the old. While it is given, the release reads the new version, but still
-     * writes the old one, and so can be taken back.
-     */
-    next<Next extends import('tradewind/internal/schema.ts').Schema>(schema: Next, upcast: (old: z.output<Schema>) => z.output<Next>, options?: {
-      writeOld?: (data: z.output<Next>) => z.output<Schema>;
-    }): Versioned<Next>;
-  }
-  /** Begins the versions of a message: `versions(first).next(second, (old) => …)`. */
-  export function versions<Schema extends import('tradewind/internal/schema.ts').Schema>(first: Schema): Versioned<Schema>;
-}
-
-declare module 'tradewind/platform/cli/api.ts' {
-  import type { TokenSubject } from 'tradewind/chassis/jose/issuer.ts';
-  import type { ClientReply, ClientRequest } from 'tradewind/platform/client/client.ts';
-  import type { Command } from 'commander';
-  import { UserError, type CommandContext } from 'tradewind/platform/cli/terminal.ts';
-  /** The platform refused a request. */
-  export class Refused extends UserError {
-    readonly name = "Refused";
-    readonly code: string;
-    readonly status: number;
-    constructor(code: string, status: number, message: string);
-  }
-  /** A client of the public API that authenticates as an operator. */
-  export interface OperatorApi {
-    /** The gateway's origin. */
-    readonly origin: string;
-    /** The number of requests that had to be sent more than once. */
-    readonly resent: number;
-    /**
-     * Sends a request, and resolves with the response, whatever its status.
-     * @throws UserError when there is none within the retry window.
-     */
-    send(what: ClientRequest): Promise<ClientReply>;
-    /** Gives up at the next failure instead of retrying. */
-    stopRetrying(): void;
-    /**
-     * Sends a request, and returns the response's body.
-     * @throws Refused if the response is a problem.
-     */
-    request<Body>(what: ClientRequest): Promise<Body>;
-  }
-  interface ApiOptions {
-    /** How long to retry during an outage. */
-    retryWindowMs?: number;
-    /** The command's idempotency key, with which a user can safely run it again. */
-    key?: string;
-    /**
-     * Set if the command continues where it stopped when run again, so that no advice about uncertain changes is needed.
-     */
-    resumable?: true;
-    /**
-     * The caller whose token is sent. Default: the operator `cli`, with the name of the person at the shell as its actor.
-     */
-    caller?: TokenSubject;
-    /** The tenant of that caller. */
-    tenant?: string | undefined;
-  }
-  /**
-   * Runs `work` with a client for the platform that the command names.
-   * @throws UncertainOutcome if a change may have been made, or was made in part.
-   */
-  export function withApi<T>(command: Command, terminal: CommandContext, work: (api: OperatorApi) => Promise<T>, { retryWindowMs, key, resumable, caller, tenant }?: ApiOptions): Promise<T>;
-  /** Returns the caller that `--customer` and `--roles` name; undefined for the operator. */
-  export function callerOf({ customer, roles }: {
-    customer?: string;
-    roles?: string[];
-  }): TokenSubject | undefined;
-  /** Names the field at a JSON pointer into a request: `/body/name` is `name`. */
-  export function fieldAt(pointer: string): string;
-  /**
-   * Turns a problem response into an error with a one-line reason.
-   * @param name gives the name of a field by its JSON pointer.
-   */
-  export function refusalFrom({ status, body }: ClientReply, name?: (pointer: string) => string): Refused;
-  /** A template tag that builds an API path, and escapes the ids in it. */
-  export function apiPath(parts: TemplateStringsArray, ...ids: string[]): string;
-  export {};
-}
-
-declare module 'tradewind/platform/cli/colour-states.ts' {
-  import type { Terminal } from 'tradewind/platform/cli/terminal.ts';
-  /** Colours the names of states in a text, if the terminal shows colours. */
-  export function colourStates({ colour }: Pick<Terminal, 'colour'>, text: string): string;
-}
-
-declare module 'tradewind/platform/cli/command-help.ts' {
-  import { Option, type Command } from 'commander';
-  /** The text of a command's help, apart from its options. */
-  export interface CommandHelp {
-    summary: string;
-    /** The full description. Default: the summary, as a sentence. */
-    description?: string;
-    /** Example command lines, without the leading `tradewind`. */
-    examples: string[];
-    /** The meaning of each exit code. The meaning of exit code 2 is added to every command. */
-    exits: Record<number, string>;
-    /** Whether the command asks the platform to change something. */
-    changes?: true;
-  }
-  /**
-   * Adds a command with its help and the option `--json`.
-   * @param usage its name and arguments, as `get <order>`.
-   */
-  export function addCommand(parent: Command, usage: string, { summary, description, examples, exits, changes }: CommandHelp): Command;
-  /**
-   * Creates the option `--key` for a command that changes something.
-   * @param without the help's text on what happens without the option
-   */
-  export function idempotencyKeyOption(without: string): Option;
-  /** Adds a command that only groups subcommands. */
-  export function addCommandGroup(parent: Command, name: string, { summary, description, examples }: Omit<CommandHelp, 'exits' | 'changes'>): Command;
-  /** Creates the option that names a tenant. @param what what the command does for that tenant. */
-  export function tenantOption(what: string): Option;
-  /** Creates the option that gives a customer's token roles of the system's own. */
-  export function rolesOption(): Option;
-}
-
-declare module 'tradewind/platform/cli/duration.ts' {
-  /** Parses `60s`, `5m`, `1h` or `250ms` into milliseconds. The amount is a whole number of up to nine digits. */
-  export function parseDuration(text: string): number;
-}
-
-declare module 'tradewind/platform/cli/extension.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { Command } from 'commander';
-  import type { OperatorApi } from 'tradewind/platform/cli/api.ts';
-  import type { CommandContext, Wording } from 'tradewind/platform/cli/terminal.ts';
-  /** Adds a command, or a group of commands, to the program. */
-  export type AddCommand = (program: Command, context: CommandContext) => void;
-  /** The commands, filters and wording that a system adds to the command line. */
-  export interface ExtensionDefinition extends Wording {
-    commands?: readonly AddCommand[];
-    /**
-     * Examples for `tradewind --help`: each key is a command line without `tradewind`, and its value says what it does.
-     */
-    examples?: Record<string, string>;
-    /** Options that the user adds to `events tail`, to filter the events. */
-    eventFilters?: readonly EventFilter[];
-    /** Read models that are written by hand, for `projections`. */
-    projections?: readonly OwnProjection[];
-    /** The user's handlers for `sagas list`, `show` and `resume`, used unless an option that selects sagas is given. */
-    sagas?: OwnSagas;
-  }
-  export interface Extension extends ExtensionDefinition {
-    readonly kind: 'extension';
-  }
-  export interface EventFilter {
-    /** An option that takes a value, such as `--room <id>`. */
-    flags: string;
-    description: string;
-    matches(event: Envelope, value: string): boolean;
-  }
-  /** A read model that serves `/rebuild` and `/retired` beneath its path, as a view does. */
-  export interface OwnProjection {
-    name: string;
-    path: string;
-    /** The read model's consumer group. */
-    group: string;
-    /**
-     * The read model's word for a row, such as `order`. Each generation reports its row count under the plural, `orders`.
-     */
-    row: string;
-    /** Summarises the `live` or `candidate` generation of a comparison in one line. */
-    summarise(generation: never): string;
-  }
-  export interface OwnSagas {
-    /** The path of a `GET` that these handlers need. On a platform that lacks it, the general commands are used. */
-    route: string;
-    list(api: OperatorApi, context: CommandContext, options: {
-      json?: true;
-    }): Promise<void>;
-    show(api: OperatorApi, context: CommandContext, options: {
-      id: string;
-      json?: true;
-    }): Promise<void>;
-    resume(api: OperatorApi, context: CommandContext, options: {
-      id: string;
-      json?: true;
-    }): Promise<void>;
-  }
-  /** Declares what a system adds to the command line: the default export of the `commands.ts` beside its file. */
-  export function extension(definition: ExtensionDefinition): Extension;
-}
-
-declare module 'tradewind/platform/cli/number-format.ts' {
-  /** Formats a number with thousands separators, such as `1,250`. */
-  export function formatNumber(value: number): string;
-  /** Formats a count with its noun, such as `1 order` or `2,000 orders`. */
-  export function formatCount(value: number, what: string): string;
-}
-
-declare module 'tradewind/platform/cli/pagination.ts' {
-  import type { OperatorApi } from 'tradewind/platform/cli/api.ts';
-  /**
-   * Fetches up to `limit` items of a paginated list.
-   * @param query its filters; undefined ones are left out.
-   */
-  export function fetchItems<Item>(api: OperatorApi, path: string, query: Record<string, string | undefined>, limit: number): Promise<Item[]>;
-}
-
-declare module 'tradewind/platform/cli/system-names.ts' {
-  import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
-  /** A route, as a manifest and the OpenAPI document both name it. */
-  interface RouteName {
-    method: string;
-    path: string;
-  }
-  /** The names in a system that commands take, for help and completion. */
-  export interface SystemNames {
-    services: string[];
-    /** The services that have a topic. */
-    publishers: string[];
-    queues: string[];
-    /** The consumer groups that park records. */
-    groups: string[];
-    sagas: string[];
-    /** The views and projections, as `SERVICE.VIEW`. */
-    views: string[];
-    /** The public routes, without those that the runtime adds for sagas, views, consumer groups and topics. */
-    routes: RouteName[];
-  }
-  export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'routes'>): SystemNames;
-  /** Finds a system's sagas, views and consumer groups by the administration routes that the runtime adds for each. */
-  export function partsIn(routes: readonly RouteName[]): {
-    sagas: string[];
-    aggregates: string[];
-    views: string[];
-    projections: string[];
-    withTables: string[];
-    groups: string[];
-    sources: string[];
-    personal: string[];
-    searchable: string[];
-    archives: string[];
-    withWorkers: string[];
-    isGenerated: ({ path }: RouteName) => boolean;
-  };
-  export {};
-}
-
-declare module 'tradewind/platform/cli/table.ts' {
-  /**
-   * Formats rows as a table with a header. Columns are as wide as their content, and numeric ones are aligned to the
-   * right.
-   */
-  export function formatTable(heads: string[], rows: string[][]): string;
-  /** Formats `name: value` lines with aligned values. Undefined values are left out. */
-  export function formatFields(entries: Record<string, string | undefined>): string;
-}
-
-declare module 'tradewind/platform/cli/terminal.ts' {
-  import type { Screen } from 'tradewind/platform/client/progress.ts';
-  import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
-  import type { SystemNames } from 'tradewind/platform/cli/system-names.ts';
-  /** The output streams, environment and signals that a command uses. */
-  export interface Terminal {
-    env: NodeJS.ProcessEnv;
-    /** Writes a line, or several. */
-    out(text: string): void;
-    err(text: string): void;
-    /**
-     * Resolves when all output has been written.
-     * @throws Error if writing failed
-     */
-    written?(): Promise<void>;
-    /** Says that the command has failed if a closed pipe ends it early. By default, it has printed all that was wanted. */
-    mustFinish?(): void;
-    /** Sends what the user's code logs with `console` to standard error, so that a program can read the output. */
-    reserveOutput?(): void;
-    /** The stream on which long-running work shows its progress. */
-    screen: Screen;
-    /** Whether `out` shows colours. */
-    colour: boolean;
-    /** Returns a signal that aborts at Ctrl-C. A command that uses it must then end by itself, with INTERRUPTED. */
-    interrupted(): AbortSignal;
-  }
-  /** The system that applies when no other is named: for `start`, for platforms of earlier releases, and in a cluster. */
-  export interface DefaultSystem {
-    name: string;
-    file: string;
-  }
-  /** The user's terms, for help, tables and messages. */
-  export interface Wording {
-    /** The system's word for the key that correlates its messages, such as `order`. Default: `key`. */
-    keyName?: string | undefined;
-    /**
-     * For each field of a request, the options that it may come from, so that a refusal names the option. Default: the
-     * option of the same name.
-     */
-    fieldOptions?: Record<string, string[]> | undefined;
-  }
-  /** The context that each command is registered with. `exit` sets the program's exit code; `args` are its arguments. */
-  export interface CommandContext extends Terminal {
-    edition: {
-      system: DefaultSystem;
-    };
-    /** The system that the command is about. */
-    system: Wording & {
-      /** The system's names for help and completion. They are empty otherwise, since finding them may take a second. */
-      names: SystemNames;
-      /**
-       * Returns the system's manifest. The call may import the system's source files.
-       * @throws Error in one line
-       */
-      manifest(): Promise<Manifest>;
-    };
-    args: string[];
-    exit(code: number): void;
-  }
-  /** The exit code of a command that Ctrl-C ended. */
-  export const INTERRUPTED = 130;
-  /** An error that is shown to the user in one line, and ends the command with exit code 2. */
-  export class UserError extends Error {
-    readonly name: string;
-  }
-  /** The exit code of a command whose change may or may not have been made. */
-  export const UNCERTAIN = 4;
-  /** The error for a change whose outcome is unknown. Its message says how to retry safely. */
-  export class UncertainOutcome extends UserError {
-    readonly name = "Uncertain";
-    readonly exitCode: number;
-    constructor(message: string, exitCode?: number);
-  }
-  /** Returns the first line of an error's message. */
-  export function firstLine(error: unknown): string;
-  /** Waits for the output. @throws UserError where it cannot be written, such as to a full disk. */
-  export function flushOutput({ written }: Terminal): Promise<void>;
-  /** Prints a result, as JSON or as text. */
-  export function writeResult({ out }: Terminal, json: true | undefined, value: unknown, text: () => string): void;
-}
-
-declare module 'tradewind/platform/cli/whole-number.ts' {
-  /** Creates an option parser for a whole number from `low` to `high`. */
-  export function wholeNumberParser(low: number, high: number): (text: string) => number;
-}
-
-declare module 'tradewind/platform/client/client.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  /** An HTTP response. `tries` is how often the request was sent in all. */
-  export interface ClientReply {
-    status: number;
-    headers: Record<string, string>;
-    body: unknown;
-    tries: number;
-  }
-  /** Where the platform is, and whose token to use. `retryWindowMs`: how long to retry during an outage. */
-  export interface ClientOptions {
-    origin: () => string;
-    token: () => Promise<string>;
-    retryWindowMs: number;
-    transport?: Partial<Transport>;
-    /** The clock for the pauses between attempts. Default: the system clock. */
-    clock?: Pick<Clock, 'elapsed' | 'sleep'>;
-  }
-  /** Connection settings. Timeouts are in milliseconds; `keepAlive` says whether connections are reused. */
-  export interface Transport {
-    connectTimeout: number;
-    answerTimeout: number;
-    keepAlive: boolean;
-  }
-  export interface ClientRequest {
-    method: string;
-    path: string;
-    body?: unknown;
-    /** Whether the body of a successful answer is wanted as a Buffer, whatever its type. */
-    asBytes?: boolean;
-    /** The request's `Idempotency-Key`. */
-    key?: string;
-    /** The `Accept` header. Default: JSON. */
-    accept?: string;
-    /**
-     * Called when an attempt ends and it is unknown whether it took effect. A later answer under the same key settles
-     * that.
-     */
-    onUncertain?: () => void;
-  }
-  /**
-   * An HTTP client that retries a request with the same idempotency key while the platform is unreachable, answers 429,
-   * 503 or 504, or cuts the connection. It honours Retry-After.
-   */
-  export class RetryingClient {
-    #private;
-    /** The number of retries by their cause: the previous response, or the code of an error. */
-    readonly resends: Map<string, number>;
-    constructor(options: ClientOptions);
-    send(what: ClientRequest): Promise<ClientReply>;
-    /** The total number of retries. */
-    get resent(): number;
-    /** Stops retrying; a request in flight may still be answered. */
-    stopRetrying(): void;
-    /** Cancels the requests in flight. */
-    close(): Promise<void>;
-  }
-  /** Returns why a request failed: status and code of the answer, or the code of an error. */
-  export function describeCause(reply: ClientReply | Error): string;
-}
-
-declare module 'tradewind/platform/client/progress.ts' {
-  import type { Share } from 'tradewind/internal/chassis/share.ts';
-  /** The output for progress: a terminal, or any stream that takes text. */
-  export interface Screen {
-    write(text: string): unknown;
-    isTTY?: boolean | undefined;
-    columns?: number | undefined;
-  }
-  /**
-   * A progress display. On a terminal it rewrites one line, at most ten times a second; elsewhere it prints a line every
-   * few seconds, and the last.
-   */
-  export interface Progress {
-    /** @param share adds the time left to the line, once the step has run for a second. */
-    show(text: string, share?: Share): void;
-    /** Prints a permanent line above the progress line. */
-    say(text: string): void;
-    end(): void;
-  }
-  /** The escape sequence that clears the current line before it is rewritten. */
-  export const CLEAR_LINE = "\r\u001B[K";
-  /** @param options with `keepsLast: false`, the last line does not stay, so short work leaves no output. */
-  export function createProgress(out: Screen, { keepsLast }?: {
-    keepsLast?: boolean | undefined;
-  }): Progress;
-  /** Returns a function that shows a step of some work with its bar, and the time left. */
-  export function showSteps(progress: Progress): (doing: string, share?: Share) => void;
-  /** Formats a progress bar with counts, such as `[████····] 1,000/2,000`. */
-  export function progressBar(done: number, of: number): string;
-  /** Formats a progress bar such as `[████····]`. It is full only when all is done. */
-  export function progressBlocks(done: number, of: number, width?: number): string;
-}
-
-declare module 'tradewind/platform/simulator/simulate-in-test.ts' {
-  export interface SimulateInTestOptions {
-    /** How many seeds to play. Default 100. */
-    seeds?: number;
-    /** The first seed to play. Default 1. */
-    from?: number;
-    /** Plays this seed only, such as one that once had a breach. */
-    seed?: number;
-    /** With `seed`: writes the records of its log to this file, as lines of JSON. */
-    log?: string;
-    /** In each seed, restores databases from an earlier backup or loses the log, and then runs the recovery. */
-    restores?: boolean;
-    /** In each seed, upgrades from this version: a git ref, or a folder. */
-    against?: string;
-    /** With `against`: services that are always upgraded in this order. */
-    order?: readonly string[];
-    /** With `against`: false if this release is never rolled back. */
-    rollback?: boolean;
-  }
-  export interface SimulatedInTest {
-    /** The number of seeds that were played. */
-    seeds: number;
-    /** How often each route answered with each status (`POST /rooms 200`), and each event was stored (`rooms.Added`). */
-    seen: Record<string, number>;
-  }
-  /**
-   * Plays seeds as `tradewind simulate` does. It starts a process of its own, so a test runner's modules, mocks and
-   * timers play no part.
-   * @param file of the system; a path is taken from the current folder.
-   * @throws Error whose message is the story of the first breach, or the line that says why no seed could be played
-   */
-  export function simulate(file: string | URL, options?: SimulateInTestOptions): Promise<SimulatedInTest>;
-}
-
-declare module 'tradewind/privacy/cipher.ts' {
-  export const SECRET_BYTES = 32;
-  export const NONCE_BYTES = 12;
-  /** Names one key of a person. */
-  export interface KeyName {
-    subject: string;
-    key: string;
-  }
-  /** An encrypted personal value. `$sealed` is the nonce, the ciphertext and the authentication tag, in base64url. */
-  export interface Sealed extends KeyName {
-    $sealed: string;
-  }
-  /** An encrypted value that may hold data of several people. It can be decrypted only while all their keys exist. */
-  export interface SealedBox {
-    $sealed: string;
-    keys: KeyName[];
-  }
-  export function isSealed(value: unknown): value is Sealed;
-  export function isSealedBox(value: unknown): value is SealedBox;
-  /**
-   * Returns a key's public id, a hash of its secret. A person has several keys if two processes made one at the same
-   * time.
-   */
-  export function keyIdOf(secret: string): string;
-  /** Derives the encryption key of a `SealedBox` from the secrets of all people whose data it holds. */
-  export function joinSecrets(secrets: string[]): string;
-  /**
-   * Encrypts a JSON value.
-   * @param place names where the value belongs, such as person and field. It is authenticated data, so a ciphertext that
-   *   is copied elsewhere cannot be decrypted.
-   */
-  export function encrypt(value: unknown, secret: string, place: string[], nonce: Uint8Array): string;
-  /** Reverses `encrypt`. @throws CodedError `sealed-value-invalid` */
-  export function decrypt(text: string, secret: string, place: string[]): unknown;
-}
-
-declare module 'tradewind/privacy/keys/port.ts' {
+declare module 'tradewind/internal/privacy/keys/port.ts' {
   /**
    * The port to the keys of a system's people, which its services share. An erasure is final: no key of that person is
    * kept or accepted after it. Every method may throw CodedError `keys-unavailable` (canRetry).
@@ -11698,18 +7964,38 @@ declare module 'tradewind/privacy/keys/port.ts' {
   export const KEYS_VARIABLE = "PERSONAL_KEYS_URL";
 }
 
-declare module 'tradewind/privacy/personal-data.ts' {
-  import type { ServiceRuntime, Stoppable } from 'tradewind/chassis/service.ts';
+declare module 'tradewind/internal/privacy/known-values.ts' {
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
+  import type { Keyring } from 'tradewind/internal/privacy/keyring.ts';
+  /**
+   * Remembers the personal values that a process has had in clear, to take them out of error texts. An error may quote
+   * any of them: one of its message, of a cached state, or of a row that a worker has read.
+   */
+  export class KnownValues {
+    #private;
+    constructor(keyring: Pick<Keyring, 'epoch' | 'forget'>);
+    /** Remembers the texts and numbers in a value. */
+    add(value: unknown): void;
+    hideIn(text: string): string;
+    /** Returns a redacted copy of an error, or the error itself if it quotes nothing. */
+    hideInError(error: unknown): unknown;
+    /** Decorates a logger, so that the fields `err`, `reason` and `detail` of its lines are redacted. */
+    hideInLog(logger: Logger): Logger;
+  }
+}
+
+declare module 'tradewind/internal/privacy/personal-data.ts' {
+  import type { ServiceRuntime, Stoppable } from 'tradewind/internal/chassis/service.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
-  import type { ParkingLot } from 'tradewind/log/parking/port.ts';
+  import type { ParkingLot } from 'tradewind/internal/log/parking/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
   import { type WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Contract, EventType } from 'tradewind/messages/contract.ts';
-  import { type PersonalField } from 'tradewind/messages/personal.ts';
+  import type { Contract, EventType } from 'tradewind/internal/messages/contract.ts';
+  import { type PersonalField } from 'tradewind/internal/messages/personal.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import { Keyring } from 'tradewind/internal/privacy/keyring.ts';
-  import { type KeyStore } from 'tradewind/privacy/keys/port.ts';
-  import { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
+  import { type KeyStore } from 'tradewind/internal/privacy/keys/port.ts';
+  import { PersonalMessages } from 'tradewind/internal/privacy/personal-messages.ts';
   import { type SystemKeys } from 'tradewind/internal/privacy/system-keys.ts';
   export { personalSettings } from 'tradewind/internal/privacy/settings.ts';
   /** The ports that may store personal data, and the key store. */
@@ -11780,25 +8066,25 @@ declare module 'tradewind/privacy/personal-data.ts' {
     keyring: Keyring;
     personal: Personal;
     part: {
-      routes: import("tradewind/chassis/http/route.ts").Route<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>>[];
-      problems: import("tradewind/chassis/http/problem.ts").ProblemKinds;
+      routes: import("tradewind/internal/chassis/http/route.ts").Route<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>>[];
+      problems: import("tradewind/internal/chassis/http/problem.ts").ProblemKinds;
       start(): Stoppable[];
     };
   };
   /** Creates the route that finds a person's events in a service without marks, whose topic may have dropped some of them. */
   export function createPersonSearch(options: Omit<PersonalDataOptions, 'messages' | 'settings'>, hasTenants: boolean): {
-    routes: import("tradewind/chassis/http/route.ts").Route<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>>[];
-    problems: import("tradewind/chassis/http/problem.ts").ProblemKinds;
+    routes: import("tradewind/internal/chassis/http/route.ts").Route<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>>[];
+    problems: import("tradewind/internal/chassis/http/problem.ts").ProblemKinds;
   };
   /** A stand-in for the key store of a service that has none configured, in case it reads an encrypted value. */
   export function absentKeyStore(): KeyStore;
 }
 
-declare module 'tradewind/privacy/personal-messages.ts' {
+declare module 'tradewind/internal/privacy/personal-messages.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import { type EventType } from 'tradewind/messages/contract.ts';
-  import { type PersonalField, type PersonalValue, type Replace } from 'tradewind/messages/personal.ts';
-  import { type KeyName } from 'tradewind/privacy/cipher.ts';
+  import { type EventType } from 'tradewind/internal/messages/contract.ts';
+  import { type PersonalField, type PersonalValue, type Replace } from 'tradewind/internal/messages/personal.ts';
+  import { type KeyName } from 'tradewind/internal/privacy/cipher.ts';
   type MessageType = Pick<EventType, 'service' | 'type' | 'definition'>;
   /** The schemas of everything that a service stores, sends or reads, in which personal fields are looked for. */
   export interface Described {
@@ -11853,7 +8139,54 @@ declare module 'tradewind/privacy/personal-messages.ts' {
   export {};
 }
 
-declare module 'tradewind/recovery/report.ts' {
+declare module 'tradewind/internal/privacy/settings.ts' {
+  import type { PersonalField } from 'tradewind/internal/messages/personal.ts';
+  import { z } from 'zod';
+  import type { PersonalMessages } from 'tradewind/internal/privacy/personal-messages.ts';
+  /** A service with tenants has this variable too, since the key store has their deletions on record. */
+  export const keyStoreSetting: {
+    PERSONAL_KEYS_URL: z.ZodOptional<z.ZodString>;
+  };
+  /** Returns the environment variables of a service with these personal fields. */
+  export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape;
+  /** Whether new values of a field are sealed under these settings. */
+  export function isSealing({ setting }: PersonalField, settings: Record<string, unknown>): boolean;
+}
+
+declare module 'tradewind/internal/privacy/system-keys.ts' {
+  import type { Keyring } from 'tradewind/internal/privacy/keyring.ts';
+  import { SYSTEM_SUBJECT } from 'tradewind/internal/privacy/tenant-erasure.ts';
+  export { SYSTEM_SUBJECT };
+  /** What the runtime needs of the key store to keep personal values unique. */
+  export interface SystemKeys {
+    /**
+     * Returns a secret that belongs to no person, with its public id.
+     * @param key the id of the secret. Without it, any is returned, and one is made if there is none.
+     * @throws CodedError `personal-key-unavailable` · `keys-unavailable`
+     */
+    secret(key?: string): Promise<{
+      key: string;
+      secret: string;
+    }>;
+    /** Learns of all erasures so far, without waiting for the next poll. */
+    learnErasures(): Promise<void>;
+  }
+  export function systemKeysOf(keyring: Keyring): SystemKeys;
+}
+
+declare module 'tradewind/internal/privacy/tenant-erasure.ts' {
+  /** The key store keeps the secret of unique values under this id, so that backups and moves of the keys include it. */
+  export const SYSTEM_SUBJECT = "tradewind:unique";
+  /** Returns the subject of the erasure that deletes a tenant. @param tenant as messages name it */
+  export function subjectOfTenant(tenant: string | undefined): string;
+  export function isTenantSubject(subject: string): boolean;
+  /** Returns the tenant that an erasure deletes; undefined if it erases a person. @param first the first tenant's name */
+  export function tenantErasedBy(subject: string, first: string | undefined): string | undefined;
+  /** Returns the subject whose erasure takes a key with it: for a person, that of their tenant. */
+  export function enclosingSubjectOf(subject: string): string;
+}
+
+declare module 'tradewind/internal/recovery/report.ts' {
   /** What a recovery did, or would do in a dry run. It has names, ids and counts, and no data of any event. */
   export interface RecoveryReport {
     dryRun: boolean;
@@ -11942,8 +8275,8 @@ declare module 'tradewind/recovery/report.ts' {
   }
 }
 
-declare module 'tradewind/recovery/system/report.ts' {
-  import type { RecoveryReport } from 'tradewind/recovery/report.ts';
+declare module 'tradewind/internal/recovery/system/report.ts' {
+  import type { RecoveryReport } from 'tradewind/internal/recovery/report.ts';
   /** What the recovery of a whole system (databases, log and consumers) did, or would do in a dry run. */
   export interface SystemReport extends RecoveryReport {
     /** `short`: the log was read from the bookmarks of restored services on. `full`: everything was compared. */
@@ -11995,15 +8328,59 @@ declare module 'tradewind/recovery/system/report.ts' {
   }
 }
 
-declare module 'tradewind/sagas/definition.ts' {
+declare module 'tradewind/internal/sagas/deadlines/deadlines.ts' {
+  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
+  import type { SagaDefinition, StepDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import type { SagaInputs } from 'tradewind/internal/sagas/runtime/inputs.ts';
+  /** The steps of one saga that are about to give up, and the time up to which an answer counts. */
+  export interface Deadline {
+    id: string;
+    at: number;
+    steps: StepDefinition[];
+  }
+  type Context = Pick<PartContext, 'log' | 'lot' | 'outboxOf' | 'runtime'>;
+  /** Holds a deadline back while an answer that came in time may not have been handled. */
+  export class Deadlines {
+    #private;
+    constructor(definition: SagaDefinition, inputs: SagaInputs, context: Context);
+    /** Whether steps must wait before they give up. They also wait while the log cannot be read. */
+    mustWait({ id, at, steps }: Deadline): Promise<boolean>;
+    /**
+     * Whether a saga has an unhandled event for a step, which is stamped up to this time.
+     * @throws CodedError `log-unavailable`
+     */
+    hasUnread(id: string, until: number, step: string): Promise<boolean>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/sagas/deadlines/limits.ts' {
+  import type { StepDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import type { AwaitedStep } from 'tradewind/internal/sagas/runtime/timer.ts';
+  /** What a process knows of the times at which no timer of its service could be handled. Times are epoch milliseconds. */
+  export interface OwnOutage {
+    /** When the saga's own database last came back. */
+    databaseBackAt: number;
+    /** When this process began to poll. Others may have run before. */
+    startedAt: number;
+  }
+  /** Whether a step waits for an event until a deadline. */
+  export function hasDeadline({ kind, timeoutMs, due }: StepDefinition): boolean;
+  /** Whether a step gives up when this wait for it expires. */
+  export function isLastWait(step: StepDefinition, { attempt }: AwaitedStep): boolean;
+  /** Whether an outage has taken the time of a command's attempt, which is then made again without being counted. */
+  export function isExcused(step: StepDefinition, { dueAt, forMs }: AwaitedStep, outage?: OwnOutage): boolean;
+}
+
+declare module 'tradewind/internal/sagas/definition.ts' {
   import type { OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
-  import type { Decided } from 'tradewind/declaration/commands/own-events.ts';
-  import type { CommandType, Contract, EventType, Named } from 'tradewind/messages/contract.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { Plan, SagaEvent, Trait } from 'tradewind/sagas/domain/events.ts';
-  import type { Cancellation } from 'tradewind/sagas/domain/state.ts';
-  import type { Conclusion } from 'tradewind/sagas/domain/transition.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
+  import type { Decided } from 'tradewind/internal/declaration/commands/own-events.ts';
+  import type { CommandType, Contract, EventType, Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
+  import type { Plan, SagaEvent, Trait } from 'tradewind/internal/sagas/domain/events.ts';
+  import type { Cancellation } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { Conclusion } from 'tradewind/internal/sagas/domain/transition.ts';
   /** A saga as the engine runs it, without the types of its messages. `saga.ts` builds it. */
   export interface SagaDefinition {
     /** The name in the saga's streams, timers, command ids and consumer group. */
@@ -12161,9 +8538,41 @@ declare module 'tradewind/sagas/definition.ts' {
   export {};
 }
 
-declare module 'tradewind/sagas/domain/events.ts' {
-  import { wireMessage } from 'tradewind/declaration/commands/engine-events.ts';
-  import { type EventIn } from 'tradewind/messages/contract.ts';
+declare module 'tradewind/internal/sagas/domain/abandoned-steps.ts' {
+  import type { PendingStep, SagaState } from 'tradewind/internal/sagas/domain/state.ts';
+  import { type SagaInput, type Transition } from 'tradewind/internal/sagas/domain/transition.ts';
+  /** A step that had no answer when its saga was cancelled. */
+  export interface AbandonedStep extends PendingStep {
+    hasUndo: boolean;
+  }
+  /**
+   * Lists the steps that a transition abandons by cancelling its saga. A step whose compensation is sent in the same
+   * transition is left out, since that keeps its command from beginning.
+   */
+  export function abandonedSteps(input: SagaInput, before: SagaState, result: Transition): AbandonedStep[];
+}
+
+declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
+  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { SagaInput, SagaRules } from 'tradewind/internal/sagas/domain/transition.ts';
+  /** An input that ends a step. With `isAnswer`, the step's own command has caused its event. */
+  export type StepInput = Extract<SagaInput, {
+    type: 'done' | 'rejected';
+  }> & {
+    isAnswer?: boolean;
+  };
+  /** An input that changes no saga, since no step has an empty name. */
+  export const NO_STEP: StepInput;
+  /**
+   * Chooses the step that an event ends, among several that wait for its type: the one whose command it answers, or
+   * else the first that is pending, or else the first `waitFor` that is still to come.
+   */
+  export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleOf: SagaRules['ruleOf']): StepInput;
+}
+
+declare module 'tradewind/internal/sagas/domain/events.ts' {
+  import { wireMessage } from 'tradewind/internal/declaration/commands/engine-events.ts';
+  import { type EventIn } from 'tradewind/internal/messages/contract.ts';
   import { z } from 'zod';
   const stepFlowSchema: z.ZodObject<{
     traits: z.ZodArray<z.ZodEnum<{
@@ -12239,7 +8648,7 @@ declare module 'tradewind/sagas/domain/events.ts' {
    * The events in which the engine stores any saga's progress. Step names and reasons are free strings, since each system
    * has its own.
    */
-  export const engine: import("tradewind/messages/contract.ts").ContractOf<"engine", {}, {
+  export const engine: import("tradewind/internal/messages/contract.ts").ContractOf<"engine", {}, {
     SagaStarted: {
       schema: z.ZodObject<{
         input: z.ZodObject<{
@@ -12366,8 +8775,8 @@ declare module 'tradewind/sagas/domain/events.ts' {
     SagaEnded: {
       schema: z.ZodObject<{
         outcome: z.ZodEnum<{
-          confirmed: "confirmed";
           cancelled: "cancelled";
+          confirmed: "confirmed";
         }>;
       }, z.core.$strip>;
       summary: string;
@@ -12389,9 +8798,9 @@ declare module 'tradewind/sagas/domain/events.ts' {
   export {};
 }
 
-declare module 'tradewind/sagas/domain/state.ts' {
+declare module 'tradewind/internal/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, Parent, Plan, EngineEvent } from 'tradewind/sagas/domain/events.ts';
+  import type { ByHand, Decision, Parent, Plan, EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
   /**
    * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
    * name in `runtime/sagas.ts`.
@@ -12500,10 +8909,10 @@ declare module 'tradewind/sagas/domain/state.ts' {
   } | undefined;
 }
 
-declare module 'tradewind/sagas/domain/transition.ts' {
+declare module 'tradewind/internal/sagas/domain/transition.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import { type ByHand, type Decision, type Parent, type Plan, type EngineEvent } from 'tradewind/sagas/domain/events.ts';
-  import { type Cancellation, type DoneStep, type PendingStep, type SagaState, type Underway } from 'tradewind/sagas/domain/state.ts';
+  import { type ByHand, type Decision, type Parent, type Plan, type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
+  import { type Cancellation, type DoneStep, type PendingStep, type SagaState, type Underway } from 'tradewind/internal/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
   export type SagaInput = 
   /** A saga that starts as `cancelled` sends nothing. */
@@ -12617,12 +9026,413 @@ declare module 'tradewind/sagas/domain/transition.ts' {
   export function compensationOf({ undo }: Plan, instance: string): string | undefined;
 }
 
-declare module 'tradewind/sagas/journal.ts' {
-  import type { EventType, Named } from 'tradewind/messages/contract.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
-  import { type EngineEvent } from 'tradewind/sagas/domain/events.ts';
-  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
+declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
+  import { z } from 'zod';
+  import { openStates, sagaStates } from 'tradewind/internal/sagas/inspection/states.ts';
+  export { openStates, sagaStates };
+  export const filterSchema: z.ZodObject<{
+    step: z.ZodOptional<z.ZodString>;
+    reason: z.ZodOptional<z.ZodString>;
+    olderThan: z.ZodOptional<z.ZodString>;
+    newerThan: z.ZodOptional<z.ZodString>;
+  }, z.core.$strict>;
+  const waitSchema: z.ZodObject<{
+    step: z.ZodString;
+    for: z.ZodEnum<{
+      unknown: "unknown";
+      answer: "answer";
+      event: "event";
+      operator: "operator";
+      child: "child";
+      parent: "parent";
+      time: "time";
+    }>;
+    message: z.ZodOptional<z.ZodString>;
+    attempt: z.ZodOptional<z.ZodInt>;
+    command: z.ZodOptional<z.ZodObject<{
+      service: z.ZodString;
+      id: z.ZodString;
+    }, z.core.$strict>>;
+    item: z.ZodOptional<z.ZodString>;
+    saga: z.ZodOptional<z.ZodString>;
+    until: z.ZodOptional<z.ZodISODateTime>;
+  }, z.core.$strict>;
+  const summarySchema: z.ZodObject<{
+    id: z.ZodString;
+    state: z.ZodEnum<{
+      cancelled: "cancelled";
+      confirmed: "confirmed";
+      running: "running";
+      completing: "completing";
+      compensating: "compensating";
+      "compensation-failed": "compensation-failed";
+    }>;
+    steps: z.ZodArray<z.ZodString>;
+    waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      step: z.ZodString;
+      for: z.ZodEnum<{
+        unknown: "unknown";
+        answer: "answer";
+        event: "event";
+        operator: "operator";
+        child: "child";
+        parent: "parent";
+        time: "time";
+      }>;
+      message: z.ZodOptional<z.ZodString>;
+      attempt: z.ZodOptional<z.ZodInt>;
+      command: z.ZodOptional<z.ZodObject<{
+        service: z.ZodString;
+        id: z.ZodString;
+      }, z.core.$strict>>;
+      item: z.ZodOptional<z.ZodString>;
+      saga: z.ZodOptional<z.ZodString>;
+      until: z.ZodOptional<z.ZodISODateTime>;
+    }, z.core.$strict>>>;
+    stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    since: z.ZodOptional<z.ZodISODateTime>;
+    startedAt: z.ZodISODateTime;
+    updatedAt: z.ZodISODateTime;
+    reason: z.ZodOptional<z.ZodString>;
+    detail: z.ZodOptional<z.ZodString>;
+    failure: z.ZodOptional<z.ZodObject<{
+      step: z.ZodString;
+      detail: z.ZodString;
+      since: z.ZodISODateTime;
+    }, z.core.$strict>>;
+    needsOperator: z.ZodOptional<z.ZodObject<{
+      step: z.ZodString;
+      since: z.ZodISODateTime;
+    }, z.core.$strict>>;
+    traceId: z.ZodOptional<z.ZodString>;
+  }, z.core.$strict>;
+  export const listSchema: z.ZodObject<{
+    name: z.ZodString;
+    service: z.ZodString;
+    idField: z.ZodString;
+    stepTimeoutMs: z.ZodOptional<z.ZodInt>;
+    isPatient: z.ZodOptional<z.ZodBoolean>;
+    counts: z.ZodRecord<z.ZodEnum<{
+      running: "running";
+      completing: "completing";
+      compensating: "compensating";
+      "compensation-failed": "compensation-failed";
+    }>, z.ZodInt>;
+    needOperator: z.ZodOptional<z.ZodInt>;
+    atSteps: z.ZodRecord<z.ZodString, z.ZodInt>;
+    waiting: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      message: z.ZodOptional<z.ZodString>;
+      step: z.ZodString;
+      for: z.ZodEnum<{
+        unknown: "unknown";
+        answer: "answer";
+        event: "event";
+        operator: "operator";
+        child: "child";
+        parent: "parent";
+        time: "time";
+      }>;
+      sagas: z.ZodInt;
+      since: z.ZodISODateTime;
+    }, z.core.$strict>>>;
+    timedOut: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      step: z.ZodString;
+      for: z.ZodEnum<{
+        unknown: "unknown";
+        answer: "answer";
+        event: "event";
+        operator: "operator";
+        child: "child";
+        parent: "parent";
+        time: "time";
+      }>;
+      sagas: z.ZodInt;
+      lastAt: z.ZodISODateTime;
+    }, z.core.$strict>>>;
+    complete: z.ZodBoolean;
+    ended: z.ZodOptional<z.ZodObject<{
+      confirmed: z.ZodInt;
+      cancelled: z.ZodInt;
+      complete: z.ZodBoolean;
+    }, z.core.$strict>>;
+    sagas: z.ZodArray<z.ZodObject<{
+      id: z.ZodString;
+      state: z.ZodEnum<{
+        cancelled: "cancelled";
+        confirmed: "confirmed";
+        running: "running";
+        completing: "completing";
+        compensating: "compensating";
+        "compensation-failed": "compensation-failed";
+      }>;
+      steps: z.ZodArray<z.ZodString>;
+      waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
+        step: z.ZodString;
+        for: z.ZodEnum<{
+          unknown: "unknown";
+          answer: "answer";
+          event: "event";
+          operator: "operator";
+          child: "child";
+          parent: "parent";
+          time: "time";
+        }>;
+        message: z.ZodOptional<z.ZodString>;
+        attempt: z.ZodOptional<z.ZodInt>;
+        command: z.ZodOptional<z.ZodObject<{
+          service: z.ZodString;
+          id: z.ZodString;
+        }, z.core.$strict>>;
+        item: z.ZodOptional<z.ZodString>;
+        saga: z.ZodOptional<z.ZodString>;
+        until: z.ZodOptional<z.ZodISODateTime>;
+      }, z.core.$strict>>>;
+      stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
+      since: z.ZodOptional<z.ZodISODateTime>;
+      startedAt: z.ZodISODateTime;
+      updatedAt: z.ZodISODateTime;
+      reason: z.ZodOptional<z.ZodString>;
+      detail: z.ZodOptional<z.ZodString>;
+      failure: z.ZodOptional<z.ZodObject<{
+        step: z.ZodString;
+        detail: z.ZodString;
+        since: z.ZodISODateTime;
+      }, z.core.$strict>>;
+      needsOperator: z.ZodOptional<z.ZodObject<{
+        step: z.ZodString;
+        since: z.ZodISODateTime;
+      }, z.core.$strict>>;
+      traceId: z.ZodOptional<z.ZodString>;
+    }, z.core.$strict>>;
+    nextCursor: z.ZodOptional<z.ZodString>;
+  }, z.core.$strict>;
+  const stepProgress: z.ZodObject<{
+    name: z.ZodString;
+    state: z.ZodEnum<{
+      done: "done";
+      waiting: "waiting";
+      "not-started": "not-started";
+      stopped: "stopped";
+      failed: "failed";
+    }>;
+    passed: z.ZodOptional<z.ZodEnum<{
+      tolerated: "tolerated";
+      skipped: "skipped";
+    }>>;
+    byHand: z.ZodOptional<z.ZodEnum<{
+      skipped: "skipped";
+      answered: "answered";
+    }>>;
+    attempts: z.ZodInt;
+    at: z.ZodOptional<z.ZodISODateTime>;
+    undoes: z.ZodOptional<z.ZodString>;
+    round: z.ZodOptional<z.ZodInt>;
+    items: z.ZodOptional<z.ZodObject<{
+      done: z.ZodInt;
+      all: z.ZodInt;
+    }, z.core.$strict>>;
+  }, z.core.$strict>;
+  const possibleAnswer: z.ZodObject<{
+    event: z.ZodString;
+    means: z.ZodEnum<{
+      done: "done";
+      rejected: "rejected";
+      tolerated: "tolerated";
+    }>;
+    fields: z.ZodArray<z.ZodString>;
+  }, z.core.$strict>;
+  export const storySchema: z.ZodObject<{
+    id: z.ZodString;
+    state: z.ZodEnum<{
+      cancelled: "cancelled";
+      confirmed: "confirmed";
+      running: "running";
+      completing: "completing";
+      compensating: "compensating";
+      "compensation-failed": "compensation-failed";
+    }>;
+    steps: z.ZodArray<z.ZodString>;
+    waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      step: z.ZodString;
+      for: z.ZodEnum<{
+        unknown: "unknown";
+        answer: "answer";
+        event: "event";
+        operator: "operator";
+        child: "child";
+        parent: "parent";
+        time: "time";
+      }>;
+      message: z.ZodOptional<z.ZodString>;
+      attempt: z.ZodOptional<z.ZodInt>;
+      command: z.ZodOptional<z.ZodObject<{
+        service: z.ZodString;
+        id: z.ZodString;
+      }, z.core.$strict>>;
+      item: z.ZodOptional<z.ZodString>;
+      saga: z.ZodOptional<z.ZodString>;
+      until: z.ZodOptional<z.ZodISODateTime>;
+    }, z.core.$strict>>>;
+    stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    since: z.ZodOptional<z.ZodISODateTime>;
+    startedAt: z.ZodISODateTime;
+    updatedAt: z.ZodISODateTime;
+    reason: z.ZodOptional<z.ZodString>;
+    detail: z.ZodOptional<z.ZodString>;
+    failure: z.ZodOptional<z.ZodObject<{
+      step: z.ZodString;
+      detail: z.ZodString;
+      since: z.ZodISODateTime;
+    }, z.core.$strict>>;
+    needsOperator: z.ZodOptional<z.ZodObject<{
+      step: z.ZodString;
+      since: z.ZodISODateTime;
+    }, z.core.$strict>>;
+    traceId: z.ZodOptional<z.ZodString>;
+    name: z.ZodString;
+    input: z.ZodUnknown;
+    progress: z.ZodArray<z.ZodObject<{
+      name: z.ZodString;
+      state: z.ZodEnum<{
+        done: "done";
+        waiting: "waiting";
+        "not-started": "not-started";
+        stopped: "stopped";
+        failed: "failed";
+      }>;
+      passed: z.ZodOptional<z.ZodEnum<{
+        tolerated: "tolerated";
+        skipped: "skipped";
+      }>>;
+      byHand: z.ZodOptional<z.ZodEnum<{
+        skipped: "skipped";
+        answered: "answered";
+      }>>;
+      attempts: z.ZodInt;
+      at: z.ZodOptional<z.ZodISODateTime>;
+      undoes: z.ZodOptional<z.ZodString>;
+      round: z.ZodOptional<z.ZodInt>;
+      items: z.ZodOptional<z.ZodObject<{
+        done: z.ZodInt;
+        all: z.ZodInt;
+      }, z.core.$strict>>;
+    }, z.core.$strict>>;
+    mendable: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      step: z.ZodString;
+      item: z.ZodOptional<z.ZodString>;
+      answers: z.ZodArray<z.ZodObject<{
+        event: z.ZodString;
+        means: z.ZodEnum<{
+          done: "done";
+          rejected: "rejected";
+          tolerated: "tolerated";
+        }>;
+        fields: z.ZodArray<z.ZodString>;
+      }, z.core.$strict>>;
+    }, z.core.$strict>>>;
+    byHand: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      step: z.ZodString;
+      action: z.ZodEnum<{
+        skipped: "skipped";
+        answered: "answered";
+      }>;
+      by: z.ZodString;
+      reason: z.ZodString;
+      at: z.ZodISODateTime;
+    }, z.core.$strict>>>;
+    events: z.ZodArray<z.ZodObject<{
+      version: z.ZodInt;
+      id: z.ZodString;
+      time: z.ZodISODateTime;
+      type: z.ZodString;
+      name: z.ZodString;
+      by: z.ZodString;
+      roles: z.ZodOptional<z.ZodArray<z.ZodString>>;
+      data: z.ZodUnknown;
+      traceId: z.ZodOptional<z.ZodString>;
+    }, z.core.$strict>>;
+  }, z.core.$strict>;
+  export const interventionResultSchema: z.ZodObject<{
+    sagas: z.ZodArray<z.ZodObject<{
+      id: z.ZodString;
+      state: z.ZodEnum<{
+        cancelled: "cancelled";
+        confirmed: "confirmed";
+        running: "running";
+        completing: "completing";
+        compensating: "compensating";
+        "compensation-failed": "compensation-failed";
+      }>;
+      steps: z.ZodArray<z.ZodString>;
+      waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
+        step: z.ZodString;
+        for: z.ZodEnum<{
+          unknown: "unknown";
+          answer: "answer";
+          event: "event";
+          operator: "operator";
+          child: "child";
+          parent: "parent";
+          time: "time";
+        }>;
+        message: z.ZodOptional<z.ZodString>;
+        attempt: z.ZodOptional<z.ZodInt>;
+        command: z.ZodOptional<z.ZodObject<{
+          service: z.ZodString;
+          id: z.ZodString;
+        }, z.core.$strict>>;
+        item: z.ZodOptional<z.ZodString>;
+        saga: z.ZodOptional<z.ZodString>;
+        until: z.ZodOptional<z.ZodISODateTime>;
+      }, z.core.$strict>>>;
+      stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
+      since: z.ZodOptional<z.ZodISODateTime>;
+      startedAt: z.ZodISODateTime;
+      updatedAt: z.ZodISODateTime;
+      reason: z.ZodOptional<z.ZodString>;
+      detail: z.ZodOptional<z.ZodString>;
+      failure: z.ZodOptional<z.ZodObject<{
+        step: z.ZodString;
+        detail: z.ZodString;
+        since: z.ZodISODateTime;
+      }, z.core.$strict>>;
+      needsOperator: z.ZodOptional<z.ZodObject<{
+        step: z.ZodString;
+        since: z.ZodISODateTime;
+      }, z.core.$strict>>;
+      traceId: z.ZodOptional<z.ZodString>;
+    }, z.core.$strict>>;
+    skipped: z.ZodArray<z.ZodObject<{
+      id: z.ZodString;
+      why: z.ZodString;
+    }, z.core.$strict>>;
+    nextCursor: z.ZodOptional<z.ZodString>;
+    progress: z.ZodOptional<z.ZodObject<{
+      searched: z.ZodNumber;
+      of: z.ZodOptional<z.ZodNumber>;
+    }, z.core.$strict>>;
+  }, z.core.$strict>;
+  export type SagaFilter = z.infer<typeof filterSchema>;
+  export type PossibleAnswer = z.infer<typeof possibleAnswer>;
+  export type Wait = z.infer<typeof waitSchema>;
+  export type InterventionResult = z.infer<typeof interventionResultSchema>;
+  export type SagaSummary = z.infer<typeof summarySchema>;
+  export type SagaList = z.infer<typeof listSchema>;
+  export type SagaStory = z.infer<typeof storySchema>;
+  export type StepProgress = z.infer<typeof stepProgress>;
+}
+
+declare module 'tradewind/internal/sagas/inspection/states.ts' {
+  export const openStates: readonly ["running", "completing", "compensating", "compensation-failed"];
+  export const sagaStates: readonly ["running", "completing", "compensating", "compensation-failed", "confirmed", "cancelled"];
+}
+
+declare module 'tradewind/internal/sagas/journal.ts' {
+  import type { EventType, Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import { type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
+  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
   /** An event in the stream of a saga: one of the engine, or one of the service's contract. */
   export interface JournalEntry {
     message: EventType;
@@ -12660,36 +9470,61 @@ declare module 'tradewind/sagas/journal.ts' {
   }, state: SagaState): boolean;
 }
 
-declare module 'tradewind/sagas/routes/operator-routes.ts' {
-  import { type Route } from 'tradewind/chassis/http/route.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
+declare module 'tradewind/internal/sagas/mending/answers.ts' {
+  import { type WireMessage } from 'tradewind/messages/codec.ts';
+  import type { StepDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import type { Underway } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { PossibleAnswer } from 'tradewind/internal/sagas/inspection/schemas.ts';
+  /** The answer that an operator gives to a step. `event` may be left out if only one event means that the step is done. */
+  export interface GivenAnswer {
+    event?: string | undefined;
+    data: unknown;
+  }
+  export function possibleAnswersOf(step: StepDefinition, saga: Underway): PossibleAnswer[];
   /**
-   * Creates the routes for the role `operator`: list sagas, show one with its history, resume one whose compensation
-   * failed, resume or cancel all that match, and end a step by hand.
+   * Checks an operator's answer against the step's declaration and the event's contract.
+   * @throws Problem `saga-answer-invalid`
    */
-  export function operatorRoutes(context: PartContext, sagas: Sagas): Route[];
+  export function readAnswer(id: string, saga: Underway, step: StepDefinition, given: GivenAnswer): {
+    outcome: PossibleAnswer['means'];
+    answer: WireMessage;
+  };
 }
 
-declare module 'tradewind/sagas/routes/problems.ts' {
-  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
-  export const sagaProblems: ProblemKinds;
+declare module 'tradewind/internal/sagas/mending/to-input.ts' {
+  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
+  import { type GivenAnswer } from 'tradewind/internal/sagas/mending/answers.ts';
+  /** An operator's request to end a step by hand. Without `answer`, the step is skipped. */
+  export interface Mending {
+    /** The name of the instance, such as `void`, or `hold.2` for the third item of a list. */
+    step: string;
+    by: string;
+    reason: string;
+    answer?: GivenAnswer | undefined;
+  }
+  /**
+   * Turns an operator's request into an input for a saga in this state.
+   * @throws Problem `saga-not-at-step` · `saga-step-not-skippable` · `saga-answer-invalid`
+   */
+  export function toMendInput(definition: SagaDefinition, id: string, state: SagaState, mending: Mending): SagaInput;
 }
 
-declare module 'tradewind/sagas/runtime/changes.ts' {
-  import type { PartContext } from 'tradewind/declaration/part.ts';
+declare module 'tradewind/internal/sagas/runtime/changes.ts' {
+  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
   import type { Aggregates, VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { AppendEffects, OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
-  import type { SagaDefinition, SagaSubject } from 'tradewind/sagas/definition.ts';
-  import type { EngineEvent } from 'tradewind/sagas/domain/events.ts';
-  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
-  import { type SagaInput } from 'tradewind/sagas/domain/transition.ts';
-  import type { Journal, JournalEntry } from 'tradewind/sagas/journal.ts';
-  import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import type { Envelope, Lineage } from 'tradewind/internal/messages/envelope.ts';
+  import type { SagaDefinition, SagaSubject } from 'tradewind/internal/sagas/definition.ts';
+  import type { EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
+  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
+  import { type SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
+  import type { Journal, JournalEntry } from 'tradewind/internal/sagas/journal.ts';
+  import type { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
   import type { Move } from 'tradewind/internal/sagas/runtime/course.ts';
-  import type { SagaTimers } from 'tradewind/sagas/runtime/saga-timers.ts';
-  import type { TimerData } from 'tradewind/sagas/runtime/timer.ts';
+  import type { SagaTimers } from 'tradewind/internal/sagas/runtime/saga-timers.ts';
+  import type { TimerData } from 'tradewind/internal/sagas/runtime/timer.ts';
   /** The message or request that led to an input, and its trace. */
   export type Cause = Omit<Lineage, 'correlationid'>;
   export function causeOf({ id, traceparent }: Envelope): Cause;
@@ -12735,16 +9570,16 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   export {};
 }
 
-declare module 'tradewind/sagas/runtime/commands.ts' {
-  import { type EventWriter } from 'tradewind/declaration/commands/own-events.ts';
+declare module 'tradewind/internal/sagas/runtime/commands.ts' {
+  import { type EventWriter } from 'tradewind/internal/declaration/commands/own-events.ts';
   import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { OutgoingTask } from 'tradewind/event-store/port.ts';
   import { type WireMessage } from 'tradewind/messages/codec.ts';
-  import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
+  import type { SagaDefinition, StepDefinition } from 'tradewind/internal/sagas/definition.ts';
   import type { AbandonedStep } from 'tradewind/internal/sagas/domain/abandoned-steps.ts';
-  import { type EngineEvent } from 'tradewind/sagas/domain/events.ts';
-  import { type PendingStep, type SagaState, type Underway } from 'tradewind/sagas/domain/state.ts';
-  import type { SagaRules } from 'tradewind/sagas/domain/transition.ts';
+  import { type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
+  import { type PendingStep, type SagaState, type Underway } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { SagaRules } from 'tradewind/internal/sagas/domain/transition.ts';
   /** The fields that are encoded in a command's id. */
   export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
     /** The saga's qualified name, `SERVICE.SAGA`. */
@@ -12799,11 +9634,123 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
   }
 }
 
-declare module 'tradewind/sagas/runtime/inputs.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
+declare module 'tradewind/internal/sagas/runtime/committer.ts' {
+  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
+  import { Draft, type Step } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
+  import type { Aggregates } from 'tradewind/event-store/aggregates.ts';
+  import type { AppendEffects, StoredResponse } from 'tradewind/event-store/port.ts';
+  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
+  import type { JournalEntry } from 'tradewind/internal/sagas/journal.ts';
+  import { type Cause, type SagaChanges } from 'tradewind/internal/sagas/runtime/changes.ts';
+  import type { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
+  import type { TimerData } from 'tradewind/internal/sagas/runtime/timer.ts';
+  export interface InputOptions {
+    cause: Cause;
+    /** Called with the saga as the store holds it now. It throws to refuse the input. */
+    check?(saga: SagaState): void;
+    /** Makes the response to store with the transition, from the version that the saga's stream gets. */
+    respond?(written: {
+      stream: string;
+      version: number;
+    }): StoredResponse | undefined;
+  }
+  /** One input for a saga, with what is known of the request, message or timer that brought it. */
+  export interface Handling extends InputOptions {
+    toInput(saga: SagaState): SagaInput | Promise<SagaInput>;
+    /** The inbox row of a message from the log. It is written only if the saga's state cannot detect a duplicate. */
+    inbox?: AppendEffects['inbox'];
+    /** The causation id of a message from the log, which may be the id of one of the saga's commands. */
+    answerTo?: string;
+    timer?: TimerData;
+    /** Set if the saga almost certainly does not exist yet. */
+    begins?: boolean;
+  }
+  interface Parts {
+    context: Pick<PartContext, 'runtime' | 'store' | 'sharedCommits'>;
+    states: Aggregates<SagaState, JournalEntry>;
+    commands: SagaCommands;
+    changes: SagaChanges;
+    streamOf(id: string): string;
+  }
+  /**
+   * Takes a saga through one input: load, decide, commit. The events, commands and timer of the transition are one commit,
+   * with its inbox row or response.
+   */
+  export class Committer {
+    #private;
+    constructor(parts: Parts);
+    handle(id: string, handling: Handling): Promise<void>;
+    /** Like `handle`, but the messages that wait for one saga share a commit. If that fails, each is handled alone. */
+    handleMessage(id: string, handling: Handling): Promise<void>;
+    /**
+     * Decides a start or an answer as a further step of a shared commit.
+     * @returns undefined if it changes nothing in the state that is known here, or needs an inbox row
+     */
+    prepare(id: string, draft: Draft, handling: Handling): Promise<Step | undefined>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/sagas/runtime/course.ts' {
+  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
+  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
+  /** A committed transition of a saga. */
+  export interface Move {
+    id: string;
+    before: SagaState;
+    after: SagaState;
+    /** The step whose answer caused the transition, if this process knows when its command was sent. */
+    answered: {
+      step: string;
+      tookMs: number;
+    } | undefined;
+    traceparent: string | undefined;
+  }
+  /**
+   * Reports the course of sagas in metrics and traces: their starts, the time of each step, and their outcomes.
+   * @returns a function that makes the reporter of one kind of saga.
+   */
+  export function reportCourse({ metrics, tracer, }: Pick<ServiceRuntime, 'metrics' | 'tracer'>): (definition: SagaDefinition) => (move: Move) => void;
+}
+
+declare module 'tradewind/internal/sagas/runtime/family.ts' {
+  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import type { Plan } from 'tradewind/internal/sagas/domain/events.ts';
+  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
+  import type { Cause } from 'tradewind/internal/sagas/runtime/changes.ts';
+  import type { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
+  /** The sagas of one kind, as their parents and children see them. */
+  export interface Kin {
+    definition: SagaDefinition;
+    chooseChildPlan(): Plan;
+    load(id: string): Promise<SagaState>;
+    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
+  }
+  /**
+   * Keeps parents and their children in step. A visit reads their states and does what follows from them, so it can be
+   * repeated, and run by several processes at once.
+   */
+  export class Family {
+    #private;
+    constructor(own: Kin, commands: SagaCommands, kinOf: (saga: string) => Kin);
+    /** @param about the ids of the children to look at. Default: the parent, and all children that the saga waits for. */
+    visit(id: string, cause: Cause, about?: string[]): Promise<void>;
+    /** Visits the sagas of a nudge. One that fails holds up none of the others, and its error keeps the nudge due. */
+    visitAll({ ids, about }: {
+      ids: string[];
+      about?: string[];
+    }, cause: Cause): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/sagas/runtime/inputs.ts' {
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { SagaDefinition, StepDefinition } from 'tradewind/internal/sagas/definition.ts';
   import type { StepInput } from 'tradewind/internal/sagas/domain/choose-step.ts';
-  import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
+  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
   /**
    * An event translated into an input for one saga. If several of its steps wait for such an event, `rivals` has the
    * input for each, and the saga's state chooses one. A start has its parsed input, and no plan yet: that is chosen when
@@ -12848,17 +9795,17 @@ declare module 'tradewind/sagas/runtime/inputs.ts' {
   };
 }
 
-declare module 'tradewind/sagas/runtime/saga-timers.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
+declare module 'tradewind/internal/sagas/runtime/saga-timers.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
   import type { AppendEffects, Timer } from 'tradewind/event-store/port.ts';
   import type { Deadline } from 'tradewind/internal/sagas/deadlines/deadlines.ts';
   import { type OwnOutage } from 'tradewind/internal/sagas/deadlines/limits.ts';
-  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
-  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
-  import type { SagaInput, Transition } from 'tradewind/sagas/domain/transition.ts';
-  import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { SagaInput, Transition } from 'tradewind/internal/sagas/domain/transition.ts';
+  import type { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
   import type { Move } from 'tradewind/internal/sagas/runtime/course.ts';
-  import { type TimerData } from 'tradewind/sagas/runtime/timer.ts';
+  import { type TimerData } from 'tradewind/internal/sagas/runtime/timer.ts';
   export interface TimerSettings {
     stepTimeoutMs: number;
     reminderMs: number;
@@ -12887,27 +9834,27 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
   export {};
 }
 
-declare module 'tradewind/sagas/runtime/sagas.ts' {
-  import type { TakenAttribute } from 'tradewind/declaration/commands/engine-events.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
+declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
+  import type { TakenAttribute } from 'tradewind/internal/declaration/commands/engine-events.ts';
+  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
   import { LeftOutEvents } from 'tradewind/internal/declaration/runtime/left-out.ts';
   import type { Sender } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { Timer } from 'tradewind/event-store/port.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import { type OwnOutage } from 'tradewind/internal/sagas/deadlines/limits.ts';
-  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
-  import type { Plan } from 'tradewind/sagas/domain/events.ts';
-  import type { SagaState } from 'tradewind/sagas/domain/state.ts';
-  import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
+  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import type { Plan } from 'tradewind/internal/sagas/domain/events.ts';
+  import type { SagaState } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
   import { type Mending } from 'tradewind/internal/sagas/mending/to-input.ts';
-  import { SagaChanges, type Cause, type ChangeParts } from 'tradewind/sagas/runtime/changes.ts';
-  import { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import { SagaChanges, type Cause, type ChangeParts } from 'tradewind/internal/sagas/runtime/changes.ts';
+  import { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
   import { type InputOptions } from 'tradewind/internal/sagas/runtime/committer.ts';
   import { type Kin } from 'tradewind/internal/sagas/runtime/family.ts';
-  import { SagaInputs } from 'tradewind/sagas/runtime/inputs.ts';
-  import { type TimerSettings } from 'tradewind/sagas/runtime/saga-timers.ts';
-  import { type FailedSaga } from 'tradewind/sagas/runtime/timer.ts';
+  import { SagaInputs } from 'tradewind/internal/sagas/runtime/inputs.ts';
+  import { type TimerSettings } from 'tradewind/internal/sagas/runtime/saga-timers.ts';
+  import { type FailedSaga } from 'tradewind/internal/sagas/runtime/timer.ts';
   interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
     context: Pick<PartContext, 'contract' | 'defaults' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'>;
     /**
@@ -12929,8 +9876,8 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
-      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "lot" | "defaults" | "personal" | "wakeup" | "sharedCommits" | "outboxOf">;
-      subject: import("tradewind/sagas/definition.ts").SagaSubject | undefined;
+      context: Pick<PartContext, "log" | "runtime" | "store" | "defaults" | "contract" | "lot" | "personal" | "wakeup" | "sharedCommits" | "outboxOf">;
+      subject: import("tradewind/internal/sagas/definition.ts").SagaSubject | undefined;
       settings: TimerSettings;
       commands: SagaCommands;
       inputs: SagaInputs;
@@ -12990,10 +9937,10 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   }
 }
 
-declare module 'tradewind/sagas/runtime/timer.ts' {
+declare module 'tradewind/internal/sagas/runtime/timer.ts' {
   import type { EventStore, Timer } from 'tradewind/event-store/port.ts';
-  import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
-  import type { PendingStep, Underway } from 'tradewind/sagas/domain/state.ts';
+  import type { SagaDefinition, StepDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import type { PendingStep, Underway } from 'tradewind/internal/sagas/domain/state.ts';
   /** A step that a timer waits for. */
   export interface AwaitedStep {
     /** The step's name, without a round or an item. */
@@ -13085,22 +10032,22 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
   }[]>;
 }
 
-declare module 'tradewind/sagas/saga.ts' {
-  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
-  import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
-  import type { SagaOutline } from 'tradewind/declaration/outline-types.ts';
-  import type { CreatedPart, Needs, Part, PartContext } from 'tradewind/declaration/part.ts';
-  import type { Readable, RouteSpec, Writable } from 'tradewind/declaration/routes/route.ts';
+declare module 'tradewind/internal/sagas/saga.ts' {
+  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
+  import type { TextField } from 'tradewind/internal/declaration/commands/stream-id.ts';
+  import type { SagaOutline } from 'tradewind/internal/declaration/outline-types.ts';
+  import type { CreatedPart, Needs, Part, PartContext } from 'tradewind/internal/declaration/part.ts';
+  import type { Readable, RouteSpec, Writable } from 'tradewind/internal/declaration/routes/route.ts';
   import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import { type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/messages/contract.ts';
-  import type { Duration } from 'tradewind/messages/duration.ts';
-  import type { Versioned } from 'tradewind/messages/versions.ts';
+  import { type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { Versioned } from 'tradewind/internal/messages/versions.ts';
   import type { z } from 'zod';
-  import type { SagaFormat, SagaSubject } from 'tradewind/sagas/definition.ts';
-  import type { Cancellation } from 'tradewind/sagas/domain/state.ts';
-  import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
+  import type { SagaFormat, SagaSubject } from 'tradewind/internal/sagas/definition.ts';
+  import type { Cancellation } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { Sagas } from 'tradewind/internal/sagas/runtime/sagas.ts';
   import type { AnswerName, AnswerOf, AtLeastOne, ChildData, ChildOptions, ChildSaga, CommandOptions, Condition, DataOption, Decide, Given, ListOptions, OneOrMore, PlacementOptions, PointInTime, RepeatOptions, SagaNames, StepOptions, Steps, WaitForOptions, WhenOption, With, WithChild } from 'tradewind/internal/sagas/step-options.ts';
-  import { type Draft } from 'tradewind/sagas/steps.ts';
+  import { type Draft } from 'tradewind/internal/sagas/steps.ts';
   export interface SagaOptions<C extends Contract, Schema extends import('tradewind/internal/schema.ts').Schema, Started, Confirmed, Cancelled> extends Renamable {
     /** The schema of the saga's input. Sagas in flight keep their input, so a change needs `versions`. */
     input: Schema | Versioned<Schema>;
@@ -13220,11 +10167,473 @@ declare module 'tradewind/sagas/saga.ts' {
   }): part is Saga;
 }
 
-declare module 'tradewind/sagas/steps.ts' {
-  import { type CommandType, type EventType } from 'tradewind/messages/contract.ts';
-  import { type Duration } from 'tradewind/messages/duration.ts';
-  import type { ChildStep, CommandStep, EventStep, SagaDefinition, StepDefinition, TimeStep } from 'tradewind/sagas/definition.ts';
-  import type { Plan, StepFlow } from 'tradewind/sagas/domain/events.ts';
+declare module 'tradewind/internal/sagas/schedules/definition.ts' {
+  import type { CommandType, EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Saga } from 'tradewind/internal/sagas/saga.ts';
+  import type { Rule } from 'tradewind/internal/sagas/schedules/events.ts';
+  import type { Missed } from 'tradewind/internal/sagas/schedules/ticks.ts';
+  /** One tick of a schedule, as the user's code gets it. */
+  export interface Tick {
+    /** The same for every attempt at this tick, and for no other tick. It fits the schema `id`. */
+    runId: string;
+    /** When the tick was due, in RFC 3339 format. */
+    at: string;
+  }
+  /** A schedule as the engine runs it, without the types of its messages. `schedule.ts` builds it. */
+  export interface ScheduleDefinition {
+    name: string;
+    rule: Rule;
+    missed: Missed;
+    retired: boolean;
+    /** What each tick does. */
+    target: {
+      start: Saga;
+    } | {
+      send: CommandType;
+    };
+    /** Makes the input of the saga, or the data of the command. */
+    data(tick: Tick, event: unknown): unknown;
+    /** Absent for a schedule of the whole system. */
+    each?: {
+      key: string;
+      startOn: EventType;
+      endOn: readonly EventType[];
+      atStart: boolean;
+    };
+  }
+}
+
+declare module 'tradewind/internal/sagas/schedules/events.ts' {
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import { type EventIn } from 'tradewind/internal/messages/contract.ts';
+  import { z } from 'zod';
+  export const PERIODS: readonly ["day", "week", "month", "year"];
+  const rule: z.ZodUnion<readonly [z.ZodObject<{
+    cron: z.ZodString;
+    zone: z.ZodString;
+  }, z.core.$strip>, z.ZodObject<{
+    every: z.ZodEnum<{
+      day: "day";
+      week: "week";
+      month: "month";
+      year: "year";
+    }>;
+    zone: z.ZodString;
+  }, z.core.$strip>]>;
+  /** When a schedule ticks. It is stored, so that processes of two releases agree on the ticks. */
+  export type Rule = z.output<typeof rule>;
+  const trigger: z.ZodObject<{
+    stream: z.ZodString;
+    version: z.ZodInt;
+    key: z.ZodString;
+    at: z.ZodInt;
+  }, z.core.$strip>;
+  export type Trigger = z.output<typeof trigger>;
+  /** The events of a schedule. Each id of a schedule has its own stream. */
+  export const scheduleEvents: import("tradewind/internal/messages/contract.ts").ContractOf<"engine", {}, {
+    ScheduleBegan: {
+      summary: string;
+      schema: z.ZodObject<{
+        rule: z.ZodUnion<readonly [z.ZodObject<{
+          cron: z.ZodString;
+          zone: z.ZodString;
+        }, z.core.$strip>, z.ZodObject<{
+          every: z.ZodEnum<{
+            day: "day";
+            week: "week";
+            month: "month";
+            year: "year";
+          }>;
+          zone: z.ZodString;
+        }, z.core.$strip>]>;
+        began: z.ZodInt;
+        next: z.ZodNullable<z.ZodInt>;
+        event: z.ZodOptional<z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>>;
+        trigger: z.ZodOptional<z.ZodObject<{
+          stream: z.ZodString;
+          version: z.ZodInt;
+          key: z.ZodString;
+          at: z.ZodInt;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+    };
+    ScheduleChanged: {
+      summary: string;
+      schema: z.ZodObject<{
+        rule: z.ZodUnion<readonly [z.ZodObject<{
+          cron: z.ZodString;
+          zone: z.ZodString;
+        }, z.core.$strip>, z.ZodObject<{
+          every: z.ZodEnum<{
+            day: "day";
+            week: "week";
+            month: "month";
+            year: "year";
+          }>;
+          zone: z.ZodString;
+        }, z.core.$strip>]>;
+        next: z.ZodNullable<z.ZodInt>;
+      }, z.core.$strip>;
+    };
+    ScheduleTicked: {
+      summary: string;
+      schema: z.ZodObject<{
+        at: z.ZodInt;
+        ran: z.ZodBoolean;
+        next: z.ZodNullable<z.ZodInt>;
+      }, z.core.$strip>;
+    };
+    ScheduleEnded: {
+      summary: string;
+      schema: z.ZodObject<{
+        trigger: z.ZodOptional<z.ZodObject<{
+          stream: z.ZodString;
+          version: z.ZodInt;
+          key: z.ZodString;
+          at: z.ZodInt;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+    };
+  }, {}>;
+  export type ScheduleEvent = EventIn<typeof scheduleEvents>;
+  export interface Running {
+    rule: Rule;
+    began: number;
+    /** The first tick that has not been handled. */
+    next: number | null;
+    /** The event that started the schedule. */
+    event?: WireMessage | undefined;
+  }
+  export interface ScheduleState {
+    running?: Running | undefined;
+    /** The last event that started or ended the schedule. */
+    last?: Trigger;
+    /** The highest version of such an event, for each stream that had one. */
+    seen: Record<string, number>;
+  }
+  export const scheduleFold: {
+    initial: ScheduleState;
+    evolve(state: ScheduleState, { type, data }: ScheduleEvent): ScheduleState;
+  };
+  /**
+   * Whether an event that starts or ends a schedule is neither a duplicate nor overtaken by a later one. The log orders
+   * the events of one key, and only their times can order others.
+   */
+  export function isNews({ seen, last }: ScheduleState, { stream, version, key, at }: Trigger): boolean;
+  export {};
+}
+
+declare module 'tradewind/internal/sagas/schedules/schedule.ts' {
+  import type { TextField } from 'tradewind/internal/declaration/commands/stream-id.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
+  import { type CommandType, type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
+  import { type Saga } from 'tradewind/internal/sagas/saga.ts';
+  import type { Tick } from 'tradewind/internal/sagas/schedules/definition.ts';
+  import type { PERIODS } from 'tradewind/internal/sagas/schedules/events.ts';
+  import { type Missed } from 'tradewind/internal/sagas/schedules/ticks.ts';
+  interface ScheduleOptions<Start extends EventType, End extends EventType> {
+    /** When the schedule ticks: minute, hour, day, month and weekday, with seconds before them if there are six fields. */
+    cron?: string;
+    /** In the place of `cron`: repeats the moment at which the schedule began. A shorter month has its last day. */
+    every?: (typeof PERIODS)[number];
+    /** The IANA time zone of `cron` or `every`. Default: UTC. */
+    zone?: string;
+    /** Which of the ticks that an outage has missed are run afterwards. */
+    missed: Missed;
+    /** Makes it a schedule for each id. Such an event starts the schedule of its id, or starts it anew. */
+    startOn?: Start;
+    /** The events that end the schedule of their id. */
+    endOn?: End | readonly End[];
+    /** The field of those events that holds the id. */
+    key?: NoInfer<TextField<DataOf<Start | End>>>;
+    /** Whether the moment of `startOn` is a tick too. */
+    atStart?: boolean;
+    /** Ends the schedule for all ids, so that a later release can delete it. */
+    retired?: boolean;
+  }
+  type EventData<Start extends EventType> = [Start] extends [never] ? unknown : DataOf<Start>;
+  type RequiredKeys<Data> = {
+    [Field in keyof Data]-?: undefined extends Data[Field] ? never : Field;
+  }[keyof Data];
+  /** The option `data`. It is required unless the tick and the starting event have all that `Data` needs. */
+  type DataOption<Data, Event, Fits> = true extends Fits ? {
+    data?(tick: Tick, event: Event): Data;
+  } : {
+    data(tick: Tick, event: Event): Data;
+  };
+  type FitsCommand<Data, Event> = Tick & Event extends Data ? true : false;
+  /** One field of a saga's input may be missing, since its id is filled in. */
+  type FitsSaga<Input, Event> = {
+    [Id in TextField<Input>]: Tick & Event extends Pick<Input, Exclude<RequiredKeys<Input>, Id>> ? true : false;
+  }[TextField<Input>];
+  type Target<Input, Answers, Emits extends string, Command extends CommandType, Event> = {
+    /** The saga of this service that each tick starts. Its id is the tick's `runId`. */
+    start?: Saga<Input, Answers, Emits>;
+    /** In the place of `start`: the command that each tick sends. */
+    send?: Command;
+  } & NoInfer<[
+    Command
+  ] extends [never] ? DataOption<Input, Event, FitsSaga<Input, Event>> : DataOption<DataOf<Command>, Event, FitsCommand<DataOf<Command>, Event>>>;
+  /**
+   * Declares a schedule, which starts a saga or sends a command once for each tick.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function schedule<Input, Answers, Emits extends string = never, Command extends CommandType = never, Start extends EventType = never, End extends EventType = never>(name: string, options: ScheduleOptions<Start, End> & Target<Input, Answers, Emits, Command, EventData<Start>>): Part<undefined, NoInfer<Emits>>;
+  export {};
+}
+
+declare module 'tradewind/internal/sagas/schedules/ticks.ts' {
+  import { type Rule } from 'tradewind/internal/sagas/schedules/events.ts';
+  /** What becomes of the ticks that have passed while no process ran them. */
+  export type Missed = 'all' | 'latest' | 'skip';
+  /** Returns the first tick after a time, or null if there is none. Times are epoch milliseconds. */
+  export type TickAfter = (time: number) => number | null;
+  /**
+   * Croner finds the wall times, and knows nothing of the zone, since its treatment of a change of the clocks depends on
+   * how a pattern is spelled.
+   * @param began the time whose day and time of day a rule with `every` repeats.
+   */
+  export function ticksOf(rule: Rule, began: number): TickAfter;
+  /** Writes the next three ticks of a cron as the clocks of its zone show them. */
+  export function describeNextTicks(rule: Extract<Rule, {
+    cron: string;
+  }>, now: number): string[];
+  /** Writes a rule's pattern, or its period such as `every month`. */
+  export function describeRule(rule: Rule): string;
+  /**
+   * Chooses which of the ticks from `first` up to `until` comes next, and whether it runs.
+   * @param first a tick that is not after `until`.
+   */
+  export function chooseTick(tickAfter: TickAfter, missed: Missed, { first, until, now }: {
+    first: number;
+    until: number;
+    now: number;
+  }): {
+    at: number;
+    runs: boolean;
+    next: number | null;
+  };
+  /**
+   * Validates the options that say when a schedule ticks.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function toRule(subject: string, options: {
+    cron?: string;
+    every?: string;
+    zone?: string;
+  }): Rule;
+  /** Lists what is probably a mistake in a valid rule, a sentence for each. */
+  export function doubtsOf(subject: string, rule: Rule): string[];
+}
+
+declare module 'tradewind/internal/sagas/step-flow.ts' {
+  import type { EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { StepDefinition, StepFunction } from 'tradewind/internal/sagas/definition.ts';
+  /** The options that make a step more than a point on a straight line, with their types removed. */
+  export interface FlowOptions {
+    when?: unknown;
+    tolerated?: unknown;
+    each?: unknown;
+    by?: string;
+    atOnce?: number;
+    key?: string;
+  }
+  /**
+   * Refuses unknown options. Node.js runs a file whatever its types say, and a misspelt option would silently change the
+   * saga.
+   */
+  export function checkOptions(what: string, options: object, known: string): void;
+  /** The data of a step without `data`: the saga's input, with the fields of the item. */
+  export function defaultData(input: unknown, _: unknown, { item }?: {
+    item?: unknown;
+  }): unknown;
+  export function functionOf(what: string, option: string, value: unknown): StepFunction<unknown>;
+  /** Checks a condition. It is a function, or an event that must be among the answers. */
+  export function conditionOf(what: string, option: string, condition: unknown): StepFunction<unknown> | EventType;
+  export function isEvent(value: unknown): value is EventType;
+  /** Checks the options of a step's flow, and returns the fields of its definition. */
+  export function flowingOf(what: string, options: FlowOptions, due?: StepDefinition['due']): {
+    due?: {
+      returns: "duration" | "date";
+      compute: StepFunction<unknown>;
+    } | undefined;
+    list?: {
+      each: StepFunction<unknown>;
+      by?: string;
+      atOnce: number;
+    } | undefined;
+    when?: StepFunction<unknown> | undefined;
+    traits: ("check" | "when" | "date" | "repeat" | "tolerated" | "each" | "child" | "branch")[];
+  };
+  export function countOf(what: string, option: string, count: number, most: number): number;
+}
+
+declare module 'tradewind/internal/sagas/step-options.ts' {
+  import type { TextField } from 'tradewind/internal/declaration/commands/stream-id.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
+  import type { CommandType, DataOf, EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
+  export interface PlacementOptions {
+    /**
+     * The step's name, which is unique in the saga and stored with it. Default: the name of the command or event, such as
+     * `reserve-stock`.
+     */
+    name?: string;
+    /** Runs the step in parallel with the previous one. */
+    alongside?: boolean;
+    /** Retires the step: new sagas leave it out, while those in flight still do it, and undo it. */
+    retired?: boolean;
+  }
+  export type OneOrMore<T> = T | readonly T[];
+  export type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
+  /** Refuses an empty list of events, from which no type is inferred. */
+  export type AtLeastOne<Event> = [Event] extends [never] ? 'at least one event' : unknown;
+  export interface CommandOptions<Done extends EventType, Rejected extends EventType> {
+    done: OneOrMore<Done> & AtLeastOne<NoInfer<Done>>;
+    rejected?: OneOrMore<Rejected>;
+    /**
+     * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow
+     * a provider's callback.
+     */
+    key?: TextField<DataOf<Done | Rejected>>;
+    /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
+    detail?(event: DataOf<Rejected>): string;
+    /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
+    timeout?: Duration;
+  }
+  export interface StepOptions extends PlacementOptions {
+    /**
+     * The number of unanswered attempts after which the saga is cancelled. Default: 3, but with the defaults 0.8 a step
+     * without `timeout` has no limit. Write `Infinity` for a step that cannot be undone.
+     */
+    attempts?: number;
+    /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
+    reason?: string;
+  }
+  /** A function that is called once, when the saga reaches its step. `now` is that time, in epoch milliseconds. */
+  export type Decide<Input, Answers, Result> = (input: Input, answers: Answers, occasion: {
+    round: number;
+    now: number;
+  }) => Result;
+  /** A date, as an object, as ISO 8601 text, or in epoch milliseconds. */
+  export type PointInTime = Date | string | number;
+  export type AnswerName<Answers> = keyof Answers & string;
+  /** A function, or an event that must be among the answers. */
+  export type Condition<Input, Answers, Name = AnswerName<Answers>> = Decide<Input, Answers, boolean> | {
+    kind: 'event';
+    type: Name;
+  };
+  export interface WhenOption<Input, Answers, Known> {
+    /** The step runs only if this holds. With an event, the step's functions can count on that answer. */
+    when?: Condition<Input, Answers, Known>;
+  }
+  /** The answers, of which those named `Known` are certain. */
+  export type Given<Answers, Known extends keyof Answers> = [Known] extends [never] ? Answers : Answers & Required<Pick<Answers, Known>>;
+  export interface ListOptions<Input, Answers, Item> {
+    /** Returns the items for which the step runs. It is called again for each item, and must return the same ones. */
+    each?(input: Input, answers: Answers, occasion: {
+      round: number;
+    }): readonly Item[];
+    /** The field that tells the items apart, and keys their answers. Default: a text or number itself, else the position. */
+    by?: NoInfer<Item> extends infer Each ? keyof Each & string : never;
+    /** The most items that run at the same time. Default 1. */
+    atOnce?: number;
+  }
+  type WithItem<Input, Item> = [Item] extends [never] ? Input : [Item] extends [object] ? Omit<Input, keyof Item> & Item : Input;
+  /** The option `data`. It is required unless the saga's input, with the fields of the item, already fits. */
+  export type DataOption<Input, Answers, Item, Data> = {
+    data?(input: Input, answers: Answers, occasion: {
+      round: number;
+      item: Item;
+    }): Data;
+  } & ([WithItem<Input, Item>] extends [Data] ? unknown : DataNeeded<Item>);
+  /** TypeScript checks a call once before it infers the item from `each`, so that check must pass without `data`. */
+  type DataNeeded<Item> = [Item] extends [never] ? {
+    each: unknown;
+  } | {
+    data: unknown;
+  } : {
+    data: unknown;
+  };
+  /**
+   * Adds a step's answers to the known ones. They are optional, since a step that is skipped, retired or had nothing to
+   * do leaves none. Those of a list are keyed by item.
+   */
+  export type With<Answers, Event extends EventType, Item = never> = Answers & ([Item] extends [never] ? {
+    [Each in Event as Each['type']]?: DataOf<Each>;
+  } : {
+    [Each in Event as Each['type']]: Record<string, DataOf<Each>>;
+  });
+  export interface WaitForOptions<Input, Answers, Event extends EventType> {
+    key: TextField<DataOf<Event>>;
+    /** How long to wait before the saga is cancelled. */
+    timeout?: Duration;
+    /** Computes the deadline, in place of `timeout`. */
+    until?: Decide<Input, Answers, PointInTime>;
+    /** Lets the saga go on at the deadline, without an answer. */
+    tolerated?: boolean;
+  }
+  export interface RepeatOptions<Input, Answers> {
+    /** Is asked after each round. A step that has run in several rounds gives its last answer. */
+    until: Condition<Input, Answers, unknown extends Answers ? string : AnswerName<Answers>>;
+    /** The most rounds. If `until` does not hold after the last one, the saga is cancelled for `NAME-exhausted`. */
+    atMost: number;
+    /** Lets the saga go on after the last round instead. */
+    tolerated?: boolean;
+    retired?: boolean;
+  }
+  /** The name of a saga, and the field of its input that has its id. */
+  export interface SagaNames {
+    name: string;
+    id: string;
+  }
+  /** The saga that the function of a branch or a round returns. */
+  export interface Steps<Answers, Emits> {
+    definition: SagaDefinition;
+    emits?: Emits;
+    types?: {
+      answers: Answers;
+    };
+  }
+  export type ChildSaga<Input, Emits, Names> = Part & {
+    emits?: Emits;
+    definition: SagaDefinition;
+    types?: {
+      input: Input;
+      names: Names;
+    };
+  };
+  export interface ChildOptions<Name> extends Omit<PlacementOptions, 'name'> {
+    /** The step's name, and that of its answer. Default: the child's name. */
+    name?: Name;
+    /** The reason of the cancellation if the child is cancelled. Default: `STEP-rejected`. */
+    reason?: string;
+    /** Lets the saga go on if the child is cancelled. */
+    tolerated?: boolean;
+  }
+  export type ChildData<Input, Id extends string> = Omit<Input, Id> & Partial<Input>;
+  /** The answer of a child saga. `cancelledFor` is its reason, if it was cancelled and that is tolerated. */
+  export interface ChildAnswer {
+    id: string;
+    cancelledFor?: string;
+  }
+  export type WithChild<Answers, Name extends string, Item> = Answers & ([Item] extends [never] ? {
+    [Each in Name]?: ChildAnswer;
+  } : {
+    [Each in Name]: Record<string, ChildAnswer>;
+  });
+  export {};
+}
+
+declare module 'tradewind/internal/sagas/steps.ts' {
+  import { type CommandType, type EventType } from 'tradewind/internal/messages/contract.ts';
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { ChildStep, CommandStep, EventStep, SagaDefinition, StepDefinition, TimeStep } from 'tradewind/internal/sagas/definition.ts';
+  import type { Plan, StepFlow } from 'tradewind/internal/sagas/domain/events.ts';
   import { type FlowOptions } from 'tradewind/internal/sagas/step-flow.ts';
   /** A saga while its steps are declared. */
   export interface Draft extends SagaDefinition {
@@ -13279,15 +10688,15 @@ declare module 'tradewind/sagas/steps.ts' {
   export {};
 }
 
-declare module 'tradewind/services/notifications/own-sender.ts' {
-  import type { PortDefinition } from 'tradewind/declaration/part.ts';
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
-  import type { Sender } from 'tradewind/services/notifications/sender.ts';
+declare module 'tradewind/internal/services/notifications/own-sender.ts' {
+  import type { PortDefinition } from 'tradewind/internal/declaration/part.ts';
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { Sender } from 'tradewind/internal/services/notifications/sender.ts';
   /** Builds the notifications service with a sender of your own. In the simulation and in tests, nothing is sent. */
   export function notificationsThrough({ uses, open, }: Pick<PortDefinition<Sender>, 'uses' | 'open'>): DeclaredService;
 }
 
-declare module 'tradewind/services/notifications/sender.ts' {
+declare module 'tradewind/internal/services/notifications/sender.ts' {
   /** The port that delivers notifications to customers, as by mail. */
   export interface Sender {
     /**
@@ -13304,7 +10713,7 @@ declare module 'tradewind/services/notifications/sender.ts' {
   }
 }
 
-declare module 'tradewind/services/payments/provider/port.ts' {
+declare module 'tradewind/internal/services/payments/provider/port.ts' {
   import { z, type Money } from 'tradewind';
   /** The port to the payment provider, which moves the money and keeps its own durable records by idempotency key. */
   export interface PaymentProvider {
@@ -13416,11 +10825,11 @@ declare module 'tradewind/services/payments/provider/port.ts' {
   export const providerErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"provider-unavailable" | "provider-timeout" | "refund-refused">;
 }
 
-declare module 'tradewind/services/payments/service.ts' {
-  import type { PortDefinition } from 'tradewind/declaration/part.ts';
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+declare module 'tradewind/internal/services/payments/service.ts' {
+  import type { PortDefinition } from 'tradewind/internal/declaration/part.ts';
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
   import { type Port } from 'tradewind';
-  import type { PaymentProvider, ProviderAdapter } from 'tradewind/services/payments/provider/port.ts';
+  import type { PaymentProvider, ProviderAdapter } from 'tradewind/internal/services/payments/provider/port.ts';
   /**
    * The port to the simulated provider. No money moves in either adapter: it keeps its records in its own database, or in
    * memory.
@@ -13433,28 +10842,7 @@ declare module 'tradewind/services/payments/service.ts' {
   export function paymentsThrough({ uses, open, }: Pick<PortDefinition<ProviderAdapter>, 'uses' | 'open'>): DeclaredService;
 }
 
-declare module 'tradewind/shop' {
-  import type { SystemDefinition } from 'tradewind/declaration/system.ts';
-  export type { Sender } from 'tradewind/services/notifications/sender.ts';
-  export { notificationsThrough } from 'tradewind/services/notifications/own-sender.ts';
-  export { providerErrors, type ProviderAdapter } from 'tradewind/services/payments/provider/port.ts';
-  export { paymentsThrough } from 'tradewind/services/payments/service.ts';
-  /**
-   * Returns the shop as the definition of a system of your own.
-   * @param own the files of the services that replace the shop's, relative to your system's file.
-   */
-  export function shopWith(own: {
-    payments?: string;
-    notifications?: string;
-  }): SystemDefinition;
-}
-
-declare module 'tradewind/shop/commands' {
-  const _default: import("tradewind/platform/cli/extension.ts").Extension;
-  export default _default;
-}
-
-declare module 'tradewind/simulation/checks/breach.ts' {
+declare module 'tradewind/internal/simulation/checks/breach.ts' {
   /** A broken invariant. */
   export interface Breach {
     /** The name of the invariant: one of the ledger's, or one of the simulation's own. */
@@ -13476,10 +10864,63 @@ declare module 'tradewind/simulation/checks/breach.ts' {
   }
 }
 
-declare module 'tradewind/simulation/client/clients.ts' {
-  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
-  import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
-  import { GatewayClient, type GatewayReply } from 'tradewind/simulation/client/gateway-client.ts';
+declare module 'tradewind/internal/simulation/checks/limits.ts' {
+  import type { ServicePorts } from 'tradewind/internal/declaration/runtime/service-ports.ts';
+  import type { Plan } from 'tradewind/internal/simulation/plan/plan.ts';
+  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
+  import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
+  /** The parts of a simulation that the watch uses. */
+  interface Watched {
+    clock: {
+      now(): number;
+    };
+    plan: Plan;
+    breaches: Breach[];
+  }
+  /** Counts the calls of the workers that have limits, in true time and over all processes, and reports one too many. */
+  export class LimitWatch {
+    #private;
+    constructor(simulation: Watched);
+    /** Returns the ports of a process with its calls watched. A restore takes the shares back, so its runs are not judged. */
+    watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/simulation/checks/timeouts.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  import type { Plan } from 'tradewind/internal/simulation/plan/plan.ts';
+  import type { FaultTargets } from 'tradewind/internal/simulation/plan/targets.ts';
+  import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
+  interface Simulation {
+    plan: Plan;
+    durable: SystemMemory;
+    clock: Clock;
+    system: {
+      targets: FaultTargets;
+    };
+    breaches: Breach[];
+    declarationOf(service: string): DeclaredService | undefined;
+  }
+  /** Checks each commit by which a saga gives up a step: somebody has declared that limit, and no answer came in time. */
+  export class TimeoutWatch {
+    #private;
+    constructor(simulation: Simulation);
+    /** Notes that the databases of these services have been away since a time, and are back now. */
+    noteAbsence(services: string[], from: number): void;
+    /** Wraps the store of a service. After a restore or between two versions, a timer may not fit its saga, so nothing is checked. */
+    around<Store extends EventStore>(store: Store, name: string): Store;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/simulation/client/clients.ts' {
+  import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
+  import type { Simulation } from 'tradewind/internal/simulation/runtime/simulation.ts';
+  import { GatewayClient, type GatewayReply } from 'tradewind/internal/simulation/client/gateway-client.ts';
   export const OPERATOR = "operator:admin";
   /** The simulated users and human operators of one run. The run has not settled while one of them has work. */
   export class Clients {
@@ -13515,8 +10956,8 @@ declare module 'tradewind/simulation/client/clients.ts' {
   }
 }
 
-declare module 'tradewind/simulation/client/gateway-client.ts' {
-  import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
+declare module 'tradewind/internal/simulation/client/gateway-client.ts' {
+  import type { Simulation } from 'tradewind/internal/simulation/runtime/simulation.ts';
   export interface GatewayRequest {
     method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
     path: string;
@@ -13564,29 +11005,13 @@ declare module 'tradewind/simulation/client/gateway-client.ts' {
   export function toRawContent(body: string | Uint8Array, headers: Record<string, string>): NonNullable<GatewayRequest['raw']>;
 }
 
-declare module 'tradewind/simulation/driver.ts' {
-  import type { Clients } from 'tradewind/simulation/client/clients.ts';
-  import type { Planner, Step } from 'tradewind/simulation/plan/plan.ts';
-  import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
-  import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
-  /**
-   * Drives a system through a simulation. `workload(…)` compiles to a driver. A system that needs more than a workload
-   * can express exports its own driver from the file that its `workload` names.
-   */
-  export interface Driver<S extends Step = Step> extends Planner<S>, DriverOptions {
-    readonly kind: 'driver';
-    /** Called once for each run, before any process starts. */
-    begin(simulation: Simulation, clients: Clients): DriverRun<S>;
-  }
-}
-
-declare module 'tradewind/simulation/faults/active-faults.ts' {
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
-  import type { OutboxLane } from 'tradewind/event-store/outbox.ts';
-  import type { FaultKind } from 'tradewind/simulation/plan/faults.ts';
-  import type { Dependency } from 'tradewind/simulation/plan/targets.ts';
-  import type { PortOperation } from 'tradewind/simulation/runtime/port-operation.ts';
-  import { PoisonRecords } from 'tradewind/simulation/faults/poison-records.ts';
+declare module 'tradewind/internal/simulation/faults/active-faults.ts' {
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
+  import type { FaultKind } from 'tradewind/internal/simulation/plan/faults.ts';
+  import type { Dependency } from 'tradewind/internal/simulation/plan/targets.ts';
+  import type { PortOperation } from 'tradewind/internal/simulation/runtime/port-operation.ts';
+  import { PoisonRecords } from 'tradewind/internal/simulation/faults/poison-records.ts';
   import { SlowServer } from 'tradewind/internal/simulation/faults/slow-server.ts';
   /** A fault that is armed to hit a later port call. */
   export interface ArmedFault {
@@ -13657,11 +11082,11 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
   export {};
 }
 
-declare module 'tradewind/simulation/faults/poison-records.ts' {
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
-  import type { ParkRequest } from 'tradewind/log/parking/port.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { PoisonRecordFault } from 'tradewind/simulation/plan/faults.ts';
+declare module 'tradewind/internal/simulation/faults/poison-records.ts' {
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { ParkRequest } from 'tradewind/internal/log/parking/port.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { PoisonRecordFault } from 'tradewind/internal/simulation/plan/faults.ts';
   type Aim = Pick<PoisonRecordFault, 'group' | 'of' | 'as'>;
   interface ActivePoison extends Aim {
     service: string;
@@ -13704,9 +11129,27 @@ declare module 'tradewind/simulation/faults/poison-records.ts' {
   export {};
 }
 
-declare module 'tradewind/simulation/plan/faults.ts' {
-  import type { OutboxLane } from 'tradewind/event-store/outbox.ts';
-  import type { Dependency } from 'tradewind/simulation/plan/targets.ts';
+declare module 'tradewind/internal/simulation/faults/slow-server.ts' {
+  import type { Fault } from 'tradewind/internal/simulation/plan/faults.ts';
+  import { type Dependency } from 'tradewind/internal/simulation/plan/targets.ts';
+  type SlowServerFault = Extract<Fault, {
+    kind: 'slow-server';
+  }>;
+  /** A server that stands still and runs in turns. It refuses no call. Times are the scheduler's, in microseconds. */
+  export class SlowServer {
+    #private;
+    begin(fault: SlowServerFault, now: number): void;
+    isSlowAt(now: number): boolean;
+    /** Returns how long a call that is made now waits for its dependency to run. */
+    waitUs(target: Dependency, now: number): number;
+    end(): void;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/simulation/plan/faults.ts' {
+  import type { OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
+  import type { Dependency } from 'tradewind/internal/simulation/plan/targets.ts';
   /** One replica of a service, such as `rooms-0`. */
   export interface ReplicaId {
     service: string;
@@ -13917,9 +11360,9 @@ declare module 'tradewind/simulation/plan/faults.ts' {
   export function lastFaultEndsAt(faults: readonly Fault[]): number;
 }
 
-declare module 'tradewind/simulation/plan/plan.ts' {
-  import type { Fault, ReplicaId } from 'tradewind/simulation/plan/faults.ts';
-  import type { FaultTargets } from 'tradewind/simulation/plan/targets.ts';
+declare module 'tradewind/internal/simulation/plan/plan.ts' {
+  import type { Fault, ReplicaId } from 'tradewind/internal/simulation/plan/faults.ts';
+  import type { FaultTargets } from 'tradewind/internal/simulation/plan/targets.ts';
   /** A user's action, at a time in ms after the set-up. It is plain data, so that a plan can be shrunk. */
   export interface Step {
     at: number;
@@ -13987,11 +11430,11 @@ declare module 'tradewind/simulation/plan/plan.ts' {
   }): Plan;
 }
 
-declare module 'tradewind/simulation/plan/targets.ts' {
+declare module 'tradewind/internal/simulation/plan/targets.ts' {
   import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
-  import type { Port } from 'tradewind/declaration/part.ts';
-  import type { System } from 'tradewind/declaration/system.ts';
-  import type { OutboxLane } from 'tradewind/event-store/outbox.ts';
+  import type { Port } from 'tradewind/internal/declaration/part.ts';
+  import type { System } from 'tradewind/internal/declaration/system.ts';
+  import type { OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
   export const GATEWAY = "gateway";
   /** Stands for the server that has the databases of all services. No service can have this name. */
   export const ALL_DATABASES = "store:*";
@@ -14039,11 +11482,11 @@ declare module 'tradewind/simulation/plan/targets.ts' {
   export {};
 }
 
-declare module 'tradewind/simulation/restores/restore-record.ts' {
-  import { MemoryIdentity } from 'tradewind/event-store/memory/continuity.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { SystemReport } from 'tradewind/recovery/system/report.ts';
-  import type { Disaster } from 'tradewind/simulation/plan/faults.ts';
+declare module 'tradewind/internal/simulation/restores/restore-record.ts' {
+  import { MemoryIdentity } from 'tradewind/internal/event-store/memory/continuity.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { SystemReport } from 'tradewind/internal/recovery/system/report.ts';
+  import type { Disaster } from 'tradewind/internal/simulation/plan/faults.ts';
   /** A commit that stored the response to a request under its idempotency key. */
   export interface KeyedCommit {
     service: string;
@@ -14100,12 +11543,12 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
   }
 }
 
-declare module 'tradewind/simulation/runtime/driver-run.ts' {
+declare module 'tradewind/internal/simulation/runtime/driver-run.ts' {
   import type { HttpClient } from 'tradewind/chassis/http/client.ts';
-  import type { Port } from 'tradewind/declaration/part.ts';
-  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
-  import type { Step } from 'tradewind/simulation/plan/plan.ts';
-  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+  import type { Port } from 'tradewind/internal/declaration/part.ts';
+  import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
+  import type { Step } from 'tradewind/internal/simulation/plan/plan.ts';
+  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
   /** The options of a driver that apply to all its runs. */
   export interface DriverOptions {
     /** Values of settings, as the environment would give them. */
@@ -14144,8 +11587,40 @@ declare module 'tradewind/simulation/runtime/driver-run.ts' {
   }
 }
 
-declare module 'tradewind/simulation/runtime/port-operation.ts' {
-  import type { Dependency } from 'tradewind/simulation/plan/targets.ts';
+declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
+  import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
+  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
+  import type { Replica } from 'tradewind/internal/simulation/runtime/replica.ts';
+  /**
+   * Makes the replicas with one index behave as a process of `tradewind serve`: they claim each other's commands, share
+   * commits, and end together.
+   */
+  export class OneDatabase {
+    #private;
+    constructor(replicas: Replica[]);
+    /** Lists the replicas in the same process as this one, itself included. */
+    togetherWith(machine: SimulatedProcess['machine']): Replica[];
+    sharedCommitsOf(process: SimulatedProcess, create: () => SharedCommits): SharedCommits;
+  }
+}
+
+declare module 'tradewind/internal/simulation/runtime/pod-signals.ts' {
+  import { HintOutlet } from 'tradewind/internal/chassis/hints/outlet.ts';
+  import { type Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
+  import { type Outbox } from 'tradewind/internal/event-store/outbox.ts';
+  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
+  /** Connects processes as pods are: a wakeup stays in its process, but for the notices to a relay and the hints to a gateway. */
+  export class PodSignals {
+    #private;
+    /** Makes a process a pod until it ends. @returns its `Wakeup` */
+    add(process: SimulatedProcess, service: string): HintOutlet;
+    /** Opens a store that exchanges notices, as one on PostgreSQL does. @returns undefined if the process is no pod */
+    openStore<Store extends Outbox>(process: SimulatedProcess, open: (wakeup: Wakeup) => Store): Store | undefined;
+  }
+}
+
+declare module 'tradewind/internal/simulation/runtime/port-operation.ts' {
+  import type { Dependency } from 'tradewind/internal/simulation/plan/targets.ts';
   /** A method of a port, and the errors that its caller gets when it fails. */
   export interface PortOperation {
     /** The dependency and method, such as `store:rooms.append`. */
@@ -14176,13 +11651,13 @@ declare module 'tradewind/simulation/runtime/port-operation.ts' {
   export function portOperation(target: Dependency, method: string, given?: CallErrors): PortOperation;
 }
 
-declare module 'tradewind/simulation/runtime/process.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import type { Version } from 'tradewind/simulation/plan/plan.ts';
-  import type { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
-  import type { ActiveFaults } from 'tradewind/simulation/faults/active-faults.ts';
-  import type { Trace } from 'tradewind/simulation/runtime/trace.ts';
+declare module 'tradewind/internal/simulation/runtime/process.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
+  import type { Version } from 'tradewind/internal/simulation/plan/plan.ts';
+  import type { Scheduler } from 'tradewind/internal/simulation/time/scheduler.ts';
+  import type { ActiveFaults } from 'tradewind/internal/simulation/faults/active-faults.ts';
+  import type { Trace } from 'tradewind/internal/simulation/runtime/trace.ts';
   /** A simulation begins at 2026-01-01T00:00:00Z, unless its driver says otherwise. */
   export const SIMULATION_EPOCH_MS: number;
   /** The simulated machine on which a process runs. */
@@ -14243,13 +11718,13 @@ declare module 'tradewind/simulation/runtime/process.ts' {
   }
 }
 
-declare module 'tradewind/simulation/runtime/replica.ts' {
-  import type { Handler } from 'tradewind/chassis/http/raw.ts';
-  import type { Service } from 'tradewind/chassis/service.ts';
-  import type { MemoryTasks } from 'tradewind/tasks/memory/tasks.ts';
-  import type { ReplicaId } from 'tradewind/simulation/plan/faults.ts';
-  import type { Version } from 'tradewind/simulation/plan/plan.ts';
-  import type { Machine, SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+declare module 'tradewind/internal/simulation/runtime/replica.ts' {
+  import type { Handler } from 'tradewind/internal/chassis/http/raw.ts';
+  import type { Service } from 'tradewind/internal/chassis/service.ts';
+  import type { MemoryTasks } from 'tradewind/internal/tasks/memory/tasks.ts';
+  import type { ReplicaId } from 'tradewind/internal/simulation/plan/faults.ts';
+  import type { Version } from 'tradewind/internal/simulation/plan/plan.ts';
+  import type { Machine, SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
   /** The process that a replica runs at the moment. */
   export interface RunningService {
     process: SimulatedProcess;
@@ -14273,36 +11748,54 @@ declare module 'tradewind/simulation/runtime/replica.ts' {
   }
 }
 
-declare module 'tradewind/simulation/runtime/simulation.ts' {
-  import type { RouteMatch } from 'tradewind/chassis/http/router.ts';
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { DeliverWebhook } from 'tradewind/declaration/part.ts';
+declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  /** Limit on the jumps to ticks, so that a frequent schedule does not make a long wait take minutes. */
+  export const MOST_TICKS = 2000;
+  /** Holds back the ticks of all schedules once no visit needs them, since a run could never come to rest otherwise. */
+  export class SimulatedSchedules {
+    #private;
+    /** How often the clocks have jumped to a tick. */
+    jumps: number;
+    get isExhausted(): boolean;
+    /** Lets the schedules go on, or stops them at `now`. */
+    keepRunning(isNeeded: boolean, now: number): void;
+    holdsBack(tick?: number): boolean;
+    /** Wraps a store so that the timers of ticks that are held back are never due. */
+    around<Store extends EventStore>(store: Store): Store;
+  }
+}
+
+declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
+  import type { RouteMatch } from 'tradewind/internal/chassis/http/router.ts';
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
+  import type { DeliverWebhook } from 'tradewind/internal/declaration/part.ts';
   import { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
   import type { SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
-  import type { System } from 'tradewind/declaration/system.ts';
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { System } from 'tradewind/internal/declaration/system.ts';
   import type { Manifest, PublicRoute } from 'tradewind/internal/engine/manifest.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { Task } from 'tradewind/tasks/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
-  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
+  import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
   import { LimitWatch } from 'tradewind/internal/simulation/checks/limits.ts';
   import { TimeoutWatch } from 'tradewind/internal/simulation/checks/timeouts.ts';
-  import { ActiveFaults } from 'tradewind/simulation/faults/active-faults.ts';
-  import type { Fault } from 'tradewind/simulation/plan/faults.ts';
-  import type { Plan, Version } from 'tradewind/simulation/plan/plan.ts';
-  import { type FaultTargets } from 'tradewind/simulation/plan/targets.ts';
-  import { RestoreRecord } from 'tradewind/simulation/restores/restore-record.ts';
+  import { ActiveFaults } from 'tradewind/internal/simulation/faults/active-faults.ts';
+  import type { Fault } from 'tradewind/internal/simulation/plan/faults.ts';
+  import type { Plan, Version } from 'tradewind/internal/simulation/plan/plan.ts';
+  import { type FaultTargets } from 'tradewind/internal/simulation/plan/targets.ts';
+  import { RestoreRecord } from 'tradewind/internal/simulation/restores/restore-record.ts';
   import { SharedStories } from 'tradewind/internal/simulation/story/shared-stories.ts';
-  import { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
-  import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
+  import { Scheduler } from 'tradewind/internal/simulation/time/scheduler.ts';
+  import type { DriverOptions, DriverRun } from 'tradewind/internal/simulation/runtime/driver-run.ts';
   import { OneDatabase } from 'tradewind/internal/simulation/runtime/one-database.ts';
   import { PodSignals } from 'tradewind/internal/simulation/runtime/pod-signals.ts';
-  import { type SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
-  import { Replica } from 'tradewind/simulation/runtime/replica.ts';
+  import { type SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
+  import { Replica } from 'tradewind/internal/simulation/runtime/replica.ts';
   import { SimulatedSchedules } from 'tradewind/internal/simulation/runtime/schedules.ts';
-  import { Trace } from 'tradewind/simulation/runtime/trace.ts';
-  import { SimulatedWakeups } from 'tradewind/simulation/runtime/wakeups.ts';
+  import { Trace } from 'tradewind/internal/simulation/runtime/trace.ts';
+  import { SimulatedWakeups } from 'tradewind/internal/simulation/runtime/wakeups.ts';
   /** A system together with the data that the simulation derives from it once, for all seeds. */
   export interface PreparedSystem extends System {
     manifest: Manifest;
@@ -14359,7 +11852,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
       deliverAs(port: string): DeliverWebhook;
     } | undefined;
     /** The simulation's true clock, without any machine's skew. */
-    readonly clock: import("tradewind/chassis/clock.ts").Clock;
+    readonly clock: import("tradewind/internal/chassis/clock.ts").Clock;
     constructor(plan: Plan, system: PreparedSystem, traced: boolean);
     reportUncaught({ name, machine, version }: SimulatedProcess, error: unknown): void;
     /** Returns a service's settings. The plan's step timeout applies unless the driver sets one. */
@@ -14375,8 +11868,8 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   }
 }
 
-declare module 'tradewind/simulation/runtime/trace.ts' {
-  import type { Moment } from 'tradewind/simulation/story/moment.ts';
+declare module 'tradewind/internal/simulation/runtime/trace.ts' {
+  import type { Moment } from 'tradewind/internal/simulation/story/moment.ts';
   /** Pseudo-processes that stand as the source of trace lines which no real process writes. */
   export const faultSource: {
     name: string;
@@ -14417,10 +11910,10 @@ declare module 'tradewind/simulation/runtime/trace.ts' {
   }
 }
 
-declare module 'tradewind/simulation/runtime/wakeups.ts' {
-  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
-  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
-  import type { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
+declare module 'tradewind/internal/simulation/runtime/wakeups.ts' {
+  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
+  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
+  import type { Scheduler } from 'tradewind/internal/simulation/time/scheduler.ts';
   /**
    * Simulates wakeup notifications between processes. As their port allows, they are delayed, merged and sometimes lost.
    */
@@ -14433,9 +11926,9 @@ declare module 'tradewind/simulation/runtime/wakeups.ts' {
   }
 }
 
-declare module 'tradewind/simulation/story/moment.ts' {
-  import type { NewEvent } from 'tradewind/messages/envelope.ts';
-  import type { Version } from 'tradewind/simulation/plan/plan.ts';
+declare module 'tradewind/internal/simulation/story/moment.ts' {
+  import type { NewEvent } from 'tradewind/internal/messages/envelope.ts';
+  import type { Version } from 'tradewind/internal/simulation/plan/plan.ts';
   /** An occurrence in a run that its failure report (the story) may show. */
   export type Moment = RequestMoment | CommitMoment | CallMoment | FaultMoment | ErrorMoment | SkipMoment;
   interface OfProcess {
@@ -14498,7 +11991,23 @@ declare module 'tradewind/simulation/story/moment.ts' {
   export {};
 }
 
-declare module 'tradewind/simulation/time/scheduler.ts' {
+declare module 'tradewind/internal/simulation/story/shared-stories.ts' {
+  import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
+  import type { CommitMoment } from 'tradewind/internal/simulation/story/moment.ts';
+  type Append = Pick<PlannedAppend, 'writes' | 'effects'>;
+  /** Remembers the steps of shared commits, so that a story tells them in their order, and not store by store. */
+  export class SharedStories {
+    #private;
+    note(steps: readonly Append[]): void;
+    /** Returns the steps to tell for a store's part of a shared commit: all for the first part, and none for the others. */
+    stepsOf(append: Append): readonly Append[] | undefined;
+  }
+  /** @param store the service whose store has made the append. A step of a shared commit may be another service's. */
+  export function toCommitMoment(append: Append, store: string): CommitMoment | undefined;
+  export {};
+}
+
+declare module 'tradewind/internal/simulation/time/scheduler.ts' {
   /** The simulation's only source of time: runs one task after another, in the order of their instants. */
   export class Scheduler {
     #private;
@@ -14515,37 +12024,372 @@ declare module 'tradewind/simulation/time/scheduler.ts' {
   }
 }
 
-declare module 'tradewind/tasks/command-handler.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import { type Tracer } from 'tradewind/chassis/tracer.ts';
-  import type { Delivery, DeliveryOutcome } from 'tradewind/tasks/port.ts';
-  /** An error by which a handler chooses the outcome of its delivery. Without a `cause` nothing has failed, or is logged. */
-  export class OutcomeError extends Error {
-    readonly outcome: DeliveryOutcome;
-    constructor(outcome: Exclude<DeliveryOutcome, {
-      type: 'done';
-    }>, options?: ErrorOptions);
+declare module 'tradewind/internal/tables/definition.ts' {
+  import type { PartContext, Port } from 'tradewind/internal/declaration/part.ts';
+  import type { Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
+  import type pg from 'pg';
+  import type { TableStore } from 'tradewind/internal/tables/port.ts';
+  export interface TablesDefinition<Db = unknown, StandIn = unknown> {
+    /** A folder of `.sql` files, or their texts by name. Each runs once, in the order of the names. */
+    migrations?: URL | Readonly<Record<string, string>>;
+    /**
+     * Makes the object that your code gets as `db`, such as `({ pool }) => drizzle(pool)`. All that goes through `pool` is
+     * part of the transaction that your code was called in. Default: the pool itself.
+     */
+    orm?(context: {
+      pool: pg.Pool;
+      schema: string;
+    }): Db;
+    /** The schema of tables that an application has already, such as `public`. Default: one of the service's own. */
+    schema?: string;
+    /**
+     * Refuses an object that could mix tenants, and a migration that could run twice. Without this, each gets a warning.
+     */
+    strict?: boolean;
+    /** Makes the plain data that stands in for one tenant's tables in a simulation. Default: `{}`. */
+    simulate?(): StandIn;
   }
-  /**
-   * Wraps a command handler as a queue handler: it decodes the command, and turns errors into outcomes. A message that no
-   * schema knows is dead-lettered at once. All other errors are retried; an outage uses up no attempt.
-   * @param decode such as `Decoder.parse`.
-   * @param handle gets the envelope with the trace context of its span.
-   */
-  export function commandHandler<Command>(decode: (envelope: Envelope) => Command, handle: (command: Command, envelope: Envelope) => Promise<void>, logger: Logger, { tracer, system }?: {
-    tracer?: Tracer | undefined;
-    system?: string;
-  }): (delivery: Delivery) => Promise<DeliveryOutcome>;
-  /** Returns what becomes of a delivery whose handler has thrown this. */
-  export function outcomeOfError(error: unknown): DeliveryOutcome;
+  /** A service's own tables. In the checks of a workload, `use(it).standIn(tenant)` gives what the steps have committed. */
+  export interface Tables<Db = unknown, StandIn = unknown> extends Port<{
+    standIn(tenant?: string): StandIn;
+  }>, Pick<Transactional<Db, StandIn>, 'begin'> {
+    readonly definition: TablesDefinition<Db, StandIn>;
+  }
+  export function isTables(part: unknown): part is Tables;
+  /** Returns the database of a service's tables; undefined in a simulation, which runs no SQL. */
+  export function storeOf<Db>(context: Pick<PartContext, 'use'>, tables: Tables<Db>): TableStore<Db> | undefined;
 }
 
-declare module 'tradewind/tasks/memory/durable.ts' {
-  import { type Wakeup } from 'tradewind/chassis/wakeup.ts';
+declare module 'tradewind/internal/tables/orm-statements.ts' {
+  /** A connection or a transaction of pg, Drizzle, Kysely or Prisma. Each is known by a method, so none is imported. */
+  export type OrmConnection = {
+    query(text: string, values: string[]): PromiseLike<{
+      rows: unknown[];
+    } | unknown[]>;
+  } | {
+    $queryRawUnsafe(text: string, ...values: string[]): PromiseLike<unknown>;
+  } | {
+    executeQuery(compiled: never): PromiseLike<{
+      rows: unknown[];
+    }>;
+  } | {
+    execute(text: string): PromiseLike<unknown>;
+  };
+  /** Sends a statement with the parameters `$1`, `$2` and so on. It resolves to the rows, or to `{ rows }`. */
+  export type SendStatement = (text: string, values: string[]) => PromiseLike<unknown>;
+  /** Returns the function that sends our own statements through a library's object; undefined for an unknown library. */
+  export function senderOf(given: unknown): SendStatement | undefined;
+  /** Returns the rows of a result that is a list, or has one as `rows`. */
+  export function rowsIn(result: unknown): unknown[] | undefined;
+  /** Whether a value is a statement that Kysely has built. Unlike those of the others, it does not run when it is awaited. */
+  export function isUnsent(value: unknown): boolean;
+}
+
+declare module 'tradewind/internal/tables/port.ts' {
+  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
+  import type { OpenTransaction } from 'tradewind/internal/declaration/workers/transactional.ts';
+  import type { ProjectionState, StoredState } from 'tradewind/internal/tables/projection/state.ts';
+  /** A `step` writes too, and its code may answer a conflict with another transaction itself. */
+  export type Purpose = 'read' | 'write' | 'step';
+  /** A service's own tables in PostgreSQL. Each method may throw CodedError `tables-unavailable` (canRetry). */
+  export interface TableStore<Db = unknown> {
+    readonly kind: 'database';
+    /** Begins a transaction, which the caller must `end`. One that reads sees one snapshot. */
+    begin(purpose: Purpose): Promise<TableTransaction<Db>>;
+    /** Runs `work` in a transaction, and commits unless it throws. */
+    transact<Result>(purpose: Purpose, work: (transaction: TableTransaction<Db>) => Promise<Result>): Promise<Result>;
+    /** Returns the progress of a projection, as a transaction sees it, or else as it is committed. */
+    progressOf(projection: string, transaction?: TableTransaction<Db>): Progress;
+    /** Returns the tables as a whole, as a transaction sees them. */
+    contentsIn(transaction: TableTransaction<Db>): Contents;
+    /** Identifies the open transactions of all processes that may write the tables. */
+    writers(): Promise<string[]>;
+    ping(): Promise<void>;
+    close(): Promise<void>;
+  }
+  export interface TableTransaction<Db = unknown> extends Required<OpenTransaction> {
+    /**
+     * Runs the user's code, which reaches the rows of this tenant only. Its deferred constraints are checked when it returns.
+     * @param through wraps the connection on which the code's statements are sent.
+     */
+    runFor<Result>(tenant: string | undefined, work: (db: Db) => Result | PromiseLike<Result>, through?: (connection: Connection) => Connection): Promise<Result>;
+  }
+  /** What is stored about one projection. */
+  export interface Progress {
+    /** Reads the states of the service's other projections, and keeps the writers of all waiting until the transaction ends. */
+    lockOthers(): Promise<{
+      name: string;
+      state: ProjectionState;
+    }[]>;
+    /** Stores the first state, unless there is one. */
+    create(state: ProjectionState): Promise<void>;
+    read(): Promise<StoredState | undefined>;
+    /** Reads the state, and keeps all other writers of the projection waiting until the transaction ends. */
+    lock(): Promise<StoredState>;
+    /** Stores the state under the next revision, with the new versions of streams. The version 0 deletes a stream's row. */
+    save(state: ProjectionState, streams?: ReadonlyMap<string, number>): Promise<void>;
+    /** Returns the last folded version of each of these streams that has one. */
+    versionsOf(streams: string[]): Promise<Map<string, number>>;
+    /** Returns those of these people whose erasure has reached the projection. */
+    erasedAmong(subjects: string[]): Promise<Set<string>>;
+    addErasure(subject: string): Promise<void>;
+    /** Records the columns in which an erased person's data has stayed, as `TABLE.COLUMN`. */
+    noteRemnants(subject: string, columns: string[]): Promise<void>;
+    /** Deletes the versions of streams and the remnants. The erasures stay. */
+    reset(): Promise<void>;
+  }
+  /** A column in which some of a person's values were found. */
+  export interface Remnant {
+    table: string;
+    column: string;
+    rows: number;
+    /** Whether those rows also have the person's id. Otherwise they may be a namesake's. */
+    namesPerson: boolean;
+  }
+  export interface Contents {
+    /** Says why a projection cannot fill these tables. @param adopted those of them that it has filled before. */
+    findUnfit(tables: readonly string[], adopted: readonly string[]): Promise<string | undefined>;
+    /** Deletes the rows of all tenants. */
+    empty(tables: readonly string[]): Promise<void>;
+    /** Counts the rows of all tenants. The count of a large table is the server's estimate. */
+    count(tables: readonly string[]): Promise<number>;
+    /** Lists the tables that the user's code has written to in this transaction. */
+    written(): Promise<string[]>;
+    /** Lists the tables that this transaction has read. One that was truncated or rewritten since its snapshot `isReplaced`. */
+    read(): Promise<{
+      name: string;
+      isReplaced: boolean;
+    }[]>;
+    /** Searches all rows of a tenant for texts. */
+    search(tenant: string | undefined, person: {
+      id: string;
+      texts: string[];
+    }): Promise<Remnant[]>;
+  }
+}
+
+declare module 'tradewind/internal/tables/projection/definition.ts' {
+  import type { DataNamed } from 'tradewind/internal/declaration/handled-events.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
+  import type { Contract, EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { ReadOptions } from 'tradewind/internal/views/declared-view.ts';
+  import type { ViewedEvent } from 'tradewind/internal/views/definition.ts';
+  import type { Tables } from 'tradewind/internal/tables/definition.ts';
+  /** The metadata of an event that a projection's handler gets besides its data. */
+  export interface ProjectedEvent extends ViewedEvent {
+    tenant: string | undefined;
+  }
+  export type Handler<Db, Data> = (db: Db, data: Data, event: ProjectedEvent) => PromiseLike<unknown> | undefined;
+  /** A projection's definition without its events. */
+  interface Filling<Db> {
+    /** The service's tables. */
+    into: Tables<Db>;
+    /** The names of the tables that the handlers write. They belong to the projection: a rebuild empties them. */
+    fills: readonly string[];
+    /** Raise it when a handler changes: the tables are then emptied, and filled again from the log. Default 1. */
+    version?: number;
+    /**
+     * Removes a person's data from the tables, possibly more than once. Only with this function may the handlers read
+     * personal fields, which are then in clear in the tables and in their backups.
+     */
+    erase?(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
+    /**
+     * With `retention`: how the rows of a saga or an aggregate go, by its `SERVICE.NAME`. `key` is the field with its id. A rebuild
+     * calls `remove` after each event that has outlived it. With `never`, rows outlive their events.
+     */
+    expiresWith?: Record<`${string}.${string}`, {
+      key: string;
+      remove(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
+    }> | 'never';
+  }
+  export interface ProjectionDefinition<Db, C extends Contract, Name extends string> extends Filling<Db> {
+    /** The contracts whose events the projection reads. */
+    from: readonly C[];
+    /** A function for each event that changes the tables. Other events are skipped. */
+    on: {
+      [N in Name]: Handler<NoInfer<Db>, DataNamed<C, N>>;
+    };
+  }
+  export interface AnyDefinition<Db = unknown> extends Filling<Db> {
+    from: readonly Contract[];
+    on: Record<string, Handler<never, never>>;
+  }
+  /** What a query needs of a running projection. */
+  export interface Freshness {
+    /** Waits until the tables show the writes of `after`. @throws CodedError `view-behind` */
+    awaitWrites(options: ReadOptions): Promise<void>;
+    /** Returns a number that changes whenever the tables are emptied. @throws CodedError `view-rebuilding` unless they are whole */
+    currentBuild(): Promise<number>;
+  }
+  /** A declared projection. It is a part of a service, and a source for `query`. */
+  export interface Projection<Db = unknown> extends Part<Freshness, never> {
+    readonly kind: 'projection';
+    readonly name: string;
+    readonly version: number;
+    readonly definition: AnyDefinition<Db>;
+    readonly handlers: readonly {
+      event: EventType;
+      handle: Handler<never, never>;
+    }[];
+    readonly topics: readonly string[];
+  }
+  export function isProjection(part: {
+    kind: string;
+  }): part is Projection;
+  export {};
+}
+
+declare module 'tradewind/internal/tables/projection/projection.ts' {
+  import { type EventName } from 'tradewind/internal/declaration/handled-events.ts';
+  import { type Contract } from 'tradewind/internal/messages/contract.ts';
+  import type { Projection, ProjectionDefinition } from 'tradewind/internal/tables/projection/definition.ts';
+  /**
+   * Declares a projection: handlers that write events into the service's own tables, each event once.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function projection<Db, C extends Contract, Name extends EventName<C>>(name: string, definition: ProjectionDefinition<Db, C, Name>): Projection<Db>;
+}
+
+declare module 'tradewind/internal/tables/projection/state.ts' {
+  import type { Position } from 'tradewind/internal/views/store/port.ts';
+  /** How far the tables of a projection are filled. Times are in epoch milliseconds. */
+  export type Phase = 
+  /** The tables are about to be emptied. */
+  {
+    type: 'emptying';
+    startedAt: number;
+  }
+  /** The tables are incomplete until the positions reach `ends`, where the log ended when they were emptied. */
+   | {
+    type: 'filling';
+    startedAt: number;
+    ends: Position[];
+  } | {
+    type: 'whole';
+    startedAt: number;
+    endedAt: number;
+    records: number;
+  };
+  export interface ProjectionState {
+    /** The version of the projection whose processes may write. */
+    version: number;
+    /** How often the tables were emptied. */
+    build: number;
+    /** The tables that any release of the projection has filled, and that no other projection has adopted since. */
+    tables: readonly string[];
+    /** The events that had a handler when the tables were last emptied, by their wire types. */
+    handled?: readonly string[];
+    /** Whether a build began after events had gone. Release 0.6.0 builds without noting that. */
+    lack?: {
+      build: number;
+      lacksEvents: boolean;
+    };
+    positions: Position[];
+    phase: Phase;
+  }
+  export interface StoredState {
+    /** Each change of the state raises it by one. */
+    revision: number;
+    state: ProjectionState;
+  }
+  export function firstState(version: number, now: number): ProjectionState;
+  /** Returns the next offset to fold in a partition. */
+  export function positionIn(positions: Position[], place: Omit<Position, 'next'>): number;
+  /** Counts the records from some positions up to others. */
+  export function countBehind(positions: Position[], ends: Position[]): number;
+  /** Begins a rebuild by a version of the projection. */
+  export function askRebuild(state: ProjectionState, version: number, now: number): ProjectionState;
+  /** Returns the state of tables that have just been emptied, while the log has these ends. */
+  export function emptied(state: ProjectionState, ends: Position[], now: number): ProjectionState;
+  /** Moves the positions forward, and ends a rebuild that has reached its ends. */
+  export function advance(state: ProjectionState, reached: Position[], now: number): ProjectionState;
+}
+
+declare module 'tradewind/internal/tables/query/definition.ts' {
+  import type { Readable } from 'tradewind/internal/declaration/routes/route.ts';
+  import type { RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
+  import type { z } from 'zod';
+  import type { Tables } from 'tradewind/internal/tables/definition.ts';
+  import type { Projection } from 'tradewind/internal/tables/projection/definition.ts';
+  export interface QueryContext {
+    caller: RuleCaller;
+    /** For a list: pass both to your statement. If `run` reads neither, it returns all rows, and the page is cut from them. */
+    limit: number;
+    offset: number;
+  }
+  /** A value as a driver may give it for a schema: a time as a `Date`, a number as a bigint or a text, and nothing as null. */
+  type FromSql<Value> = Value extends undefined ? null | undefined : Value extends number ? Value | bigint | string : Value extends string ? string | Date | bigint : Value extends object ? {
+    [Field in keyof Value]: FromSql<Value[Field]>;
+  } : Value;
+  type Found<Schema> = FromSql<z.input<Schema>>;
+  type Rows<Schema> = readonly Found<Schema>[] | {
+    rows: readonly Found<Schema>[];
+  };
+  export interface QueryDefinition<Db, Input, Row, Single> {
+    /** The projections whose tables the query reads. If it reads none, the service's tables. */
+    from: Projection<Db> | readonly Projection<Db>[] | Tables<Db>;
+    /** The parameters of the path and of the query string. */
+    input?: Input;
+    /** The schema of a row. The answer leaves out the fields that it lacks. */
+    row: Row;
+    /** With `true`, the answer is one row, or 404. Default: it is a page of rows. */
+    single?: Single;
+    /** Reads the rows, in a read-only transaction of the request's tenant. A list needs an order in which no rows tie. */
+    run(db: NoInfer<Db>, input: NoInfer<z.output<Input>>, context: QueryContext): NoInfer<PromiseLike<Single extends true ? Rows<Row> | Found<Row> | null | undefined : Rows<Row>>>;
+  }
+  /** A declared query. It is a target for `get`. */
+  export interface Query<Input = unknown, Row = unknown, Single extends boolean = boolean> extends Readable<Row> {
+    readonly kind: 'query';
+    readonly name: string;
+    readonly tables: Tables;
+    readonly projections: readonly Projection[];
+    readonly input: z.ZodObject;
+    readonly row: z.ZodObject;
+    readonly single: Single;
+    run(db: unknown, input: unknown, context: QueryContext): PromiseLike<unknown>;
+    /** A phantom field that is never set. The typed client reads the types from it. */
+    readonly types?: {
+      input: Input;
+      row: Row;
+    };
+  }
+  /** The parameters that the route of a query has besides its input. */
+  export type QueryOptions<Single> = {
+    after?: string | undefined;
+  } & (Single extends true ? unknown : {
+    cursor?: string | undefined;
+    limit?: number | undefined;
+  });
+  export {};
+}
+
+declare module 'tradewind/internal/tables/query/query.ts' {
+  import { z } from 'zod';
+  import type { Query, QueryDefinition } from 'tradewind/internal/tables/query/definition.ts';
+  type InputOf<Input extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Input['shape'] extends never ? unknown : z.input<Input>;
+  /**
+   * Declares a query over a service's own tables, which `get` serves as JSON or CSV.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function query<Db, Row extends import('tradewind/internal/schema.ts').ObjectSchema, Input extends import('tradewind/internal/schema.ts').ObjectSchema = z.ZodObject<Record<never, never>>, Single extends boolean = false>(name: string, definition: QueryDefinition<Db, Input, Row, Single>): Query<InputOf<Input>, z.output<Row>, NoInfer<Single>>;
+  export {};
+}
+
+declare module 'tradewind/internal/tables/tables.ts' {
+  import type pg from 'pg';
+  import { type Tables, type TablesDefinition } from 'tradewind/internal/tables/definition.ts';
+  /**
+   * Declares a service's own tables, which projections and workers write, and which queries read.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function tables<Db = Pick<pg.Pool, 'query'>, StandIn = Record<string, unknown>>(definition: TablesDefinition<Db, StandIn>): Tables<Db, StandIn>;
+}
+
+declare module 'tradewind/internal/tasks/memory/durable.ts' {
+  import { type Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
   import type { Topology } from 'tradewind/tasks/port.ts';
-  import { type DeclaredExchange, type DeclaredTopology } from 'tradewind/tasks/topology.ts';
-  import { MemoryQueue } from 'tradewind/tasks/memory/queue.ts';
+  import { type DeclaredExchange, type DeclaredTopology } from 'tradewind/internal/tasks/topology.ts';
+  import { MemoryQueue } from 'tradewind/internal/tasks/memory/queue.ts';
   /**
    * The data of the in-memory work queue, which survives a simulated crash: exchanges, queues with their messages, and
    * sessions.
@@ -14572,10 +12416,10 @@ declare module 'tradewind/tasks/memory/durable.ts' {
   }
 }
 
-declare module 'tradewind/tasks/memory/queue.ts' {
+declare module 'tradewind/internal/tasks/memory/queue.ts' {
   import type { QueueSpec, RetryPolicy } from 'tradewind/tasks/port.ts';
-  import type { Settlement } from 'tradewind/tasks/settlement.ts';
-  import { type DeclaredQueue } from 'tradewind/tasks/topology.ts';
+  import type { Settlement } from 'tradewind/internal/tasks/settlement.ts';
+  import { type DeclaredQueue } from 'tradewind/internal/tasks/topology.ts';
   export interface StoredTask {
     /** The message's id. Ids increase across all queues, and so give each queue's order. */
     id: number;
@@ -14624,13 +12468,13 @@ declare module 'tradewind/tasks/memory/queue.ts' {
   export {};
 }
 
-declare module 'tradewind/tasks/memory/tasks.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+declare module 'tradewind/internal/tasks/memory/tasks.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
+  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
   import { type Tasks, type TasksFeatures } from 'tradewind/tasks/port.ts';
-  import { DurableTasks } from 'tradewind/tasks/memory/durable.ts';
+  import { DurableTasks } from 'tradewind/internal/tasks/memory/durable.ts';
   export interface MemoryTasksOptions {
     clock: Clock;
     random: Random;
@@ -14664,185 +12508,8 @@ declare module 'tradewind/tasks/memory/tasks.ts' {
   export function memoryTasks(options: MemoryTasksOptions): MemoryTasks;
 }
 
-declare module 'tradewind/tasks/port.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  /**
-   * The port to the work queues, in which one consumer handles each message, and then it is gone. It is RabbitMQ or a
-   * replacement for it.
-   */
-  export interface Tasks {
-    readonly features: TasksFeatures;
-    /**
-     * Creates the exchanges, queues and bindings that do not exist yet.
-     * @throws CodedError `topology-differs`, with the difference, when something exists with other settings ·
-     * `exchange-unknown`, `queue-unknown` when a binding names something undeclared
-     */
-    declare(topology: Topology): Promise<void>;
-    /**
-     * Publishes in order. Resolves once every message is stored in every queue that it is routed to.
-     * @throws CodedError `exchange-unknown` · `unroutable` (a direct exchange with no such binding) ·
-     *   `message-too-large` · `tasks-unavailable` (canRetry: whether they were published is unknown, so publish again)
-     */
-    publish(messages: Task[]): Promise<void>;
-    /** @deprecated Publish the messages instead. No adapter delivers them earlier, and `hurry` asks for their publish. */
-    offer?(messages: Task[], hurry: () => void): Offer;
-    /**
-     * Returns for how many milliseconds this process's consumers of a queue have been unable to start a message: 0 if one
-     * would start at once, and `Infinity` if there is no consumer, or the queue has a backlog. An adapter may lack the method.
-     */
-    delayOf?(queue: string): number;
-    /**
-     * Handles a queue's messages, up to `prefetch` at a time. When a consumer dies, its unsettled deliveries come again,
-     * to any consumer. A `handle` that rejects counts as `retry`.
-     * @throws CodedError `queue-unknown`
-     */
-    consume(queue: string, options: {
-      prefetch: number;
-    }, handle: (delivery: Delivery) => Promise<DeliveryOutcome>): Promise<Consumer>;
-    depths(): Promise<QueueDepth[]>;
-    /**
-     * Lists a queue's dead letters, oldest first.
-     * @throws CodedError `queue-unknown`
-     */
-    deadLetters(queue: string, limit: number): Promise<DeadLetter[]>;
-    /**
-     * Puts dead letters back at the end of their queue, as if never tried: all, or those with these ids.
-     * @returns how many. @throws CodedError `queue-unknown`
-     */
-    redrive(queue: string, ids?: string[]): Promise<number>;
-    /**
-     * Removes these dead letters for good. The caller keeps a record of them first. An adapter may lack the method.
-     * @returns how many. @throws CodedError `queue-unknown`
-     */
-    discard?(queue: string, ids: string[]): Promise<number>;
-    close(): Promise<void>;
-  }
-  export interface Offer {
-    /** Lets the handlers begin, since the sender has stored the messages. */
-    begin(): void;
-    /** Leaves the stored messages to their publish, and keeps later offers from overtaking them. */
-    decline(): void;
-    cancel(): void;
-  }
-  export interface TasksFeatures {
-    adapter: string;
-    durable: boolean;
-    processes: boolean;
-    /** Whether a delayed retry keeps its place in the order of its queue. */
-    retryKeepsOrder: boolean;
-    /** Whether a batch with an unroutable message is not published at all. Otherwise its other messages may be. */
-    wholeBatches: boolean;
-    /**
-     * Whether `depths` is exact. Otherwise it may be some seconds old, and leave out messages that are moving between
-     * queues.
-     */
-    exactDepths: boolean;
-  }
-  export interface Topology {
-    exchanges: {
-      name: string;
-      kind: 'direct' | 'fanout' | 'topic';
-    }[];
-    queues: QueueSpec[];
-    bindings: Binding[];
-  }
-  export interface QueueSpec {
-    name: string;
-    /**
-     * The queue's retry policy. Default: 8 attempts, delays of 200 ms × 2^n with jitter, 30 s at most; then the message
-     * is dead.
-     */
-    retry?: RetryPolicy;
-    /**
-     * Whether the queue belongs to one client, and is deleted with its consumer or client, as for a replica's own copy of
-     * a broadcast.
-     */
-    temporary?: boolean;
-  }
-  export interface RetryPolicy {
-    attempts: number;
-    delayMs: number;
-    factor: number;
-    maxDelayMs: number;
-  }
-  /**
-   * A binding of a queue to an exchange. `pattern` is the routing key (direct), ignored (fanout), or words with `*` for
-   * one and `#` for any number (topic).
-   */
-  export interface Binding {
-    exchange: string;
-    queue: string;
-    pattern: string;
-  }
-  export interface Task {
-    exchange: string;
-    routingKey: string;
-    envelope: Envelope;
-    /** Set if the message may have been handled before its publish. An adapter that has `offer` delivers it as `redelivered`. */
-    redelivered?: boolean;
-  }
-  export interface Delivery {
-    queue: string;
-    exchange: string;
-    routingKey: string;
-    envelope: Envelope;
-    /** The number of this attempt, counted from 1. */
-    attempt: number;
-    /** Whether a consumer that died may have handled the message already. */
-    redelivered: boolean;
-    /** Set if the message has had an `uncounted` retry, which `attempt` does not show. */
-    retriedUncounted?: true;
-  }
-  /** A handler's answer to a delivery. */
-  export type DeliveryOutcome = {
-    type: 'done';
-  }
-  /**
-   * The message is delivered again after `delayMs`, or the policy's delay, until its attempts are used up. An
-   * `uncounted` retry does not use up an attempt. A `postponed` message was not tried at all.
-   */
-   | {
-    type: 'retry';
-    reason: string;
-    delayMs?: number;
-    uncounted?: boolean;
-    postponed?: boolean;
-  } | {
-    type: 'dead';
-    reason: string;
-  };
-  export interface Consumer {
-    /** Accepts no more deliveries, waits for the running handlers, and returns the other deliveries to their queue. */
-    stop(): Promise<void>;
-  }
-  /**
-   * The numbers of a queue's messages in each state. `null` means that the broker cannot tell at the moment, so there may
-   * be some.
-   */
-  export interface QueueDepth {
-    queue: string;
-    ready: number | null;
-    unsettled: number | null;
-    retrying: number | null;
-    dead: number | null;
-  }
-  export interface DeadLetter {
-    id: string;
-    reason: string;
-    attempts: number;
-    /** When the message was dead-lettered, in epoch milliseconds. */ at: number;
-    exchange: string;
-    routingKey: string;
-    envelope: Envelope;
-  }
-  export const DEFAULT_RETRY: RetryPolicy;
-  export const tasksErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"message-too-large" | "exchange-unknown" | "queue-unknown" | "unroutable" | "topology-differs" | "tasks-unavailable" | "tasks-credentials-refused" | "tasks-forbidden">;
-  /** The largest encoded message in bytes. It equals the log's limit, since commands follow from events there. */
-  export const MAX_TASK_BYTES = 1000000;
-}
-
-declare module 'tradewind/tasks/routing.ts' {
-  import type { Random } from 'tradewind/chassis/random.ts';
+declare module 'tradewind/internal/tasks/routing.ts' {
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
   import type { Binding, RetryPolicy, Topology } from 'tradewind/tasks/port.ts';
   export type ExchangeKind = Topology['exchanges'][number]['kind'];
   /** Queues whose bindings match, each once, in the order of the bindings. */
@@ -14856,8 +12523,8 @@ declare module 'tradewind/tasks/routing.ts' {
   export function retryDelay(policy: RetryPolicy, nth: number, random: Random): number;
 }
 
-declare module 'tradewind/tasks/settlement.ts' {
-  import type { Random } from 'tradewind/chassis/random.ts';
+declare module 'tradewind/internal/tasks/settlement.ts' {
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
   import type { Delivery, DeliveryOutcome, RetryPolicy } from 'tradewind/tasks/port.ts';
   /** The decision about a delivered message: done, retry or dead letter. */
   export type Settlement = {
@@ -14892,9 +12559,9 @@ declare module 'tradewind/tasks/settlement.ts' {
   export function retryAfterError(error: unknown): DeliveryOutcome;
 }
 
-declare module 'tradewind/tasks/topology.ts' {
+declare module 'tradewind/internal/tasks/topology.ts' {
   import { type Binding, type QueueSpec, type RetryPolicy, type Topology } from 'tradewind/tasks/port.ts';
-  import { type ExchangeKind } from 'tradewind/tasks/routing.ts';
+  import { type ExchangeKind } from 'tradewind/internal/tasks/routing.ts';
   export interface DeclaredExchange {
     kind: ExchangeKind;
     bindings: Pick<Binding, 'queue' | 'pattern'>[];
@@ -14947,14 +12614,9 @@ declare module 'tradewind/tasks/topology.ts' {
   export function topologyDiffersError(how: string): Error;
 }
 
-declare module 'tradewind/testing' {
-  export { given } from 'tradewind/internal/platform/simulator/given.ts';
-  export { simulate } from 'tradewind/platform/simulator/simulate-in-test.ts';
-}
-
-declare module 'tradewind/testing/aggregate-scenario.ts' {
-  import type { Aggregate } from 'tradewind/declaration/parts/aggregate.ts';
-  import type { Named } from 'tradewind/messages/contract.ts';
+declare module 'tradewind/internal/testing/aggregate-scenario.ts' {
+  import type { Aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
   /** A given-when-then test of one aggregate. Scenarios are immutable, so several tests can continue from one. */
   export class AggregateScenario<Command extends Named = Named, Event extends Named = Named, State = unknown> {
     #private;
@@ -14980,14 +12642,14 @@ declare module 'tradewind/testing/aggregate-scenario.ts' {
   }
 }
 
-declare module 'tradewind/testing/given.ts' {
-  import { type Aggregate } from 'tradewind/declaration/parts/aggregate.ts';
-  import type { Contract, EventIn, Named } from 'tradewind/messages/contract.ts';
-  import { type Saga } from 'tradewind/sagas/saga.ts';
-  import { type View } from 'tradewind/views/declared-view.ts';
-  import { AggregateScenario } from 'tradewind/testing/aggregate-scenario.ts';
-  import { SagaScenario } from 'tradewind/testing/saga-scenario.ts';
-  import { ViewScenario } from 'tradewind/testing/view-scenario.ts';
+declare module 'tradewind/internal/testing/given.ts' {
+  import { type Aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
+  import type { Contract, EventIn, Named } from 'tradewind/internal/messages/contract.ts';
+  import { type Saga } from 'tradewind/internal/sagas/saga.ts';
+  import { type View } from 'tradewind/internal/views/declared-view.ts';
+  import { AggregateScenario } from 'tradewind/internal/testing/aggregate-scenario.ts';
+  import { SagaScenario } from 'tradewind/internal/testing/saga-scenario.ts';
+  import { ViewScenario } from 'tradewind/internal/testing/view-scenario.ts';
   type CommandIn<C extends Contract, Name> = ReturnType<C['commands'][Name & keyof C['commands']]>;
   /** Begins a scenario of an aggregate that has had these events. */
   export function given<C extends Contract, State, Decides>(aggregate: Aggregate<string, C, State, Decides>, ...events: NoInfer<EventIn<C>>[]): AggregateScenario<CommandIn<C, Decides>, EventIn<C>, State>;
@@ -14998,11 +12660,11 @@ declare module 'tradewind/testing/given.ts' {
   export {};
 }
 
-declare module 'tradewind/testing/saga-scenario.ts' {
+declare module 'tradewind/internal/testing/saga-scenario.ts' {
   import type { Defaults } from 'tradewind/internal/declaration/defaults.ts';
-  import type { CommandType, Named } from 'tradewind/messages/contract.ts';
-  import { type Duration } from 'tradewind/messages/duration.ts';
-  import type { Saga } from 'tradewind/sagas/saga.ts';
+  import type { CommandType, Named } from 'tradewind/internal/messages/contract.ts';
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { Saga } from 'tradewind/internal/sagas/saga.ts';
   /** A saga's status, as its `GET` route reports it. */
   export type SagaStatus = 'absent' | 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
   /** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
@@ -15056,9 +12718,9 @@ declare module 'tradewind/testing/saga-scenario.ts' {
   export {};
 }
 
-declare module 'tradewind/testing/view-scenario.ts' {
-  import type { Contract, Named } from 'tradewind/messages/contract.ts';
-  import type { View } from 'tradewind/views/declared-view.ts';
+declare module 'tradewind/internal/testing/view-scenario.ts' {
+  import type { Contract, Named } from 'tradewind/internal/messages/contract.ts';
+  import type { View } from 'tradewind/internal/views/declared-view.ts';
   /** A given-when-then test of one view. Scenarios are immutable, so several tests can continue from one. */
   export class ViewScenario<Row = unknown> {
     #private;
@@ -15076,13 +12738,13 @@ declare module 'tradewind/testing/view-scenario.ts' {
   }
 }
 
-declare module 'tradewind/views/declared-view.ts' {
+declare module 'tradewind/internal/views/declared-view.ts' {
   import type { ReadWait } from 'tradewind/internal/declaration/routes/pending-read.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
-  import type { Readable } from 'tradewind/declaration/routes/route.ts';
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
+  import type { Readable } from 'tradewind/internal/declaration/routes/route.ts';
   import type { z } from 'zod';
-  import type { FieldValue, TotalsDefinition } from 'tradewind/views/definition.ts';
-  import type { Fold } from 'tradewind/views/fold/fold.ts';
+  import type { FieldValue, TotalsDefinition } from 'tradewind/internal/views/definition.ts';
+  import type { Fold } from 'tradewind/internal/views/fold/fold.ts';
   import type { Indexes } from 'tradewind/internal/views/indexes/indexes.ts';
   import type { Column } from 'tradewind/internal/views/indexes/kinds.ts';
   export type AnyRow = Record<string, unknown>;
@@ -15210,11 +12872,11 @@ declare module 'tradewind/views/declared-view.ts' {
   export {};
 }
 
-declare module 'tradewind/views/definition.ts' {
-  import type { DataNamed, EventFacts, FieldsOf } from 'tradewind/declaration/handled-events.ts';
+declare module 'tradewind/internal/views/definition.ts' {
+  import type { DataNamed, EventFacts, FieldsOf } from 'tradewind/internal/declaration/handled-events.ts';
   import type { ExpiresWith } from 'tradewind/internal/declaration/retention/expires-with.ts';
   import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import type { Contract } from 'tradewind/messages/contract.ts';
+  import type { Contract } from 'tradewind/internal/messages/contract.ts';
   import type { z } from 'zod';
   /** The metadata of an event that the functions of a view get besides its data. */
   export interface ViewedEvent extends EventFacts {
@@ -15299,9 +12961,70 @@ declare module 'tradewind/views/definition.ts' {
   export {};
 }
 
-declare module 'tradewind/views/fold/fold.ts' {
-  import type { AnyDefinition } from 'tradewind/views/definition.ts';
-  import type { Fold, Step } from 'tradewind/views/fold/step.ts';
+declare module 'tradewind/internal/views/fold/changes.ts' {
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  import type { Fold, Step } from 'tradewind/internal/views/fold/fold.ts';
+  /** The change that a log record implies for a view, worked out before any row is loaded. */
+  export interface Intent {
+    /** The event's stream, as `streamOf` names it, and its version there. */
+    stream: string;
+    version: number;
+    /** The event's effect on its row; undefined if the view skips the event. */
+    step: Step | undefined;
+    /** For a notice of retention: the rows to delete, and the streams whose versions to forget. */
+    expired?: {
+      keys: string[];
+      streams: string[];
+    };
+  }
+  /** The loaded rows by scoped key, and the last folded version of each stream. Anything missing here does not exist. */
+  export interface Known {
+    rows: Map<string, string>;
+    streams: Map<string, number>;
+  }
+  /** A value before and after a batch. A store applies the change only if the stored value still equals `before`. */
+  export interface Change<Value> {
+    key: string;
+    before: Value;
+    after: Value;
+  }
+  export interface Folded {
+    rows: Change<string | undefined>[];
+    streams: Change<number>[];
+    /** How many of the intents are done. If that is not all of them, the next one failed with `error`. */
+    count: number;
+    error?: unknown;
+    /** The number of events that a handler ran for, and of duplicates that had been folded before. */
+    applied: number;
+    duplicates: number;
+  }
+  /** Returns a stream's name qualified by its topic and tenant, so that it is unique among all services and scopes. */
+  export function streamOf(topic: string, stream: string, tenant: string | undefined): string;
+  /**
+   * Works out what a record means for a view. A skipped event still advances its stream's version, because a read may
+   * wait for that version.
+   * @returns undefined if nothing is to be remembered of the record
+   */
+  export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined;
+  /** Returns the streams that a notice of retention declares deleted, as `streamOf` names them. */
+  export function streamsExpiredBy({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): string[];
+  /** Returns an event's place. One that the relay derived has no version, and counts as a stream of its own, by its id. */
+  export function streamVersionOf({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Omit<Intent, 'step'>;
+  /** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
+  export function foldIntents(intents: readonly (Intent | undefined)[], known: Known): Folded;
+  /**
+   * Folds records into rows that are kept in memory, as a view does into its store: for tests and audits.
+   * @returns `known`, which it has changed
+   * @throws what the first event that cannot be folded throws; `known` then has the events before it
+   */
+  export function foldRecords(fold: Fold, records: readonly Pick<LogRecord, 'topic' | 'envelope'>[], known?: Known): Known;
+  /** Returns the scoped keys of the rows that a record changes. */
+  export function keysOfIntent(intent: Intent | undefined): string[];
+}
+
+declare module 'tradewind/internal/views/fold/fold.ts' {
+  import type { AnyDefinition } from 'tradewind/internal/views/definition.ts';
+  import type { Fold, Step } from 'tradewind/internal/views/fold/step.ts';
   export type { Fold, Step };
   /** The longest row key. It must fit into an entry of a PostgreSQL index, and into a URL. */
   export const MAX_KEY_LENGTH = 256;
@@ -15313,11 +13036,11 @@ declare module 'tradewind/views/fold/fold.ts' {
   export function isKey(text: string): boolean;
 }
 
-declare module 'tradewind/views/fold/step.ts' {
+declare module 'tradewind/internal/views/fold/step.ts' {
   import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import type { EventType } from 'tradewind/messages/contract.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { PersonalField } from 'tradewind/messages/personal.ts';
+  import type { EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { PersonalField } from 'tradewind/internal/messages/personal.ts';
   /** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
   export interface Fold {
     /** The events that have a handler. */
@@ -15353,341 +13076,241 @@ declare module 'tradewind/views/fold/step.ts' {
   }
 }
 
-declare module 'tradewind/views/rebuild/attempt.ts' {
-  import type { Clock } from 'tradewind/chassis/clock.ts';
-  import type { Log } from 'tradewind/log/port.ts';
-  import { type Follower, type Position } from 'tradewind/views/rebuild/catch-up.ts';
-  import { type RebuildState, type Verdict } from 'tradewind/views/rebuild/state.ts';
-  /** Thrown when a build cannot continue as planned. The stored state says what comes next. */
-  export class BuildInterrupted extends Error {
-    readonly name = "BuildInterrupted";
+declare module 'tradewind/internal/views/indexes/indexes.ts' {
+  import type { AnyDefinition } from 'tradewind/internal/views/definition.ts';
+  import { type Column } from 'tradewind/internal/views/indexes/kinds.ts';
+  /** The indexes that a view declares besides `by`. */
+  export interface Indexes {
+    sort: Column[];
+    search: string[];
+    totals: Grouping[];
   }
-  interface AttemptParts<C> {
-    log: Pick<Log, 'ends'>;
-    clock: Clock;
-    /** Replaces the stored state of the rebuild. */
-    change(to: (is: RebuildState<C>) => RebuildState<C>): Promise<unknown>;
-    /** Aborting this signal ends the attempt between two batches. */
-    signal?: AbortSignal;
-    /** Whether a parked record was redriven since the candidate was begun, or is about to be. */
-    hasRedriven?(): Promise<boolean>;
-  }
-  /** One attempt to build a candidate. It measures and stores the progress, and notices when it is no longer wanted. */
-  export class Attempt<C extends Verdict> {
-    #private;
-    constructor(parts: AttemptParts<C>);
-    /**
-     * Brings the candidate to the positions `targets`.
-     * @param silent stores no progress meanwhile, for a switch whose blocked writers may use every connection.
-     * @returns the number of offsets by which the candidate has advanced
-     */
-    follow(candidate: Follower, targets: Position[], { silent }?: {
-      silent?: boolean | undefined;
-    }): Promise<number>;
-    /** Stores the progress twice a second at most. @throws BuildInterrupted · the signal's reason */
-    reportIfDue(): Promise<void>;
-    /** Adds the progress to a state. @throws BuildInterrupted if that state no longer asks for a rebuild */
-    withProgress(is: RebuildState<C>): RebuildState<C>;
-    /** Call this while the live generation takes no writes: only that one would have a redriven record. */
-    checkNoRedrive(): Promise<void>;
-    /**
-     * Returns the state after a comparison: `done` asks for the switch.
-     * @param things what the comparison counts, for the error's text.
-     */
-    judge(is: RebuildState<C>, comparison: C, things?: string): RebuildState<C>;
-  }
-  export {};
-}
-
-declare module 'tradewind/views/rebuild/catch-up.ts' {
-  import type { Log, PartitionEnds } from 'tradewind/log/port.ts';
-  import type { OffsetRange } from 'tradewind/internal/views/rebuild/read-by-time.ts';
-  /** The next offset to fold in a partition of the log. */
-  export type Position = Pick<OffsetRange, 'topic' | 'partition'> & {
-    next: number;
-  };
-  /** A generation that folds the log up to given positions. */
-  export interface Follower {
-    /** Returns the next offset to fold in a partition. */
-    positionOf(place: Omit<Position, 'next'>): number;
-    /** Folds the records that the log has in these ranges, and awaits `onBatch` after each commit. */
-    fold(ranges: OffsetRange[], onBatch: () => Promise<void>): Promise<void>;
-    /** Moves a position forward without folding anything. */
-    skipTo(target: Position): Promise<void>;
-  }
-  /**
-   * Brings a generation to the positions `targets`. Records that retention has deleted are skipped, and a later comparison
-   * shows the missing rows.
-   * @throws CodedError `log-too-short` · what the ports and `onBatch` throw. What was folded before that stays.
-   */
-  export function catchUp(follower: Follower, log: Pick<Log, 'ends'>, targets: Position[], onBatch?: () => Promise<void>): Promise<void>;
-  /** Reads the position after the last record of each partition of these topics. */
-  export function endsOfLog(log: Pick<Log, 'ends'>, topics: readonly string[], onRead?: (ends: PartitionEnds[]) => void): Promise<Position[]>;
-}
-
-declare module 'tradewind/views/rebuild/errors.ts' {
-  export const rebuildErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"log-too-short" | "rebuild-running" | "rebuild-waits" | "rebuild-differs" | "nothing-retired">;
-}
-
-declare module 'tradewind/views/rebuild/port.ts' {
-  import type { Attempt } from 'tradewind/views/rebuild/attempt.ts';
-  import type { ExistingGenerations, RebuildState, Verdict } from 'tradewind/views/rebuild/state.ts';
-  /**
-   * How soon the worker reconciles again: `busy` in half a second, `watchful` in five seconds, and `settled` in five
-   * seconds or, while the process rests, later.
-   */
-  export type Pace = 'busy' | 'watchful' | 'settled';
-  /**
-   * The port to the generations of a read model: `live` is read, `candidate` is being built, `retired` was live before.
-   * Declared views implement it, and so can a read model with tables of its own. `C` is the result of its comparison.
-   */
-  export interface Rebuildable<C extends Verdict> {
-    /** Replaces the stored state of the rebuild in one atomic step. `to` may be called several times. */
-    change(to: (is: RebuildState<C>, there: ExistingGenerations) => RebuildState<C>): Promise<RebuildState<C>>;
-    dropRetired(): Promise<void>;
-    /** Looks after the generations once, and calls `work` if the stored state has something for a builder to do. */
-    reconcile(work: () => Promise<void>, signal: AbortSignal): Promise<Pace>;
-    /**
-     * Claims the right to build, until it is released or its holder dies.
-     * @returns undefined while another process has the lease
-     */
-    claim(): Promise<RebuildLease<C> | undefined>;
-  }
-  /** The operations of the one process that may build the candidate. */
-  export interface RebuildLease<C extends Verdict> {
-    /** The state of the rebuild when it was claimed. */
-    state: RebuildState['state'];
-    /** Set if no generation is live yet. Such a build waits for no redrive, and no error ends it. */
-    isFirst?: boolean;
-    /** Replaces the stored state of the rebuild, and renews the lease if it can expire. */
-    change(to: (is: RebuildState<C>) => RebuildState<C>): Promise<unknown>;
-    /**
-     * Prepares the candidate that the stored state asks for, lets it follow the live generation, compares the two, and
-     * switches if `attempt.judge` says `done`. After an error both generations stay, and the next attempt continues.
-     * @returns the stored state: `done` or `differs`
-     */
-    build(attempt: Attempt<C>): Promise<RebuildState<C>>;
-    /** Drops the candidate, and records that in the same step. */
-    discard(now: number): Promise<unknown>;
-    release(): Promise<unknown>;
-  }
-  /** Releases offer this type under its former name. */
-  export type { RebuildLease as Claim };
-}
-
-declare module 'tradewind/views/rebuild/routes.ts' {
-  import { type Route } from 'tradewind/chassis/http/route.ts';
-  import { z } from 'zod';
-  import { type RebuildState, type Verdict } from 'tradewind/views/rebuild/state.ts';
-  import type { RebuildWorker } from 'tradewind/views/rebuild/worker.ts';
-  /** Returns the schema of a rebuild's state in an answer, given that of its comparison. */
-  export function rebuildSchemaWith<Comparison extends z.ZodType>(comparison: Comparison): z.ZodObject<{
-    state: z.ZodEnum<{
-      never: "never";
-      done: "done";
-      running: "running";
-      differs: "differs";
-      failed: "failed";
-      discarding: "discarding";
-      discarded: "discarded";
-    }>;
-    records: z.ZodInt;
-    total: z.ZodInt;
-    startedAt: z.ZodOptional<z.ZodISODateTime>;
-    endedAt: z.ZodOptional<z.ZodISODateTime>;
-    error: z.ZodOptional<z.ZodObject<{
-      code: z.ZodString;
-      detail: z.ZodString;
-    }, z.core.$strict>>;
-    comparison: z.ZodOptional<Comparison>;
-  }, z.core.$strict>;
-  export const rebuildQuery: z.ZodObject<{
-    from: z.ZodDefault<z.ZodEnum<{
-      candidate: "candidate";
-      scratch: "scratch";
-      retired: "retired";
-    }>>;
-    acceptDifferences: z.ZodDefault<z.ZodEnum<{
-      true: "true";
-      false: "false";
-    }>>;
-  }, z.core.$strict>;
-  interface RebuildRoutes<C extends Verdict> {
-    worker: RebuildWorker<C>;
-    /** What the summaries call the read model. */
+  /** One entry of a view's `totals`. */
+  export interface Grouping {
     name: string;
-    /** The path under which `/rebuild` and `/retired` are. */
-    base: string;
-    tag: string;
-    operationIds: Record<'rebuild' | 'status' | 'discard' | 'dropRetired', string>;
-    /** The problems that each of the routes can answer with. */
-    problems?: string[];
-    /** The schema of a rebuild's state, from `rebuildSchemaWith`. */
-    schema: z.ZodType;
-    /** The answer to `GET`: the rebuild's state, and the existing generations. */
-    status: {
-      schema: z.ZodType;
-      read(countUpTo?: number): Promise<unknown>;
-    };
-    /** What else goes when the retired generation is dropped, for the summary. */
-    alsoDropped?: string;
+    by: Column[];
+    sum: readonly string[];
   }
-  export const statusQuery: z.ZodObject<{
-    countUpTo: z.ZodOptional<z.ZodCoercedNumber<unknown>>;
-  }, z.core.$loose>;
-  /**
-   * Creates the routes by which the role `operator` rebuilds a read model. A request is stored, and carried out in the
-   * background.
-   */
-  export function rebuildRoutes<C extends Verdict>(options: RebuildRoutes<C>): Route[];
-  /** Returns a rebuild's state as the routes show it. */
-  export function toRebuildBody<C>(rebuild: RebuildState<C>): {
-    endedAt?: string | undefined;
-    startedAt?: string | undefined;
-    comparison?: NonNullable<C> | undefined;
-    error?: {
-      code: string;
-      detail: string;
-    } | undefined;
-    state: "never" | "done" | "running" | "differs" | "failed" | "discarding" | "discarded";
-    records: number;
-    total: number;
+  export function indexesOf({ row, sort, search, totals }: AnyDefinition): Indexes;
+  /** Names an index with all that decides its entries. Two versions of a view can read each other's index of one name. */
+  export const indexName: {
+    sort: (column: Column) => string;
+    search: (fields: string[]) => string;
+    totals: ({ name, by, sum }: Grouping) => string;
   };
-  export {};
+  /** Returns the names of all indexes, sorted. */
+  export function indexNamesOf({ sort, search, totals }: Indexes): string[];
 }
 
-declare module 'tradewind/views/rebuild/state.ts' {
-  /**
-   * What a rebuild starts from. `candidate`: the existing candidate, or an empty generation if there is none. `scratch`:
-   * always an empty generation. `retired`: the generation that was live before.
-   */
-  export const candidateSources: readonly ["candidate", "scratch", "retired"];
-  export type CandidateSource = (typeof candidateSources)[number];
-  export const rebuildStates: readonly ["never", "running", "differs", "failed", "done", "discarding", "discarded"];
-  /** The fields that every comparison of two generations has. */
-  export interface Verdict {
-    equal: boolean;
-    differing: number;
+declare module 'tradewind/internal/views/indexes/kinds.ts' {
+  import { z } from 'zod';
+  /** What a field of a row holds besides null. `texts` is a list of texts, and `json` is anything else. */
+  export type Kind = 'integer' | 'number' | 'text' | 'instant' | 'date' | 'boolean' | 'texts' | 'json';
+  /** A field of a row, with its kind. */
+  export interface Column {
+    field: string;
+    kind: Kind;
   }
+  /** Reads the kinds of fields from the schema of a row. */
+  export function columnsOf(row: z.ZodObject, fields: readonly string[]): Column[];
+  /** Returns the schema of a field's values, without what makes the field optional. */
+  export function unwrapped(field: unknown): unknown;
+}
+
+declare module 'tradewind/internal/views/store/port.ts' {
+  import type { Change, Known } from 'tradewind/internal/views/fold/changes.ts';
+  import type { Column } from 'tradewind/internal/views/indexes/kinds.ts';
   /**
-   * The state of the last rebuild, stored with the read model, so that every process can report and continue it. Times
-   * are epoch milliseconds. Only `running` and `discarding` are work in progress.
+   * Keeps the views of one service. Each version of a view has a catalogue, which names its generations; a generation
+   * has rows, an index, the versions of streams, and positions in the log. A method that takes a `Scope` is for that one:
+   * the others take and give the scoped keys of all.
+   * Every method may throw CodedError `view-unavailable` (canRetry).
    */
-  export interface RebuildState<C = Verdict> {
-    state: (typeof rebuildStates)[number];
-    /** The source from which the candidate is still to be created. */
-    from: CandidateSource;
-    /** Whether to switch even if the generations differ. */
-    acceptDifferences: boolean;
+  export interface ViewStore {
+    /** The catalogues of all versions of a view, the highest version first. */
+    catalogues(view: string): Promise<StoredCatalogue[]>;
     /**
-     * The number of records that had been redriven from the parking lot when the candidate was started. Any redriven
-     * later is in the live generation, but not in the candidate.
+     * Stores a catalogue if it is still at `revision`, which is 0 for a new one. Once this resolves, no commit changes a
+     * generation that the catalogue does not list as writable.
+     * @returns whether it was stored
      */
-    departed?: number;
-    /** Records that the candidate has folded, of `total` that the live generation has. */
-    records: number;
-    total: number;
-    startedAt?: number;
-    endedAt?: number;
-    /** Why the rebuild failed or did not switch; while it runs, the outage that it waits for. */
-    error?: {
-      code: string;
-      detail: string;
-    };
-    /** The last comparison of live and candidate, at the same positions. */
-    comparison?: C;
+    saveCatalogue(of: ViewVersion, catalogue: Catalogue, revision: number): Promise<boolean>;
+    /** Loads the wanted rows and stream versions from one consistent snapshot. Missing ones are left out. */
+    load(generation: string, wanted: {
+      keys: string[];
+      streams: string[];
+    }): Promise<Known>;
+    /** Applies all changes or none. */
+    commit(to: ViewVersion & Target, changes: Changes): Promise<CommitResult>;
+    /**
+     * Returns a generation's log positions, sorted by topic and partition. A partition that is not listed stands at 0.
+     */
+    positions(generation: string): Promise<Position[]>;
+    /** @param upTo the count stops at this number. */
+    countRows(generation: string, upTo?: number): Promise<number>;
+    /**
+     * Looks at a generation's next `limit` rows of all scopes, in an order of the store's, and finds those without a term.
+     * @param after `last` of the call before.
+     * @returns `last` is undefined once the generation has no further rows
+     */
+    findWithout(generation: string, page: {
+      term: string;
+      after: string | undefined;
+      limit: number;
+    }): Promise<{
+      rows: StoredRow[];
+      last: string | undefined;
+    }>;
+    /** Deletes some or all of a generation that is no longer writable. @returns whether to call it again */
+    purge(generation: string): Promise<boolean>;
+    /**
+     * Reads rows of one scope of the live generation, in the order of their keys.
+     * @returns undefined if the version has no live generation
+     */
+    read(of: Scope, query: RowQuery): Promise<StoredRow[] | undefined>;
+    /**
+     * Reads rows of one scope of the live generation, in the order of their terms and then of their keys.
+     * @returns undefined if the version has no live generation
+     */
+    scan(of: Scope, scan: Scan): Promise<(StoredRow & Entry)[] | undefined>;
+    /** Counts the index entries in each range, and stops at `most`. */
+    countEntries(of: Scope, ranges: TermRange[], most: number): Promise<number[]>;
+    /**
+     * Reads the totals of groups, in the order of their terms.
+     * @returns undefined if the version has no live generation
+     */
+    totals(of: Scope, range: TermRange, limit: number): Promise<StoredTotal[] | undefined>;
+    /** The last version of a stream that the live generation has folded; 0 if there is none. */
+    streamVersion(of: ViewVersion, stream: string): Promise<number>;
+    /** Opens a snapshot of a generation, which later commits do not change. */
+    snapshot(generation: string): Promise<Snapshot>;
+    /**
+     * Makes a version's live rows readable by SQL under the view's name, or with `undefined` ends that. A store without SQL
+     * does nothing.
+     * @param first the tenant that owns the rows without a tenant.
+     */
+    publish(of: ViewVersion, columns: Column[] | undefined, first?: string): Promise<void>;
+    ping(): Promise<void>;
+    close(): Promise<void>;
   }
-  export const neverRebuilt: RebuildState<never>;
-  /** Whether the state asks a builder to do something. */
-  export function isPending({ state }: RebuildState<unknown>): boolean;
-  /** Returns the part of the log that a running rebuild has folded, from 0 to 1, and 0 for any other. */
-  export function progressOf({ state, records, total }: RebuildState<unknown>): number;
-  /** A person's request for a rebuild. */
-  export interface RebuildRequest {
-    from?: CandidateSource;
-    acceptDifferences?: boolean;
+  export interface ViewVersion {
+    view: string;
+    version: number;
   }
-  /** Which generations exist beside the live one. */
-  export interface ExistingGenerations {
-    candidate: boolean;
-    retired: boolean;
+  /** The data of one tenant in a view, or the data without a tenant. */
+  export interface Scope extends ViewVersion {
+    tenant?: string | undefined;
   }
   /**
-   * Returns the rebuild's state after a request. Asking again for a running rebuild changes nothing.
-   * @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired`
+   * The generation that a commit is for, with the role that its writer assumes. A retired generation can come back in
+   * another role.
    */
-  export function requestRebuild<C>(is: RebuildState<C>, { from, acceptDifferences }: RebuildRequest, there: ExistingGenerations, now: number): RebuildState<C>;
-  /** Records a rebuild's progress, and clears its error, since progress means that an outage is over. */
-  export function recordProgress<C>(is: RebuildState<C>, { records, total }: {
-    records: number;
-    total: number;
-  }): RebuildState<C>;
+  export interface Target {
+    generation: string;
+    isLive: boolean;
+  }
+  export interface Catalogue {
+    /** The generation that serves reads. */
+    live: string | undefined;
+    /** The generations that take commits. */
+    writable: string[];
+    /** Opaque JSON that the store keeps with the catalogue. */
+    notes: unknown;
+  }
+  export interface StoredCatalogue extends Catalogue {
+    version: number;
+    revision: number;
+  }
+  /** The next offset to fold in one partition. */
+  export interface Position {
+    topic: string;
+    partition: number;
+    next: number;
+  }
+  export interface Changes {
+    positions: (Position & {
+      from: number;
+    })[];
+    streams: Change<number>[];
+    /** The changed rows. `terms` are a row's index terms after the change. */
+    rows: (Change<string | undefined> & {
+      terms: string[];
+    })[];
+    totals?: TotalChange[];
+  }
+  /** The totals of one group. A group without rows is not stored. */
+  export interface StoredTotal {
+    term: string;
+    /** The values that form the group, as JSON text. */
+    fields: string;
+    count: number;
+    /** Whole numbers of any size, as text. */
+    sums: string[];
+  }
+  /** What a commit adds to the totals of a group. `key` is the group's term as a scoped key. */
+  export type TotalChange = Omit<StoredTotal, 'term'> & {
+    key: string;
+  };
   /**
-   * Starts the candidate from scratch if records were redriven from the parking lot after it was started: it lacks them.
+   * The result of a commit. `closed`: the generation is not writable, or has another role. `overtaken`: a position is not
+   * at its `from`. `conflict`: a row or a stream is not as it was `before`.
    */
-  export function restartIfOutdated<C>(is: RebuildState<C>, departed: number): RebuildState<C>;
-  /** Restarts the rebuild from scratch, unless a person has asked to discard it. */
-  export function restartFromScratch<C>(is: RebuildState<C>): RebuildState<C>;
-  /** Records a request to discard the rebuild. It changes nothing if there is neither a rebuild nor a candidate. */
-  export function requestDiscard<C>(is: RebuildState<C>, { candidate }: ExistingGenerations): RebuildState<C>;
-  /** Returns the rebuild's state after its candidate was dropped. */
-  export function recordDiscard<C>({ startedAt }: RebuildState<C>, now: number): RebuildState<C>;
-  /**
-   * Records the result of a comparison; the state `done` asks for the switch. It changes nothing if a person has asked to
-   * discard the rebuild.
-   * @param things what the comparison counts, for the error's text.
-   */
-  export function recordComparison<C extends Verdict>(is: RebuildState<C>, comparison: C, now: number, things?: string): RebuildState<C>;
-  /** Records an error. A rebuild continues after a transient one, and fails after any other. The candidate stays. */
-  export function recordFailure<C>(is: RebuildState<C>, error: {
-    code: string;
-    detail: string;
-    canRetry: boolean;
-  }, now: number): RebuildState<C>;
+  export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
+  /** One row by its key, or the rows after a key that have all of the terms. The index of the first term is used. */
+  export type RowQuery = {
+    key: string;
+  } | {
+    terms: string[];
+    afterKey: string;
+    limit: number;
+  };
+  /** The terms from `from` on, and before `to`, in the order of `compareKeys`. */
+  export interface TermRange {
+    from: string;
+    to: string;
+  }
+  /** An entry of the index. */
+  export interface Entry {
+    term: string;
+    key: string;
+  }
+  /** A walk through a range of the index. A row with several terms in the range counts once, under the first. */
+  export interface Scan {
+    range: TermRange;
+    /** A row must also have a term in each of these ranges. */
+    having: TermRange[];
+    /** A term of `by` that the ranges imply, if there is one. It tells which changes can concern the result. */
+    filter: string | undefined;
+    descending: boolean;
+    /** The entry of the range after which the walk begins. */
+    after: Entry | undefined;
+    limit: number;
+  }
+  export interface StoredRow {
+    key: string;
+    /** The row as JSON text. */
+    row: string;
+  }
+  export interface Snapshot {
+    readonly generation: string;
+    /** The rows are the fold of the log up to here, without the records that are parked or dropped. */
+    readonly positions: Position[];
+    /** All rows, or those with the given keys, in the order of `compareKeys`. They are fetched a page at a time. */
+    rows(keys?: string[]): AsyncIterable<StoredRow>;
+    close(): Promise<void>;
+  }
+  /** Compares row keys by their bytes in UTF-8. */
+  export function compareKeys(a: string, b: string): number;
+  export function isInRange(term: string, { from, to }: TermRange): boolean;
+  export function partitionName({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string;
 }
 
-declare module 'tradewind/views/rebuild/worker.ts' {
-  import { type Clock } from 'tradewind/chassis/clock.ts';
-  import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { ParkingLot } from 'tradewind/log/parking/port.ts';
-  import type { Log } from 'tradewind/log/port.ts';
-  import type { Rebuildable } from 'tradewind/views/rebuild/port.ts';
-  import type { RebuildRequest, RebuildState, Verdict } from 'tradewind/views/rebuild/state.ts';
-  interface WorkerParts {
-    log: Pick<Log, 'ends'>;
-    /** The parking lot, and the consumer group of the live generation. */
-    lot: Pick<ParkingLot, 'standing'>;
-    group: string;
-    clock: Clock;
-    logger: Logger;
-  }
-  /**
-   * Carries out the rebuilds of one read model. A request is stored first, then done by the first replica that claims it.
-   * So a rebuild continues after its process is killed, in the same replica or in another.
-   */
-  export class RebuildWorker<C extends Verdict> {
-    #private;
-    constructor(generations: Rebuildable<C>, parts: WorkerParts);
-    /** Whether this process has the lease to build. */
-    get builds(): boolean;
-    start(): void;
-    /** Interrupts a build. It continues in another replica, or after the next start. */
-    stop(): Promise<void>;
-    /** Stores a request for a rebuild. @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired` */
-    request(request: RebuildRequest): Promise<RebuildState<C>>;
-    /** Asks to stop the rebuild and to drop the candidate, if there is one. */
-    discard(): Promise<RebuildState<C>>;
-    dropRetired(): Promise<void>;
-  }
-  export {};
-}
-
-declare module 'tradewind/views/view.ts' {
-  import type { EventName } from 'tradewind/declaration/handled-events.ts';
-  import type { Contract } from 'tradewind/messages/contract.ts';
+declare module 'tradewind/internal/views/view.ts' {
+  import type { EventName } from 'tradewind/internal/declaration/handled-events.ts';
+  import type { Contract } from 'tradewind/internal/messages/contract.ts';
   import type { z } from 'zod';
-  import { type View, type ViewTypes } from 'tradewind/views/declared-view.ts';
-  import type { LookupField, SortField, TextField, TotalsOf, ViewDefinition } from 'tradewind/views/definition.ts';
+  import { type View, type ViewTypes } from 'tradewind/internal/views/declared-view.ts';
+  import type { LookupField, SortField, TextField, TotalsOf, ViewDefinition } from 'tradewind/internal/views/definition.ts';
   /**
    * Declares a view: rows that are folded from events, and that `get` shows by key or as a list.
    * @throws CodedError `declaration-invalid`
@@ -15699,6 +13322,644 @@ declare module 'tradewind/views/view.ts' {
     search: Search;
     totals: Totals;
   }> & ViewTypes<z.output<Schema>, By, Key>;
+}
+
+declare module 'tradewind/ledger/postgres/snapshot.ts' {
+  import type { PostgresClient } from 'tradewind/internal/chassis/postgres/client.ts';
+  import pg from 'pg';
+  /** One database as of one instant. */
+  export interface Snapshot {
+    /** Rows of a query, fetched in batches. Read one query to its end before the next. */
+    rows<Row extends pg.QueryResultRow>(query: string, values?: unknown[]): AsyncIterable<Row>;
+  }
+  /**
+   * Reads a database as of one instant, on a read-only connection that is closed at the end. Values are read as a port's
+   * other statements read them: by the parsers of `pg.types`, and in the database's time zone.
+   * @throws CodedError `source-unavailable` (canRetry)
+   */
+  export function snapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
+  /** Works like `snapshot`, for the platform's own tables. */
+  export function standardSnapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
+  /** Returns all rows of a query that has few. */
+  export function allRows<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row[]>;
+  /** Works like `allRows`, on a read-only connection of its own. */
+  export function readRows<Row extends pg.QueryResultRow>(url: string, query: string, values?: unknown[]): Promise<Row[]>;
+  /** Returns the first row of a query that has few. */
+  export function firstRow<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row | undefined>;
+  /** Reads the rows of a query in batches, within the client's transaction. */
+  export function rowsOf<Row extends pg.QueryResultRow>(client: PostgresClient, query: string, values: unknown[]): AsyncIterable<Row>;
+}
+
+declare module 'tradewind/log/parking/parking.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
+  import type { Registry } from 'prom-client';
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  import { type RecordRetryPolicy } from 'tradewind/internal/log/parking/redelivery.ts';
+  import { type HandlingFailure, type ParkingLot, type ParkingStatus, type RecordLocation } from 'tradewind/internal/log/parking/port.ts';
+  import { ReadTypes } from 'tradewind/internal/log/parking/read-types.ts';
+  export interface ParkingOptions {
+    lot: ParkingLot;
+    group: string;
+    /** Returns the key whose records stay in order. Default: the record's own key. */
+    key?: (record: LogRecord) => string;
+    clock: Clock;
+    logger: Logger;
+    metrics: Registry;
+    /** How often a record is retried before it is parked. Default: five tries within a second. */
+    policy?: RecordRetryPolicy;
+    /** Most keys that may be parked. Beyond that, batches are redelivered as if nothing could be parked. Default 10,000. */
+    maxKeys?: number;
+    /** The events that this process reads. With them, an event of a type that only another release reads is left to that release. */
+    events?: ConstructorParameters<typeof ReadTypes>[0];
+  }
+  type Handle = (record: LogRecord) => Promise<void> | void;
+  /**
+   * Sits between a subscription and its handler. A record that cannot be handled is parked, and so are later records of its key,
+   * so that neither the partition nor other keys wait. Delivery stays at least once: the handler must be idempotent.
+   */
+  export class Parking {
+    #private;
+    readonly group: string;
+    readonly lot: ParkingLot;
+    readonly types: ReadTypes | undefined;
+    constructor({ lot, group, key, clock, logger, metrics, policy, maxKeys, events, }: ParkingOptions);
+    /**
+     * Handles consecutive records of a partition, different keys concurrently. It rejects only on an outage or a full
+     * parking lot: a record that fails is parked.
+     */
+    handleBatch(batch: LogRecord[], { width, cares }: {
+      width: number;
+      cares?: (record: LogRecord) => boolean;
+    }, handle: Handle): Promise<void>;
+    /** Runs `work` on consecutive records of a partition, after loading what earlier members have parked. */
+    runBatch(batch: LogRecord[], work: () => Promise<void>): Promise<void>;
+    /** Whether none of these records is parked, dropped, unreadable or possibly for another release, by the cached state. */
+    canHandleAll(records: LogRecord[]): boolean;
+    /**
+     * Parks a record if its key is parked.
+     * @returns true if the record must not be handled: it is dropped, unreadable or parked.
+     */
+    skipOrPark(record: LogRecord): Promise<boolean>;
+    /** Retries within the policy. @returns why the record must be parked, or undefined. @throws outages, which are not the record's fault */
+    handleWithRetries(record: LogRecord, handle: Handle): Promise<HandlingFailure | undefined>;
+    /**
+     * Parks a record that has failed.
+     * @throws CodedError `parking-full`
+     */
+    park(record: LogRecord, failure: HandlingFailure): Promise<void>;
+    refresh(): Promise<ParkingStatus>;
+    /** Tells the group which types this process reads. If one of them is new to the others, it waits until they know. */
+    join(): Promise<void>;
+    /** Adds the types of this process to those of its group, where they are missing. */
+    declareReads(): Promise<void>;
+    /** Takes the types of this process from those of its group. Other processes that read them add them again. */
+    leave(): Promise<void>;
+    noteFailure(record: RecordLocation & {
+      key: string;
+    }): void;
+    hasFailedOn(record: RecordLocation & {
+      key: string;
+    }): boolean;
+  }
+  export {};
+}
+
+declare module 'tradewind/log/parking/redriver.ts' {
+  import { type Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
+  import type { Random } from 'tradewind/internal/chassis/random.ts';
+  import type { Stoppable } from 'tradewind/internal/chassis/service.ts';
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  import type { Parking } from 'tradewind/log/parking/parking.ts';
+  import { type Unread } from 'tradewind/internal/log/parking/take-up.ts';
+  interface RedriverOptions {
+    parking: Parking;
+    clock: Clock;
+    random: Random;
+    logger: Logger;
+    /** How often the redriver checks for requests. Default 1 s. */
+    everyMs?: number;
+    /** Default `drop`. */
+    unread?: Unread;
+    handle(record: LogRecord): Promise<void>;
+  }
+  /**
+   * Handles parked records again, on request and as `TakeUp` decides: those of a key in order, one at a time, while new records of the key queue
+   * behind them. The resulting events name the principal who asked for the redrive. Several replicas may run a redriver.
+   */
+  export function startRedriver({ parking, clock, random, logger, everyMs, unread, handle, }: RedriverOptions): Stoppable;
+  export {};
+}
+
+declare module 'tradewind/log/parking/routes.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
+  import { type Route } from 'tradewind/internal/chassis/http/route.ts';
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
+  import { type ParkingLot } from 'tradewind/internal/log/parking/port.ts';
+  interface ParkingRoutesOptions {
+    lot: ParkingLot;
+    group: string;
+    /** Part of the operation ids of this group: `Saga` makes `listParkedSagaRecords`. */
+    operation: string;
+    clock: Clock;
+    logger: Logger;
+  }
+  export const parkingProblems: ProblemKinds;
+  /** Creates the admin routes that list, redrive and drop the parked records of a consumer group. */
+  export function parkingRoutes(parts: ParkingRoutesOptions): Route[];
+  export {};
+}
+
+declare module 'tradewind/log/port.ts' {
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  /**
+   * The port to the event log, which is retained, ordered by key, read by consumer groups, and replayable. It is Kafka or
+   * a replacement for it.
+   */
+  export interface Log {
+    readonly features: LogFeatures;
+    /**
+     * Creates the topics that do not exist.
+     * @throws CodedError `topic-differs` when a topic exists with other partitions, unless `acceptExisting`.
+     */
+    ensureTopics(topics: TopicSpec[]): Promise<void>;
+    /**
+     * Publishes in order; messages of one key land in one partition in this order. Resolves once all are
+     * durable; when it rejects, some may have been published (publish again: consumers deduplicate).
+     * @throws CodedError `topic-unknown` · `log-unavailable` (canRetry) · `message-too-large`
+     */
+    publish(topic: string, messages: Message[], options?: PublishOptions): Promise<Position[]>;
+    /**
+     * Reads as a member of `group`. Each partition belongs to one member at a time; its batches come in
+     * order, one at a time, partitions side by side. The position is committed after `handle` resolves;
+     * when it rejects, the same records come again after a delay that grows from 50 ms to 5 s.
+     */
+    subscribe(subscription: SubscribeOptions, handle: (batch: LogRecord[]) => Promise<void>): Promise<Subscription>;
+    /** Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end. */
+    read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]>;
+    /** On Kafka: like `read`, for a topic that holds no envelopes. It also returns the records of aborted transactions. */
+    readForeign?: Log['read'];
+    /** On Kafka: returns the id that tells a topic from an earlier one of its name, if the brokers keep ids. */
+    topicId?(topic: string): Promise<string | undefined>;
+    /**
+     * Returns each partition's first retained offset and next offset. A partition that was added shows within seconds.
+     */
+    ends(topic: string): Promise<PartitionEnds[]>;
+    /** How far a group lags, for each partition in which it has a position. */
+    lag(group: string): Promise<GroupLag[]>;
+    /** Lists the consumer groups that have positions. */
+    groups(): Promise<string[]>;
+    /** Lists the groups of all kinds, and says what the user's rights hide. A log that hides no group lacks the method. */
+    surveyGroups?(): Promise<GroupSurvey>;
+    /** Moves a group's positions, so that it reads on from there. @throws CodedError `group-active` while it has members. */
+    seek(group: string, topic: string, to: SeekTarget): Promise<void>;
+    /**
+     * Deletes the records of a partition that lie before an offset, as retention would. The others keep their offsets.
+     * @param before at most the partition's next offset.
+     */
+    truncate(topic: string, partition: number, before: number): Promise<void>;
+    /** Adds empty partitions until a topic has at least `total`. The log in PostgreSQL lacks the method. */
+    addPartitions?(topic: string, total: number): Promise<void>;
+    close(): Promise<void>;
+  }
+  export interface LogFeatures {
+    adapter: string;
+    /** Whether the log survives a restart of the process. */
+    durable: boolean;
+    /** Whether the consumers of one group may run in several processes. */
+    processes: boolean;
+    retention: boolean;
+  }
+  export interface TopicSpec {
+    name: string;
+    partitions: number;
+    /** Whether to accept an existing topic with the number of partitions that it has. */
+    acceptExisting?: boolean;
+    /** How long records are kept; undefined keeps them for ever. */
+    retentionMs?: number;
+  }
+  export interface PublishOptions {
+    /**
+     * Spreads keys over only this many partitions. A topic that has fewer is `log-unavailable`. Default: all that it has.
+     */
+    partitions?: number | undefined;
+  }
+  export interface Message {
+    key: string;
+    envelope: Envelope;
+  }
+  export interface Position {
+    partition: number;
+    offset: number;
+  }
+  export interface LogRecord extends Position {
+    topic: string;
+    key: string;
+    envelope: Envelope;
+    /** When the log appended the record, in epoch milliseconds. */
+    at: number;
+  }
+  export interface PartitionEnds {
+    partition: number;
+    first: number;
+    next: number;
+  }
+  export interface GroupSurvey {
+    /** Which groups are listed: all, all but those that a rule denies to the user, or only those that a rule allows. */
+    listed: 'all' | 'undenied' | 'allowed';
+    /** A group lacks `positions` if the log does not show them. A share group that has read all of a partition is at `Infinity` there. */
+    groups: {
+      group: string;
+      positions: Omit<GroupLag, 'next'>[] | undefined;
+    }[];
+  }
+  export interface GroupLag {
+    topic: string;
+    partition: number;
+    committed: number;
+    next: number;
+  }
+  /**
+   * Where to move a group: all partitions to the beginning, to the end, or to the first record appended at `time` (epoch
+   * milliseconds) or later; or one partition to an offset.
+   */
+  export type SeekTarget = 'beginning' | 'end' | {
+    partition: number;
+    offset: number;
+  } | {
+    time: number;
+  };
+  export interface SubscribeOptions {
+    group: string;
+    topics: string[];
+    /** The most records in one batch. Default 500. */
+    maxBatchSize?: number;
+    /**
+     * Under steady traffic, the least time between the starts of two batches, for a consumer whose batches cost about the
+     * same whatever their size. A record after a quiet time does not wait, and the last of a short burst waits a fifth of
+     * this time at most.
+     */
+    gatherMs?: number;
+    /**
+     * Whether a record is worth a fetch. Where [stores hold their topics](postgres/holding.ts), the others come with the next
+     * such record, or with the next poll. Default: each record is.
+     */
+    isUrgent?: ((envelope: Envelope) => boolean) | undefined;
+    /** On Kafka: the topics hold no envelopes, so each record is put into one, by [wrapForeign](foreign.ts). */
+    isForeign?: boolean;
+    /** Where a group without a position starts. Default `beginning`. */
+    from?: 'beginning' | 'end';
+    /**
+     * Returns the next offset to read, for a consumer that stores its position together with its effects. It overrides
+     * the group's position.
+     */
+    loadPosition?: (topic: string, partition: number) => Promise<number | undefined>;
+    /** On Kafka: called in place of a batch when the position moves over offsets without records, such as a transaction's marker. */
+    skip?: (topic: string, partition: number, next: number) => Promise<void>;
+    /** On Kafka: members share partitions only with those of their own installation. Each needs `loadPosition`. */
+    installation?: Installation | undefined;
+  }
+  /** The members of a group that store their effects in one place. */
+  export interface Installation {
+    /** Returns the name on which these members agree. It is asked at each rebalance. */
+    identify(): Promise<string>;
+    /** Learns at each rebalance whether the group has members of another installation. */
+    onShared(isShared: boolean): void;
+  }
+  export interface Subscription {
+    /** Partitions assigned to this member now. */
+    assigned(): {
+      topic: string;
+      partition: number;
+    }[];
+    /** Finishes the current batches, commits, and releases the partitions. */
+    stop(): Promise<void>;
+  }
+  export const logErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"topic-unknown" | "topic-differs" | "group-active" | "lease-lost" | "message-too-large" | "record-unreadable" | "log-forbidden" | "log-credentials-refused" | "log-unsupported" | "log-unavailable">;
+  /** The largest encoded message in bytes, which is Kafka's own default. */
+  export const MAX_MESSAGE_BYTES = 1000000;
+}
+
+declare module 'tradewind/messages/codec.ts' {
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
+  import type { MessageDefinition } from 'tradewind/internal/messages/define-message.ts';
+  import type { Envelope, Lineage, NewEvent } from 'tradewind/internal/messages/envelope.ts';
+  /** The attributes that an envelope needs besides its event or command. */
+  export interface EnvelopeAttributes extends Lineage {
+    id: string;
+    source: string;
+    partitionkey: string;
+    /** The message's time, in epoch milliseconds. */
+    now: number;
+  }
+  /** A message as it is stored and sent, without the rest of its envelope. */
+  export type WireMessage = Pick<Envelope, 'type' | 'data' | 'tenant'>;
+  /** The description of a message type that a codec works with. */
+  export interface KnownMessage {
+    /** The message's name in the domain, such as `Held`. */
+    type: string;
+    definition: MessageDefinition;
+  }
+  /** Decodes the envelopes of a given set of message types. */
+  export class Decoder<Known extends KnownMessage = KnownMessage> {
+    #private;
+    constructor(messages: Iterable<Known>);
+    /** Returns the type of the message in an envelope, in any version; undefined if it is none of these. */
+    find(message: Pick<Envelope, 'type'>): Known | undefined;
+    /**
+     * Upcasts older versions to the current one. The data is trusted, as that of stored events is.
+     * @throws CodedError `message-type-unknown`, `message-from-the-future`
+     */
+    decode(message: WireMessage): Named;
+    /**
+     * Upcasts, and parses the data with its schema: for commands, and for events that may not come from a store.
+     * @throws CodedError `message-invalid`, and as `decode`
+     */
+    parse(message: WireMessage): Named;
+    /**
+     * Like `parse`, for data that its writer has parsed already. The conversions of the schema do not run again.
+     * @throws as `parse`
+     */
+    check(message: WireMessage): Named;
+  }
+  /**
+   * Validates data against a message's schema, and returns it without unknown fields.
+   * @throws CodedError `message-invalid`
+   */
+  export function parseData(definition: MessageDefinition, data: unknown, type?: string): unknown;
+  /**
+   * Like `parseData`, for data that the user's code has made from other messages.
+   * @param sources those messages, besides the commands of an event's contract. A conversion that one of them has does not run again.
+   * @throws CodedError `message-invalid`
+   */
+  export function parseMadeData(definition: MessageDefinition, data: unknown, sources: readonly KnownMessage[], type?: string): unknown;
+  /** Returns the wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
+  export function wireType(definition: MessageDefinition): string;
+  /** Splits `tradewind.rooms.held.v2` into its type and its version. */
+  export function parseWireType(wire: string): {
+    type: string;
+    version: number;
+  };
+  /**
+   * Returns the wire type that a process could not read, if that is the reason of a failure. Another release may read it.
+   * @param reason an error, or its code and message, as a dead letter has them.
+   */
+  export function unreadableTypeIn(reason: unknown): string | undefined;
+  /** Returns the version in which a message is written: the current one, or with `writeOld` the one before. */
+  export function writtenVersion({ version, writeOld }: MessageDefinition): number;
+  /**
+   * Returns current data in the form in which it is stored or sent.
+   * @throws CodedError `message-invalid` if the version that is still written cannot carry it
+   */
+  export function toWritten(definition: MessageDefinition, data: unknown): WireMessage;
+  /** Whether `toWritten` has thrown an error because the old version would lose a value. */
+  export function isUnwritable(error: unknown): boolean;
+  /**
+   * Puts data into an envelope, in the version in which its message is written. The data is not validated.
+   * @throws as `toWritten`
+   */
+  export function encode(definition: MessageDefinition, data: unknown, attributes: EnvelopeAttributes): NewEvent;
+}
+
+declare module 'tradewind/messages/errors.ts' {
+  /** The meaning of a stable error code. `canRetry` says that the same call may succeed later. */
+  export interface ErrorKind {
+    title: string;
+    canRetry: boolean;
+  }
+  /** An error of a package or service. Callers tell errors apart only by their `code`. */
+  export class CodedError extends Error {
+    readonly name: string;
+    readonly code: string;
+    readonly canRetry: boolean;
+    readonly details?: Record<string, unknown>;
+    constructor(code: string, kind: ErrorKind, detail?: string, options?: ErrorOptions & {
+      details?: Record<string, unknown>;
+    });
+  }
+  export interface ErrorCatalogue<Code extends string> {
+    owner: string;
+    kinds: Record<Code, ErrorKind>;
+    error(code: Code, detail?: string, options?: ErrorOptions & {
+      details?: Record<string, unknown>;
+    }): CodedError;
+    is(error: unknown, code: Code): error is CodedError;
+  }
+  /** Defines the errors of one package or service. docs/reference/errors.md is generated from all catalogues. */
+  export function errorCatalogue<Code extends string>(owner: string, kinds: Record<Code, ErrorKind>): ErrorCatalogue<Code>;
+  export const messageErrors: ErrorCatalogue<"message-type-unknown" | "message-from-the-future" | "message-invalid">;
+}
+
+declare module 'tradewind/shop' {
+  import type { SystemDefinition } from 'tradewind/internal/declaration/system.ts';
+  export type { Sender } from 'tradewind/internal/services/notifications/sender.ts';
+  export { notificationsThrough } from 'tradewind/internal/services/notifications/own-sender.ts';
+  export { providerErrors, type ProviderAdapter } from 'tradewind/internal/services/payments/provider/port.ts';
+  export { paymentsThrough } from 'tradewind/internal/services/payments/service.ts';
+  /**
+   * Returns the shop as the definition of a system of your own.
+   * @param own the files of the services that replace the shop's, relative to your system's file.
+   */
+  export function shopWith(own: {
+    payments?: string;
+    notifications?: string;
+  }): SystemDefinition;
+}
+
+declare module 'tradewind/shop/commands' {
+  const _default: import("tradewind/internal/platform/cli/extension.ts").Extension;
+  export default _default;
+}
+
+declare module 'tradewind/simulation/driver.ts' {
+  import type { Clients } from 'tradewind/internal/simulation/client/clients.ts';
+  import type { Planner, Step } from 'tradewind/internal/simulation/plan/plan.ts';
+  import type { DriverOptions, DriverRun } from 'tradewind/internal/simulation/runtime/driver-run.ts';
+  import type { Simulation } from 'tradewind/internal/simulation/runtime/simulation.ts';
+  /**
+   * Drives a system through a simulation. `workload(…)` compiles to a driver. A system that needs more than a workload
+   * can express exports its own driver from the file that its `workload` names.
+   */
+  export interface Driver<S extends Step = Step> extends Planner<S>, DriverOptions {
+    readonly kind: 'driver';
+    /** Called once for each run, before any process starts. */
+    begin(simulation: Simulation, clients: Clients): DriverRun<S>;
+  }
+}
+
+declare module 'tradewind/tasks/port.ts' {
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  /**
+   * The port to the work queues, in which one consumer handles each message, and then it is gone. It is RabbitMQ or a
+   * replacement for it.
+   */
+  export interface Tasks {
+    readonly features: TasksFeatures;
+    /**
+     * Creates the exchanges, queues and bindings that do not exist yet.
+     * @throws CodedError `topology-differs`, with the difference, when something exists with other settings ·
+     * `exchange-unknown`, `queue-unknown` when a binding names something undeclared
+     */
+    declare(topology: Topology): Promise<void>;
+    /**
+     * Publishes in order. Resolves once every message is stored in every queue that it is routed to.
+     * @throws CodedError `exchange-unknown` · `unroutable` (a direct exchange with no such binding) ·
+     *   `message-too-large` · `tasks-unavailable` (canRetry: whether they were published is unknown, so publish again)
+     */
+    publish(messages: Task[]): Promise<void>;
+    /**
+     * Returns for how many milliseconds this process's consumers of a queue have been unable to start a message: 0 if one
+     * would start at once, and `Infinity` if there is no consumer, or the queue has a backlog. An adapter may lack the method.
+     */
+    delayOf?(queue: string): number;
+    /**
+     * Handles a queue's messages, up to `prefetch` at a time. When a consumer dies, its unsettled deliveries come again,
+     * to any consumer. A `handle` that rejects counts as `retry`.
+     * @throws CodedError `queue-unknown`
+     */
+    consume(queue: string, options: {
+      prefetch: number;
+    }, handle: (delivery: Delivery) => Promise<DeliveryOutcome>): Promise<Consumer>;
+    depths(): Promise<QueueDepth[]>;
+    /**
+     * Lists a queue's dead letters, oldest first.
+     * @throws CodedError `queue-unknown`
+     */
+    deadLetters(queue: string, limit: number): Promise<DeadLetter[]>;
+    /**
+     * Puts dead letters back at the end of their queue, as if never tried: all, or those with these ids.
+     * @returns how many. @throws CodedError `queue-unknown`
+     */
+    redrive(queue: string, ids?: string[]): Promise<number>;
+    /**
+     * Removes these dead letters for good. The caller keeps a record of them first. An adapter may lack the method.
+     * @returns how many. @throws CodedError `queue-unknown`
+     */
+    discard?(queue: string, ids: string[]): Promise<number>;
+    close(): Promise<void>;
+  }
+  export interface TasksFeatures {
+    adapter: string;
+    durable: boolean;
+    processes: boolean;
+    /** Whether a delayed retry keeps its place in the order of its queue. */
+    retryKeepsOrder: boolean;
+    /** Whether a batch with an unroutable message is not published at all. Otherwise its other messages may be. */
+    wholeBatches: boolean;
+    /**
+     * Whether `depths` is exact. Otherwise it may be some seconds old, and leave out messages that are moving between
+     * queues.
+     */
+    exactDepths: boolean;
+  }
+  export interface Topology {
+    exchanges: {
+      name: string;
+      kind: 'direct' | 'fanout' | 'topic';
+    }[];
+    queues: QueueSpec[];
+    bindings: Binding[];
+  }
+  export interface QueueSpec {
+    name: string;
+    /**
+     * The queue's retry policy. Default: 8 attempts, delays of 200 ms × 2^n with jitter, 30 s at most; then the message
+     * is dead.
+     */
+    retry?: RetryPolicy;
+    /**
+     * Whether the queue belongs to one client, and is deleted with its consumer or client, as for a replica's own copy of
+     * a broadcast.
+     */
+    temporary?: boolean;
+  }
+  export interface RetryPolicy {
+    attempts: number;
+    delayMs: number;
+    factor: number;
+    maxDelayMs: number;
+  }
+  /**
+   * A binding of a queue to an exchange. `pattern` is the routing key (direct), ignored (fanout), or words with `*` for
+   * one and `#` for any number (topic).
+   */
+  export interface Binding {
+    exchange: string;
+    queue: string;
+    pattern: string;
+  }
+  export interface Task {
+    exchange: string;
+    routingKey: string;
+    envelope: Envelope;
+    /** Set if the message may have been handled before its publish. The adapter for PostgreSQL delivers it as `redelivered`. */
+    redelivered?: boolean;
+  }
+  export interface Delivery {
+    queue: string;
+    exchange: string;
+    routingKey: string;
+    envelope: Envelope;
+    /** The number of this attempt, counted from 1. */
+    attempt: number;
+    /** Whether a consumer that died may have handled the message already. */
+    redelivered: boolean;
+    /** Set if the message has had an `uncounted` retry, which `attempt` does not show. */
+    retriedUncounted?: true;
+  }
+  /** A handler's answer to a delivery. */
+  export type DeliveryOutcome = {
+    type: 'done';
+  }
+  /**
+   * The message is delivered again after `delayMs`, or the policy's delay, until its attempts are used up. An
+   * `uncounted` retry does not use up an attempt. A `postponed` message was not tried at all.
+   */
+   | {
+    type: 'retry';
+    reason: string;
+    delayMs?: number;
+    uncounted?: boolean;
+    postponed?: boolean;
+  } | {
+    type: 'dead';
+    reason: string;
+  };
+  export interface Consumer {
+    /** Accepts no more deliveries, waits for the running handlers, and returns the other deliveries to their queue. */
+    stop(): Promise<void>;
+  }
+  /**
+   * The numbers of a queue's messages in each state. `null` means that the broker cannot tell at the moment, so there may
+   * be some.
+   */
+  export interface QueueDepth {
+    queue: string;
+    ready: number | null;
+    unsettled: number | null;
+    retrying: number | null;
+    dead: number | null;
+  }
+  export interface DeadLetter {
+    id: string;
+    reason: string;
+    attempts: number;
+    /** When the message was dead-lettered, in epoch milliseconds. */ at: number;
+    exchange: string;
+    routingKey: string;
+    envelope: Envelope;
+  }
+  export const DEFAULT_RETRY: RetryPolicy;
+  export const tasksErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"message-too-large" | "exchange-unknown" | "queue-unknown" | "unroutable" | "topology-differs" | "tasks-unavailable" | "tasks-credentials-refused" | "tasks-forbidden">;
+  /** The largest encoded message in bytes. It equals the log's limit, since commands follow from events there. */
+  export const MAX_TASK_BYTES = 1000000;
+}
+
+declare module 'tradewind/testing' {
+  export { given } from 'tradewind/internal/platform/simulator/given.ts';
+  export { simulate } from 'tradewind/internal/platform/simulator/simulate-in-test.ts';
 }
 
 declare module 'tradewind/internal/schema.ts' {

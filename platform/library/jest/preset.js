@@ -3,6 +3,7 @@
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { publicNames } from './public-names.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const workspaces = ['packages', 'platform'].flatMap((group) =>
@@ -16,14 +17,7 @@ export default {
   transform: { '\\.[cm]?ts$': path.join(ROOT, 'platform/library/jest/transformer.js') },
   // Within node_modules, only TypeScript files are transformed.
   transformIgnorePatterns: ['/node_modules/.*(?<!\\.ts)$'],
-  moduleNameMapper: {
-    '^tradewind$': path.join(ROOT, 'platform/library/index.ts'),
-    '^tradewind/testing$': path.join(ROOT, 'platform/library/testing.ts'),
-    '^tradewind/client$': path.join(ROOT, 'platform/library/client.ts'),
-    '^tradewind/shop$': path.join(ROOT, 'services/shop/index.ts'),
-    '^tradewind/(.+\\.ts)$': path.join(ROOT, 'packages/$1'),
-    ...Object.fromEntries(workspaces),
-  },
+  moduleNameMapper: { ...publicNames, ...Object.fromEntries(workspaces) },
   // The data folder of `tradewind start` holds no modules, and changes all the time.
   modulePathIgnorePatterns: ['<rootDir>/\\.tradewind/'],
   // A test that plays seeds takes longer than Jest's five seconds.

@@ -1,1 +1,0 @@
-export { commandDefinitions, type CommandName, type CommandOf } from '@tradewind/contracts/catalogue.ts';

@@ -1,1 +1,0 @@
-export { fold, Refusal, type Decider } from '@tradewind/messages/decider.ts';

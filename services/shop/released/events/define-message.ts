@@ -1,1 +1,0 @@
-export { defineMessage, type MessageDefinition } from '@tradewind/messages/define-message.ts';

@@ -1,1 +1,0 @@
-export { envelopeSchema } from '@tradewind/messages/envelope-schema.ts';

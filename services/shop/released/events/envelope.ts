@@ -1,1 +1,0 @@
-export { CONTENT_TYPE, type Envelope, type Lineage, type NewEvent } from '@tradewind/messages/envelope.ts';

@@ -1,7 +1,0 @@
-export {
-  CodedError,
-  errorCatalogue,
-  messageErrors,
-  type ErrorCatalogue,
-  type ErrorKind,
-} from '@tradewind/messages/errors.ts';

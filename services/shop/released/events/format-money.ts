@@ -1,1 +1,0 @@
-export { formatMoney } from '@tradewind/messages/format-money.ts';

@@ -1,1 +1,0 @@
-export { minorUnitDigits } from '@tradewind/messages/minor-units.ts';

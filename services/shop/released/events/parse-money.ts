@@ -1,1 +1,0 @@
-export { parseMoney } from '@tradewind/messages/parse-money.ts';

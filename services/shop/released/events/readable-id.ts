@@ -1,1 +1,0 @@
-export { readableId } from '@tradewind/messages/readable-id.ts';
