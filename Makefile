@@ -21,7 +21,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-cloudnative-pg e2e-nodes e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak test-orms e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 COMMON := demo|start|up|down|up-compose|simulate|test|lint|docs|e2e|bench|help-all
 LIST = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -176,26 +176,6 @@ e2e: ## make each server and service fail under load, then check the ledger: doc
 e2e-soak: ## inject random faults under load, one after another (needs Docker; FAULTS=n SEED=n LOAD=n)
 	@./scripts/install complete
 	@ONLY=random-faults FAULTS=$(or $(FAULTS),200) npm run --silent test:e2e
-
-# These targets are older names of `make e2e ONLY=name`. A new experiment needs no target.
-e2e-serve: ## run the hotel from the tarball as two processes on one PostgreSQL, kill and roll them under load, and let them idle: docs/operate/serve.md (needs Linux, nginx and pgbouncer; ONLY=direct LOAD=n)
-e2e-live: ## measure 2,000 event streams through NGINX, on two processes from the tarball: docs/build/frontends.md (needs Linux, nginx and pgbouncer; STREAMS=n)
-e2e-shares: ## measure what one caller's waits do to another tenant, on two processes from the tarball: docs/operate/gateway.md (needs Linux, nginx and pgbouncer; ONLY=reads ROUNDS=n, ALONE=1 for one process)
-e2e-waits: ## measure how soon a waiting caller is told, and what waiting costs, on two processes from the tarball: docs/adr/0044-waiters-are-told.md (needs Linux, nginx and pgbouncer; SAMPLES=n)
-e2e-page: ## open the page of examples/tickets in Chromium, and kill the process of its stream while seats are bought (needs Linux, nginx, pgbouncer and Chromium; SCREENSHOT=file)
-e2e-tickets: ## run examples/tickets from the tarball, kill it six times under load, and check the ledger (TOPOLOGY=embedded|compose LOAD=n)
-e2e-unique: ## race 200 sign-ups for 20 addresses over two processes of serve, kill one, roll the rule back and out, and check the ledger
-e2e-office: ## rebuild and kill the tickets' back office under load, compare its rows with the log, and erase a customer (needs pg_dump 17; TOPOLOGY=serve|compose LOAD=n)
-e2e-releases: ## roll seven releases of examples/tickets out and back under load, with no operator, and check rows and ledger (TOPOLOGY=serve|compose LOAD=n)
-e2e-restore: ## under load, restore each database and then all from backups, lose the log, and recover each time: docs/operate/backups.md (TOPOLOGY=embedded|compose|kind ONLY=orders,all LOAD=n)
-e2e-move: ## make 20,000 bookings in the hotel from the tarball under `serve`, and move it to compose under load: docs/operate/move.md (needs Docker; BOOKINGS=n LOAD=n)
-e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed LOAD=n E2E_KEEP=1)
-e2e-cloudnative-pg: ## move the hotel to CloudNativePG on kind, then fail over, drop tables and lose all volumes under load: e2e/kind/cloudnative-pg/README.md (needs an S3 server; ONLY=tables-dropped LOAD=n E2E_KEEP=1)
-e2e-nodes: ## drain and kill each worker of kind under the hotel, with clients that send once: e2e/kind/nodes/README.md (SERVERS=database|brokers BACKUPS=none ONLY=drained LOAD=n E2E_KEEP=1)
-e2e-failover: ## fail over from PostgreSQL's primary under load, to a synchronous standby in eight ways, and to a lagging one: docs/operate/backups.md (ONLY=list-silent LOAD=n)
-$(addprefix e2e-,serve live shares waits page tickets unique office releases restore move own-system cloudnative-pg nodes failover):
-	@./scripts/install complete
-	@$(NODE) e2e/experiments/$(subst failover,postgres-failover,$(@:e2e-%=%)).ts
 
 e2e-from-git: ## install examples/tickets from its committed files as Argo CD would, hang a pod, and ask Prometheus for each panel (needs a kind cluster with addons; CLUSTER=name OTHER_HELM=path E2E_KEEP=1)
 	@./scripts/install complete

@@ -3,7 +3,14 @@ import path from 'node:path';
 import { buildSync } from 'esbuild';
 import { createEmitter, emit, OWN_IMPORT, resolveImport, ROOT } from './emitter.ts';
 import { withLightSchemas } from './light-schemas.ts';
-import { fileOf, isSource, publicModules, toCompilerPaths, toPackageFields, toSourceImports } from './public-modules.ts';
+import {
+  fileOf,
+  isSource,
+  publicModules,
+  toCompilerPaths,
+  toPackageFields,
+  toSourceImports,
+} from './public-modules.ts';
 
 // Writes all that follows from the list of public modules, which platform/library/README.md explains. With `--check`, it
 // only says what is stale.

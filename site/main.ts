@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { signpostsForBuilds } from '../scripts/docs-generator/former-paths.ts';
 import { findDeadLinks, placeOf, readSections, relink, toLlmsText, toProblemPages, type Kind } from './pages.ts';
 
 // The script of `make site`. It collects every page that the README leads to, has VitePress build them, and checks the links.
@@ -24,13 +23,12 @@ function write(folder: string, files: Iterable<[string, string | Buffer]>): void
   }
 }
 
-/** Returns the README, the pages at former paths, and all that their links lead to, by place. */
+/** Returns the README, the manual's first page, and all that their links lead to, by place. */
 function collect(): Map<string, string | Buffer> {
-  const signposts = signpostsForBuilds();
-  const found = new Set(['README.md', ...globSync('docs/*.md', { cwd: ROOT }), ...signposts.keys()]);
+  const found = new Set(['README.md', 'docs/README.md']);
   const files = new Map<string, string | Buffer>();
   for (const file of found) {
-    const page = file.endsWith('.md') ? relink(file, signposts.get(file) ?? read(file), kindOf) : undefined;
+    const page = file.endsWith('.md') ? relink(file, read(file), kindOf) : undefined;
     for (const linked of page?.files ?? []) found.add(linked);
     files.set(placeOf(file), page?.text ?? readFileSync(path.join(ROOT, file)));
   }

@@ -24,7 +24,7 @@ import {
   type Server,
 } from '../postgres-failover/servers.ts';
 
-// Replaces the primary of a running shop by its standby, under load: `make e2e-failover`.
+// Replaces the primary of a running shop by its standby, under load: `make e2e ONLY=postgres-failover`.
 
 const { ONLY: only = '' } = process.env;
 const PER_SECOND = readNumber('LOAD', 10);

@@ -8,7 +8,6 @@ import { featuresPage } from './features.ts';
 import { configurations } from './configurations.ts';
 import type { KeptResults } from '@tradewind/simulator/mutants/results.ts';
 import { mutants } from '../../test/planted-bugs/list.ts';
-import { runbooksAtFormerPath, signpostsAtFormerPaths } from './former-paths.ts';
 import { withRelativeLinks } from './links.ts';
 import { json } from './json.ts';
 import { plantedBugsPage } from './planted-bugs.ts';
@@ -25,8 +24,6 @@ export function documents(): Map<string, string> {
     page('reference/features.md', featuresPage()),
     page('reference/configuration.md', configurationPage(configurations)),
     page('evidence/planted-bugs.md', plantedBugsPage(mutants, keptResults())),
-    page('alerts.md', runbooksAtFormerPath()),
-    ...[...signpostsAtFormerPaths()].map(([name, text]) => page(name, text)),
   ]);
 }
 

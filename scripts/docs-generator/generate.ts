@@ -2,7 +2,6 @@ import path from 'node:path';
 import { documents } from './documents.ts';
 import { chartFiles } from './chart-files.ts';
 import { dashboardsForImport } from './dashboards.ts';
-import { copiesAtFormerPaths, signpostsBesideCode } from './former-paths.ts';
 import { staleIn, write } from './stale.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -10,8 +9,6 @@ const generated = Object.entries({
   docs: documents(),
   charts: chartFiles(),
   k8s: dashboardsForImport(),
-  platform: copiesAtFormerPaths(),
-  '.': signpostsBesideCode(),
 });
 
 if (process.argv.includes('--check')) {

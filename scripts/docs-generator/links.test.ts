@@ -2,7 +2,6 @@ import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { commandDefinitions, eventDefinitions } from '@tradewind/contracts/catalogue.ts';
-import { signpostsForBuilds } from './former-paths.ts';
 
 interface Link {
   text: string;
@@ -49,15 +48,6 @@ function isDeclared(file: string, code: string): boolean {
 const isBroken = ({ target, anchor }: Omit<Link, 'text'>) =>
   !existsSync(path.join(root, target)) ||
   (anchor && statSync(path.join(root, target)).isFile() && !anchorsOf(target).includes(anchor));
-
-test('pages and headings that the messages, alerts, comments and templates of a release name still exist', () => {
-  const urls = read('scripts/docs-generator/released-links.txt').trim().split('\n');
-  const links = urls.map((url) => url.split('#')).map(([target = '', anchor = '']) => ({ target, anchor }));
-  const built = signpostsForBuilds();
-  expect(links.filter((link) => isBroken(link) && (link.anchor || !built.has(link.target)))).toEqual([]);
-  const ledTo = [...built.values()].map((text) => /\]\(([^)#]+)#?(.*)\)/.exec(text)!);
-  expect(ledTo.filter(([, to, anchor]) => isBroken({ target: path.join('docs', to!), anchor: anchor! }))).toEqual([]);
-});
 
 test('links lead to files and headings that exist', () => {
   expect(

@@ -1,10 +1,8 @@
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { signpostsForBuilds } from '../docs-generator/former-paths.ts';
 import { compileModule } from './compile-module.ts';
 
-// Writes the package's JavaScript into dist/, and the pages that only the package has into docs/. It needs no
-// installed package, since `npm pack` must work in a fresh clone.
+// Writes the package's JavaScript into dist/. It needs no installed package, since `npm pack` must work in a fresh clone.
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const DIST = path.join(ROOT, 'dist');
 const LOCATIONS = path.join(ROOT, 'platform/node/locations.js');
@@ -17,7 +15,7 @@ const ENTRY = path.join(ROOT, PUBLIC_MODULES.tradewind);
 const NOT_RUN = [
   '**/{*.test.ts,*.conformance.ts,*.d.ts,conformance,node_modules,dist}',
   'platform/{bundle,new-project/template,deploy/pod}',
-  'platform/kubernetes/{addons,images,schemas}',
+  'platform/kubernetes/{images,schemas}',
   'services/shop/{deploy,deploy.config.ts,tour,demo/crash}',
 ];
 
@@ -59,7 +57,6 @@ function build(source: string): void {
 
 rmSync(DIST, { recursive: true, force: true });
 find('{packages,services,platform}/**/*.ts').forEach(build);
-for (const [page, text] of signpostsForBuilds()) writeFileSync(path.join(ROOT, page), text);
 
 // Node.js parses the nearest package.json for each import, and that of the root is large.
 writeFileSync(path.join(DIST, 'packages/package.json'), '{ "type": "module" }\n');

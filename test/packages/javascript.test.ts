@@ -17,7 +17,9 @@ function evaluate(file: string, program: string, ...flags: string[]): unknown {
 }
 
 test('every public path loads by require and by import as one module, without a hook or TypeScript', () => {
-  const paths = [...publicModules].flatMap(([name, file]) => (name.startsWith('tradewind') && isSource(file) ? name : []));
+  const paths = [...publicModules].flatMap(([name, file]) =>
+    name.startsWith('tradewind') && isSource(file) ? name : [],
+  );
   const program = `
     const modules = require('node:module');
     modules.register = modules.registerHooks = () => { throw new Error('a hook is installed'); };

@@ -79,7 +79,6 @@ describe('sync', () => {
 
   test.each([
     'k8s/values/tour.yaml',
-    'platform/kubernetes/namespace.yaml',
     'services/shop/docs/tour.md',
     'operator/README.md',
     'operator/plan/plan.test.ts',

@@ -2,7 +2,7 @@ alerts:
   # -- Whether there is a PrometheusRule, provided that `global.monitoring.enabled` is set.
   enabled: true
   # -- Where docs/reference/alerts.md can be read, such as `https://git.example.org/shop/blob/main/docs/reference/alerts.md`: the `runbook_url` of each alert leads to its section.
-  runbooks: docs/alerts.md
+  runbooks: docs/reference/alerts.md
   # -- Minimum number of failed requests or other events before an alert fires, so that a few failures at night wake nobody.
   minimumFailures: 10
   # -- With a `ledger.schedule`: hours without a successful check after which an alert fires. Choose more than two intervals of the schedule.
