@@ -5,7 +5,7 @@ import { renderManifests } from '../test/helm.ts';
 import { podOf, findManifest } from '../test/manifest.ts';
 
 describeWith('helm', () => {
-  test('all services share a secret, which may come later, and believe the pods of an earlier gateway without it', () => {
+  test('all services share a secret, which may come later', () => {
     const manifests = renderManifests();
     expect(
       manifests.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === 'callers')?.stringData?.['secret']
@@ -16,16 +16,6 @@ describeWith('helm', () => {
       expect(env.find(({ name }) => name === 'CALLERS_SECRET')?.valueFrom).toEqual({
         secretKeyRef: { name: 'callers', key: 'secret', optional: true },
       });
-      expect([service, env.find(({ name }) => name === 'CALLERS_EXEMPT')?.value]).toEqual([
-        service,
-        service === 'gateway' ? undefined : 'gateway-pods',
-      ]);
     }
-    const { labels = {} } = podOf(findManifest(manifests, 'Deployment', 'gateway'))!.metadata;
-    const { selector, ...headless } = findManifest(manifests, 'Service', 'gateway-pods').spec as {
-      selector: Record<string, string>;
-    };
-    expect(headless).toEqual({ clusterIP: 'None', publishNotReadyAddresses: true, ports: expect.anything() });
-    expect(labels).toMatchObject(selector);
   });
 });

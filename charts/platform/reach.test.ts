@@ -77,22 +77,6 @@ describeWith('helm', () => {
     expect(peersOf(policyOf(manifests, name).ingress)).toEqual([...askers, ...people, 'prometheus:9090'].sort());
   });
 
-  test("order-history reaches orders also with a list of orders' callers that was written without it", () => {
-    const own = renderManifests([], ...valueArguments({ 'orders.callers': ['gateway', 'billing'] }));
-    expect(policyOf(own, 'orders-from-history')).toMatchObject({
-      podSelector: { matchLabels: { 'app.kubernetes.io/name': 'orders' } },
-    });
-    expect(peersOf(policyOf(own, 'orders-from-history').ingress)).toEqual(['order-history:8080']);
-    expect(manifests.map(({ metadata }) => metadata.name)).not.toContain('orders-from-history');
-  });
-
-  test('orders can be told to take any order id, and to answer with the Location of 0.2.0', () => {
-    const settings = { CUSTOMER_ORDER_IDS: 'any', ORDER_LOCATION: 'versioned' };
-    const own = renderManifests([], ...valueArguments({ 'orders.settings': settings }));
-    const { env = [] } = podOf(findManifest(own, 'Deployment', 'orders'))!.spec.containers[0]!;
-    expect(Object.fromEntries(env.map(({ name, value }) => [name, value]))).toMatchObject(settings);
-  });
-
   test.each([
     ['postgres', 5432],
     ['rabbitmq', 5671],

@@ -21,7 +21,3 @@ kafka:
     num.io.threads: 2
     # How often idle controllers write an empty record, which all three flush to their disks.
     metadata.max.idle.interval.ms: 5000
-
-# With these defaults, an outage delays an order and never cancels it.
-global:
-  env: [{ name: TRADEWIND_DEFAULTS, value: "0.8" }]

@@ -69,7 +69,6 @@ kafka:
 global:
   # Spreads pods over zones, if there are several. charts/service lists the other scheduling values, for all pods and for each service.
   topologySpreadConstraints: [{ topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway }]
-  env: [{ name: TRADEWIND_DEFAULTS, value: "0.8" }]
   image:
     # registry: registry.example.org/
     tag: 0.9.0

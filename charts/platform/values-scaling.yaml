@@ -18,7 +18,3 @@ resilience:
 orders: { replicas: null }
 inventory: { replicas: null }
 order-history: { replicas: null }
-
-# With these defaults, an outage delays an order and never cancels it.
-global:
-  env: [{ name: TRADEWIND_DEFAULTS, value: "0.8" }]

@@ -40,7 +40,7 @@ export async function book(guests: Guests, count: number): Promise<void> {
 
 /** Lets a history expire in one pass, and then one of ten times its length. */
 export async function playLongPause(bed: Bed): Promise<void> {
-  const hotel = await installProject(bed, { example: 'hotel', env: { RECEIPTS: process.env.RECEIPTS ?? 'refer' } });
+  const hotel = await installProject(bed, { example: 'hotel' });
   declareRetention(hotel, '3650d');
   const system = await launch(hotel, 'serve');
   // Only the command sees the short period, so the process makes no pass of its own. The stores are told of it by hand.

@@ -22,7 +22,7 @@ export async function playSteadyLoad(bed: Bed, topology: 'serve' | 'compose', pe
   const project = await installProject(bed, {
     example: 'tickets',
     name: topology,
-    env: { IDEMPOTENCY_KEYS_KEPT: '1m', RECEIPTS: 'refer' },
+    env: { IDEMPOTENCY_KEYS_KEPT: '1m' },
   });
   project.write(
     'contracts.ts',

@@ -47,7 +47,6 @@ export const status = view('status', {
 });
 
 export default system('hotel', {
-  defaults: '0.8',
   services: [
     service(rooms, [roomState, post('/rooms', rooms.Add)]),
     service(bookings, [

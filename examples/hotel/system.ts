@@ -23,7 +23,6 @@ const oneGuestARoom = invariant('a room is held by one booking at a time', {
 });
 
 export default system('hotel', {
-  defaults: '0.8',
   services: ['./rooms.ts', './bookings.ts'],
   invariants: [roomsAreHeld, oneGuestARoom],
   workload: './workload.ts',

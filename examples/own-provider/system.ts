@@ -3,5 +3,4 @@ import { shopWith } from 'tradewind/shop';
 
 export default system('my-shop', {
   ...shopWith({ payments: './payments.ts', notifications: './notifications.ts' }),
-  defaults: '0.8',
 });

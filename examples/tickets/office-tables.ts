@@ -6,7 +6,6 @@ import { tables } from 'tradewind';
 export const officeTables = tables({
   migrations: new URL('migrations', import.meta.url),
   orm: ({ pool }) => drizzle(pool),
-  strict: true,
 });
 
 /** The database fills this column in, and filters by it. Each key needs it. */

@@ -37,7 +37,6 @@ const chargedOnce = invariant('a payment is charged once at most', {
 });
 
 export default system('tickets', {
-  defaults: '0.8',
   services: ['./shows.ts', './sales.ts', './billing.ts', './customers.ts', './office.ts'],
   ...venues,
   roles: ['organiser'],

@@ -1,7 +1,6 @@
 # What `make up` and `skaffold dev` add to the values of charts/platform, for services/shop/docs/tour.md: the operator, replicas and traces.
 global:
   traces: { enabled: true }
-  env: [{ name: TRADEWIND_DEFAULTS, value: "0.8" }]
 
 resilience:
   enabled: true

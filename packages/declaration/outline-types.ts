@@ -101,8 +101,6 @@ export interface TimeLimit {
   attempts?: number;
   /** Absent if a command waits for `STEP_TIMEOUT_MS`, or if a deadline is computed. */
   timeoutMs?: number;
-  /** Set if the step declares no limit. It then has none under the defaults 0.8. */
-  isDefault?: true;
   /** What becomes of the saga when the step gives up. */
   outcome: 'cancelled' | 'child-cancelled' | 'goes-on';
 }

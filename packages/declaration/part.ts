@@ -19,7 +19,6 @@ import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
 import type { Handling } from './commands/handling.ts';
-import type { Defaults } from './defaults.ts';
 import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
 import type { Folds } from './retention/expires-with.ts';
@@ -203,8 +202,6 @@ export interface PartContext {
   readonly http: HttpClient | undefined;
   /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
   readonly personal?: Personal | undefined;
-  /** The set of defaults that applies to the service. */
-  readonly defaults?: Defaults | undefined;
   /** The tenants that the service declares, if any. */
   readonly tenants?: Tenants | undefined;
   /** The retention that the service declares, if any. Only then has it `expiries`. */
@@ -248,8 +245,6 @@ export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'use
     tenants: Tenants | undefined,
     waiting?: Pick<ServiceRuntime, 'logger'> & Pick<OpenContext, 'signal'>,
   ): (url: string) => Promise<void>;
-  /** Set for a service's own tables without the option `strict`. */
-  readonly isLenient?: boolean;
   simulate(context: SimulateContext & { deliver?: DeliverWebhook | undefined }): Adapter;
 }
 

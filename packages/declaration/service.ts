@@ -10,7 +10,7 @@ import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
 import { keyStoreSetting, personalSettings } from '@tradewind/privacy/settings.ts';
 import type { z } from 'zod';
 import type { Handling } from './commands/handling.ts';
-import { defaultsConfig, type Defaults } from './defaults.ts';
+import { removedConfig } from './removed-settings.ts';
 import { findGuessedConversions } from './guessed-conversions.ts';
 import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
@@ -60,8 +60,6 @@ export interface DeclaredService extends ServiceOptions {
   readonly needs: ServiceNeeds;
   readonly ports: readonly Port[];
   readonly remote?: Remote;
-  /** The `defaults` of the system that the service was loaded with. */
-  readonly defaults?: Defaults;
   /** The schemas of the environment variables that the service's parts declare. */
   readonly settings: z.ZodRawShape;
   /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
@@ -141,7 +139,7 @@ function warningsOfMessages({ warnings = [] }: Contract, personal: PersonalMessa
 
 function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {
   const ofRuntime = [
-    defaultsConfig,
+    removedConfig,
     needs.store && { ...pruningConfig, ...continuityConfig, ...orphansConfig },
     personal && personalSettings(personal),
   ];

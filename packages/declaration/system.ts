@@ -3,9 +3,9 @@ import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/
 import type { Duration } from '@tradewind/messages/duration.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { accessOf } from './access.ts';
-import { checkDefaults, type Defaults } from './defaults.ts';
 import type { Objective } from './objective.ts';
 import type { Upstream } from './programs/upstream.ts';
+import { checkRemovedOptions } from './removed-settings.ts';
 import { checkFolds } from './retention/check-folds.ts';
 import type { Folds } from './retention/expires-with.ts';
 import { findDoubtsOfPeriod, checkSamePeriod } from './retention/period.ts';
@@ -33,10 +33,8 @@ export interface SystemDefinition {
    * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
    */
   services: readonly (string | DeclaredService)[];
-  /**
-   * The release whose defaults the system has. With `'0.8'`, an outage delays a saga and never cancels it. Default: `'0.7'`.
-   */
-  defaults?: Defaults;
+  /** @deprecated This option has no effect. Remove it. */
+  defaults?: '0.8';
   /** The existing HTTP services that stand behind the gateway, each made by `upstream(…)`. */
   upstreams?: readonly Upstream[];
   invariants?: readonly SystemInvariant[];
@@ -46,13 +44,10 @@ export interface SystemDefinition {
   tenants?: Tenants;
   /** How long ended sagas, closed aggregates and the log are kept, such as `90d`. Each service needs the same option. Default: for ever. */
   retention?: Duration;
-  /**
-   * The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Without this
-   * option, a token reaches all tenants by naming none.
-   */
+  /** The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Required with `tenants`. */
   platformRole?: string;
-  /** Requires the option `strict` of each `tables(…)`. A pod loads its own service only, so the tables must say it too. Default: true with the defaults 0.8. */
-  strictTables?: boolean;
+  /** @deprecated This option has no effect, since tables are strict by default. Remove it. */
+  strictTables?: true;
   /**
    * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
    * from the routes' schemas.
@@ -162,7 +157,7 @@ export function system(name: string, definition: SystemDefinition): SystemDeclar
     ...[invariants, upstreams].flat().flatMap((each) => each?.warnings ?? []),
   ];
   checkPlatformRole(name, definition);
-  checkDefaults(name, definition);
+  checkRemovedOptions(`the system ${name}`, definition);
   checkErrorShape(name, definition.errors);
   return { ...definition, kind: 'system', name, warnings };
 }
@@ -191,22 +186,13 @@ export function assembleSystem(
     refuseDeclaration(`${declaration.name} lists ${unknown} as replicated, which is not one of its services`);
   checkAbandoned(declaration.name, declaration.abandoned, names);
   checkSameTenants(declaration, services);
-  checkStrictTables(declaration, services);
-  const byName = new Map(services.map((each) => [each.name, withDefaultsOf(declaration, each)]));
+  const byName = new Map(services.map((each) => [each.name, each]));
   const external = externalContracts(declaration, names);
   checkInvariants(declaration, [...names, ...external.keys()]);
   checkRetention(declaration, services);
   for (const each of services) checkPartners(each, byName, external);
   checkUpstreams(declaration, [...RESERVED, ...names, ...external.keys()]);
   return { ...withFoldWarnings(declaration, services), services: inStartOrder(byName) };
-}
-
-/** Gives a service the defaults of its system. */
-export function withDefaultsOf(
-  { defaults }: { defaults?: Defaults | undefined },
-  service: DeclaredService,
-): DeclaredService {
-  return defaults === undefined ? service : { ...service, defaults };
 }
 
 /** Adds the warnings about views, projections and invariants that only the whole system shows. */
@@ -229,18 +215,6 @@ function checkRetention(declaration: Omit<System, 'services'>, all: readonly Dec
       ...external.map(({ service }) => service),
       ...stoodInFor,
     ]);
-}
-
-function checkStrictTables(declaration: SystemDeclaration, services: readonly DeclaredService[]): void {
-  const { name, defaults, strictTables } = declaration;
-  const lenient = services.find(({ ports }) => ports.some(({ isLenient }) => isLenient));
-  if (!lenient || !(strictTables ?? defaults === '0.8')) return;
-  const cure = `give tables(…) of ${lenient.name} the option strict: true`;
-  refuseDeclaration(
-    strictTables
-      ? `${name} has the option strictTables: ${cure}`
-      : `${name} has the defaults ${defaults}, which ask for strict tables: ${cure}, or the system strictTables: false`,
-  );
 }
 
 function externalContracts({ name, external = [] }: SystemDeclaration, own: string[]): Map<string, Contract> {

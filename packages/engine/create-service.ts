@@ -4,7 +4,6 @@ import type { Route } from '@tradewind/chassis/http/route.ts';
 import { storeUnreadyReasons, type Service, type ServiceRuntime, type Stoppable } from '@tradewind/chassis/service.ts';
 import { taskTopologyOf, topicsOf } from '@tradewind/declaration/access.ts';
 import { CommandWithdrawn } from '@tradewind/declaration/commands/withdrawal.ts';
-import { defaultsIn } from '@tradewind/declaration/defaults.ts';
 import { joinEngine } from '@tradewind/declaration/engine.ts';
 import type { CreatedPart, Part, PartContext } from '@tradewind/declaration/part.ts';
 import { isPort } from '@tradewind/declaration/parts/port.ts';
@@ -249,7 +248,6 @@ function createPartsOn(
     openKafka: ports.openKafka,
     continuity: ports.continuity,
     personal: sealing?.personal,
-    defaults: defaultsIn(declared, settings),
     tenants: declared.tenants,
     retention: declared.retention,
     expiries: ports.expiries,

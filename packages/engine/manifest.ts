@@ -21,16 +21,7 @@ import { createParts, createService } from './create-service.ts';
 /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
 export interface Manifest extends Pick<
   System,
-  | 'name'
-  | 'title'
-  | 'version'
-  | 'description'
-  | 'counts'
-  | 'roles'
-  | 'platformRole'
-  | 'upstreams'
-  | 'errors'
-  | 'defaults'
+  'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors'
 > {
   /** Whether the system has tenants. */
   tenants?: true;
@@ -91,16 +82,12 @@ function buildManifest(system: System): Manifest {
     ...(description !== undefined && { description }),
     ...(counts !== undefined && { counts }),
     ...(roles && { roles }),
-    ...behaviourOf(system),
+    ...(system.errors && { errors: system.errors }),
     ...(tenants && tenantFieldsOf(system)),
     services: services.map(toServiceManifest),
     routes: offered,
     ...programFieldsOf(system),
   };
-}
-
-function behaviourOf({ errors, defaults }: System): Pick<Manifest, 'errors' | 'defaults'> {
-  return { ...(errors && { errors }), ...(defaults && { defaults }) };
 }
 
 function programFieldsOf(system: System): Pick<Manifest, 'programs' | 'upstreams'> {

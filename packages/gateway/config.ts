@@ -1,7 +1,7 @@
 import { count } from '@tradewind/chassis/config.ts';
 import { defaultClaims, LISTENER_ROLE, TENANT_CLAIM } from '@tradewind/chassis/auth/claims.ts';
 import { DEFAULT_UNFINISHED_BYTES } from '@tradewind/chassis/http/node/unfinished-bodies.ts';
-import { defaultsConfig, defaultsIn, isPatient, type Defaults } from '@tradewind/declaration/defaults.ts';
+import { removedConfig } from '@tradewind/declaration/removed-settings.ts';
 import {
   addressesOf,
   databaseConfig,
@@ -145,9 +145,9 @@ export const admissionConfig = {
     .min(0)
     .optional()
     .describe(
-      'How long a read, or a write with an idempotency key, [waits for a database that fails over](/docs/operate/failover.md#requests-wait-for-the-new-primary). Default: 35000 with the defaults 0.8, unless `DEADLINE_MS` is set; otherwise 0',
+      'How long a read, or a write with an idempotency key, [waits for a database that fails over](/docs/operate/failover.md#requests-wait-for-the-new-primary). Default: 35000, or 0 if `DEADLINE_MS` is set',
     ),
-  ...defaultsConfig,
+  ...removedConfig,
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),
   RATE_BURST: count.default(4_000).describe('Burst of requests that one caller may send'),
   IN_FLIGHT: count.default(1_000).describe('Concurrent requests of all callers'),
@@ -207,16 +207,11 @@ export type IdentityConfig = z.infer<z.ZodObject<typeof identityConfig>>;
 export type AdmissionConfig = z.infer<z.ZodObject<typeof admissionConfig>>;
 
 /** With a last repetition, this stays below the minute after which many proxies give up. */
-const PATIENT_WAIT_MS = 35_000;
+const FAILOVER_WAIT_MS = 35_000;
 
 /** Returns how long requests wait for a database. Whoever has set a deadline expects an answer within it. */
-export function databaseWaitOf(
-  system: { defaults?: Defaults },
-  config: AdmissionConfig,
-  env: Record<string, string | undefined>,
-): number {
-  const waits = isPatient({ defaults: defaultsIn(system, config) }) && !env.DEADLINE_MS;
-  return config.DATABASE_WAIT_MS ?? (waits ? PATIENT_WAIT_MS : 0);
+export function databaseWaitOf(config: AdmissionConfig, env: Record<string, string | undefined>): number {
+  return config.DATABASE_WAIT_MS ?? (env.DEADLINE_MS ? 0 : FAILOVER_WAIT_MS);
 }
 
 /** Converts the admission variables into the gateway's settings. */

@@ -31,7 +31,7 @@ export function runGateway(
       name: 'gateway',
       config: gatewayConfigOf(manifest),
       async open(settings, resources) {
-        const limits = { ...toGatewaySettings(settings), databaseWaitMs: databaseWaitOf(manifest, settings, env) };
+        const limits = { ...toGatewaySettings(settings), databaseWaitMs: databaseWaitOf(settings, env) };
         const locate = (service: string) => parseAddresses(settings.ROUTES_SERVICE_URL.replaceAll('{name}', service));
         const http = await openPeers(settings, resources, locate);
         const ports = {
@@ -47,7 +47,7 @@ export function runGateway(
         return env['KUBERNETES_SERVICE_HOST'] ? awaitKeys(service, ports.tokens, resources.runtime.clock) : service;
       },
       front: (settings, door) => ({
-        ...graceOf(databaseWaitOf(manifest, settings, env), settings),
+        ...graceOf(databaseWaitOf(settings, env), settings),
         ...frontOf(door, settings, (app) => {
           // The console gives everyone a token with the role `operator`, so it is not served if callers need tokens of
           // an identity provider.

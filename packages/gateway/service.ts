@@ -18,7 +18,6 @@ import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-li
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import type { Directory, FoundRoute } from './directory/route-directory.ts';
 import { createAdmission } from './http/admission.ts';
-import { warnOfOmission, watchOmissions } from './http/all-tenants.ts';
 import { describeCalls } from './http/calls.ts';
 import { clientNetwork, createClientAddress } from './http/client-address.ts';
 import { DatabaseWaits } from './http/database-waits.ts';
@@ -46,7 +45,7 @@ import { Tunnels } from './upstreams/websockets/tunnels.ts';
 
 /** The parts of a system's manifest that the gateway reads. */
 export type GatewayManifest = PublicApi &
-  Pick<Manifest, 'roles' | 'tenants' | 'platformRole' | 'upstreams' | 'defaults'> & {
+  Pick<Manifest, 'roles' | 'tenants' | 'platformRole' | 'upstreams'> & {
     services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[];
   };
 
@@ -136,7 +135,7 @@ export function gateway(
   const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
   const { clock } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
-  const admit = createAdmission({ tokens: watchOmissions(tokens, runtime), limiter, rate, bodyLimit });
+  const admit = createAdmission({ tokens, limiter, rate, bodyLimit });
   const requests = new RequestsInFlight(maxInFlight);
   const prepare = createPrepare(admit, createClientAddress(proxies, clientHeader));
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
@@ -196,7 +195,7 @@ export function gateway(
     },
     prefix,
     mayWait: (raw) => mayWaitAt(find(raw), raw),
-    start: async () => warnOfOmission(manifest, runtime),
+    start: () => Promise.resolve(),
     stop,
     interruptWaits,
     unreadyReasons: untilReached(readiness),

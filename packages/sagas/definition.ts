@@ -66,8 +66,8 @@ export interface CommandStep extends AnyStep {
   reason: string;
   detail?(event: unknown): string;
   attempts: number;
-  /** Set if the step declares neither `attempts` nor `timeout`, so that the system's defaults decide whether it gives up. */
-  hasDefaultLimit?: boolean;
+  /** Set if the step declares neither `attempts` nor `timeout`. Unlike `attempts: Infinity`, that does not make it final. */
+  declaresNoLimit?: boolean;
 }
 
 export interface EventStep extends AnyStep {

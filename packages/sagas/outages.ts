@@ -17,11 +17,9 @@ export interface OutlastedOutage {
 
 /** Finds the step of a saga that gives up first while the log, the work queue or a service is away. */
 export function findOutlastedOutage(
-  { service, name: saga, limits: all = [] }: SagaOutline,
+  { service, name: saga, limits = [] }: SagaOutline,
   stepTimeoutMs = DEFAULT_STEP_TIMEOUT_MS,
-  isPatient = false,
 ): OutlastedOutage {
-  const limits = all.filter(({ isDefault }) => !(isPatient && isDefault));
   const timed = limits.flatMap((each) => {
     const timeoutMs = each.timeoutMs ?? (each.attempts === undefined ? undefined : stepTimeoutMs);
     return timeoutMs === undefined ? [] : [{ ...each, timeoutMs }];

@@ -57,7 +57,7 @@ function limitsOfStep(step: StepDefinition, isTolerated: boolean): TimeLimit[] {
   if (step.kind === 'command')
     return step.afterwards || step.attempts === Infinity
       ? []
-      : [{ ...own, attempts: step.attempts, ...(step.hasDefaultLimit && { isDefault: true }), outcome: 'cancelled' }];
+      : [{ ...own, attempts: step.attempts, outcome: 'cancelled' }];
   return hasDeadline(step) ? [{ ...own, outcome: isTolerated ? 'goes-on' : 'cancelled' }] : [];
 }
 

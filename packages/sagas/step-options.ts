@@ -38,8 +38,8 @@ export interface CommandOptions<Done extends EventType, Rejected extends EventTy
 
 export interface StepOptions extends PlacementOptions {
   /**
-   * The number of unanswered attempts after which the saga is cancelled. Default: 3, but with the defaults 0.8 a step
-   * without `timeout` has no limit. Write `Infinity` for a step that cannot be undone.
+   * The number of unanswered attempts after which the saga is cancelled. Default: 3 with a `timeout`, and
+   * otherwise no limit. Write `Infinity` for a step that cannot be undone.
    */
   attempts?: number;
   /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */

@@ -31,18 +31,20 @@ interface CommandOptions extends FlowOptions, Partial<Pick<CommandStep, 'name' |
   detail?(event: never): string;
 }
 
+const ATTEMPTS_WITH_TIMEOUT = 3;
 const PLACEMENT = 'name alongside retired when';
 
 export function commandStep(saga: string, send: CommandType, options: CommandOptions): CommandStep {
   checkCommand(saga, send);
   const known = `done rejected tolerated data timeout attempts key reason detail each by atOnce ${PLACEMENT}`;
   checkOptions(`${nameOf(send)} in the saga ${saga}`, options, known);
-  const { name = kebabCase(send.formerly ?? send.type), attempts = 3, timeout, data = defaultData } = options;
+  const { name = kebabCase(send.formerly ?? send.type), timeout, data = defaultData } = options;
+  const { attempts = timeout === undefined ? Infinity : ATTEMPTS_WITH_TIMEOUT } = options;
   const what = `the step ${name} of the saga ${saga}`;
   if (!(Number.isInteger(attempts) || attempts === Infinity) || attempts < 1)
     refuseDeclaration(`${what} needs one attempt or more`);
   const step = { reason: `${name}-rejected`, ...options, ...answersOf(what, options), name, send, attempts, data };
-  const limit = { ...timeoutOf(what, timeout), hasDefaultLimit: (options.attempts ?? timeout) === undefined };
+  const limit = { ...timeoutOf(what, timeout), declaresNoLimit: (options.attempts ?? timeout) === undefined };
   return { ...step, kind: 'command', ...flowingOf(what, options), ...limit } as CommandStep;
 }
 

@@ -5,6 +5,7 @@ import { KEEP_ALIVE_TIMEOUT_MS } from '@tradewind/chassis/http/express/listen.ts
 import { isPostgresUrl } from '@tradewind/chassis/postgres/hosts.ts';
 import { kafkaConfig } from '@tradewind/log/kafka/config.ts';
 import { PARTITIONS, toVariable } from '@tradewind/messages/names.ts';
+import { removedConfig } from '@tradewind/declaration/removed-settings.ts';
 import { z } from 'zod';
 
 // Settings that several services share, by the names of their environment variables.
@@ -104,12 +105,7 @@ export const processConfig = {
     .describe(
       'A further secret whose proofs count, while `CALLERS_SECRET` [is rotated](/docs/operate/secrets.md#the-secret-of-callers)',
     ),
-  CALLERS_EXEMPT: z
-    .string()
-    .optional()
-    .describe(
-      'Host names that need not prove `CALLERS_SECRET`, separated by commas. It is meant for gateways of older releases',
-    ),
+  ...removedConfig,
   TRADEWIND_CANARY: z
     .enum(['true', 'false'])
     .default('false')

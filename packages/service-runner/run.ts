@@ -18,11 +18,9 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { runUntilSignal } from '@tradewind/chassis/system/run.ts';
-import { defaultsIn, isPatient } from '@tradewind/declaration/defaults.ts';
 import { openTracer, type TracerOptions } from '@tradewind/tracing/open-tracer.ts';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
-import { createHostMatcher } from './host-matcher.ts';
 import { listenHost, processConfig, type ProcessConfig } from './config.ts';
 import { SharedPort } from './active-passive/shared-port.ts';
 import { standBy } from './active-passive/stand-by.ts';
@@ -86,7 +84,6 @@ export async function runService<Config extends Schema, M extends RunnableServic
       name: definition.name,
       settings,
       runtime,
-      outlastsFailover: isPatient({ defaults: defaultsIn({}, env) }),
       open: (resources) => definition.open(config, resources),
       front: (service) => ({ bodies: bodyRulesOf(service.routes), ...definition.front?.(config, service) }),
     });
@@ -102,8 +99,6 @@ interface ComponentsOptions<M> {
   name: string;
   settings: ProcessConfig;
   runtime: ServiceRuntime;
-  /** Whether the pod stays ready for a while without its database. */
-  outlastsFailover: boolean;
   open(resources: ServiceResources): Promise<M>;
   /** Returns the limits, rewriting, pages and middleware that come before the service. */
   front(service: M): Partial<ListenOptions>;
@@ -114,7 +109,7 @@ interface ComponentsOptions<M> {
  * service has started, and serves while it drains.
  */
 function createComponents<M extends RunnableService>(options: ComponentsOptions<M>): LifecycleComponent[] {
-  const { name, runtime, outlastsFailover, open, front } = options;
+  const { name, runtime, open, front } = options;
   const { PORT: port, PORT_HOLDER_FILE: file, ...settings } = options.settings;
   const host = listenHost(settings);
   const levels = new LogLevels(clock);
@@ -173,7 +168,7 @@ function createComponents<M extends RunnableService>(options: ComponentsOptions<
   );
   return [
     listener('admin', () =>
-      serveAdmin(outlastsFailover ? withFailoverGrace(health, clock) : health, runtime.metrics, {
+      serveAdmin(withFailoverGrace(health, clock), runtime.metrics, {
         host,
         port: settings.ADMIN_PORT,
         clock,
@@ -217,15 +212,10 @@ function openRetryWindow(
 
 /** Builds the settings that decide whether the process trusts the identity in a request's `x-caller` header. */
 function readCallerVerification(
-  settings: Pick<ProcessConfig, 'CALLERS_SECRET' | 'CALLERS_SECRET_ACCEPTED' | 'CALLERS_EXEMPT'>,
+  settings: Pick<ProcessConfig, 'CALLERS_SECRET' | 'CALLERS_SECRET_ACCEPTED'>,
   { logger }: ServiceRuntime,
 ): CallerVerification {
-  const { CALLERS_SECRET: secret, CALLERS_SECRET_ACCEPTED: accepted, CALLERS_EXEMPT: exempt } = settings;
-  const proof = {
-    secret,
-    accepted,
-    ...(exempt !== undefined && { exempt: createHostMatcher(exempt.split(','), clock) }),
-  };
+  const { CALLERS_SECRET: secret, CALLERS_SECRET_ACCEPTED: accepted } = settings;
   if (secret === undefined) logger.warn('CALLERS_SECRET is not set: services believe anyone who reaches their port');
-  return proof;
+  return { secret, accepted };
 }

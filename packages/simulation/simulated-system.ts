@@ -1,5 +1,4 @@
 import { createRouter } from '@tradewind/chassis/http/router.ts';
-import { defaultsIn, isPatient } from '@tradewind/declaration/defaults.ts';
 import { defaultsOf, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
@@ -29,8 +28,7 @@ export function toSimulated(system: System, given: Workload | Driver | undefined
   const settings = readSettings(system, driver.settings ?? {});
   const findRoute = createRouter(manifest.routes);
   const warnings = [...(system.warnings ?? []), ...((given?.kind === 'workload' && given.warnings) || [])];
-  const patient = system.services.filter((each) => isPatient({ defaults: defaultsIn(each, settings.get(each.name)) }));
-  const targets = { ...faultTargetsOf(system, manifest), patient: patient.map(({ name }) => name) };
+  const targets = faultTargetsOf(system, manifest);
   return { ...system, warnings, manifest, findRoute, targets, driver, settings };
 }
 

@@ -14,7 +14,8 @@ export interface TablesDefinition<Db = unknown, StandIn = unknown> {
   /** The schema of tables that an application has already, such as `public`. Default: one of the service's own. */
   schema?: string;
   /**
-   * Refuses an object that could mix tenants, and a migration that could run twice. Without this, each gets a warning.
+   * With `false`, an object that could mix tenants, or a migration that could run twice, gets a warning and is not refused.
+   * Default: true.
    */
   strict?: boolean;
   /** Makes the plain data that stands in for one tenant's tables in a simulation. Default: `{}`. */

@@ -51,7 +51,6 @@ export function tables(definition: TablesDefinition): Tables {
       },
     }),
     definition,
-    isLenient: !definition.strict,
     migrationFor: (tenants, waiting) => async (url) =>
       void (await (
         await import('./postgres/migrating/prepare.ts')

@@ -140,10 +140,8 @@ describe('a saga', () => {
       .thenStatus('ended');
   });
 
-  test('with the defaults 0.8, only a step that declares a limit gives up', () => {
-    given(trip, mine).whenTimePasses('1d').thenCancelled('step-timed-out');
+  test('only a step that declares a limit gives up', () => {
     given(trip, mine)
-      .withDefaults('0.8')
       .whenTimePasses('1d')
       .thenWaitsFor('hold')
       .when(seats.Held(mine))

@@ -2,7 +2,6 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { EventWriter, eventTypeOf } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
-import type { Defaults } from '@tradewind/declaration/defaults.ts';
 import { toWritten } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { CommandStep, SagaDefinition } from '@tradewind/sagas/definition.ts';
@@ -28,7 +27,6 @@ export interface SentCommand extends DefinedMessage {
 /** The in-memory state of one saga under test, with all messages that it has sent and published. */
 export interface SagaRun {
   definition: SagaDefinition;
-  defaults?: Defaults;
   now: number;
   state: SagaState;
   started?: { id: string; input: unknown };
@@ -116,8 +114,8 @@ export function apply(run: SagaRun, input: SagaInput, before?: TimerData): SagaR
   };
 }
 
-function commandsOf({ definition, defaults }: SagaRun): SagaCommands {
-  return new SagaCommands(definition, defaults);
+function commandsOf({ definition }: SagaRun): SagaCommands {
+  return new SagaCommands(definition);
 }
 
 function timersOf(run: SagaRun): SagaTimers {

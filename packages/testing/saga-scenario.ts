@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
-import type { Defaults } from '@tradewind/declaration/defaults.ts';
+import { checkRemovedOptions } from '@tradewind/declaration/removed-settings.ts';
 import type { CommandType, DataOf, EventType, Named } from '@tradewind/messages/contract.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import { baseOf, names } from '@tradewind/sagas/domain/instance.ts';
@@ -50,9 +50,10 @@ export class SagaScenario<Input = unknown> {
     return new SagaScenario({ run, before: run, story: new Story(`the saga ${name}`) });
   }
 
-  /** Gives the saga the `defaults` of its system. Without them, a step that declares no limit gives up after three attempts. */
-  withDefaults(defaults: Defaults): SagaScenario<Input> {
-    return new SagaScenario({ ...this.#moment, run: { ...this.#moment.run, defaults } });
+  /** @deprecated This method has no effect. Remove the call. */
+  withDefaults(defaults: '0.8'): this {
+    checkRemovedOptions('withDefaults(…)', { defaults });
+    return this;
   }
 
   /** Starts the saga, as a request to its route would. */

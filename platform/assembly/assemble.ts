@@ -65,7 +65,7 @@ export function assemble(options: AssemblyOptions) {
     const admission = readConfig(z.object(admissionConfig), env);
     const limits = {
       ...toGatewaySettings(admission),
-      databaseWaitMs: databaseWaitOf(system, admission, env),
+      databaseWaitMs: databaseWaitOf(admission, env),
       starts: readStartLimits(system, env),
     };
     const clock = rest?.clock ?? systemClock;

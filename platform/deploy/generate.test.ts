@@ -310,15 +310,6 @@ describeWith('helm', () => {
     expect(values.filter((value) => !/^[a-z\d]([\w.-]{0,61}[a-z\d])?$/i.test(value))).toEqual([]);
   });
 
-  test("a service without a store gets its system's defaults too", () => {
-    const services = [service(contract('office'), [])];
-    const patient = assembleSystem(declareSystem('sample', { services, defaults: '0.8' }), services);
-    expect(podOf(findManifest(render(patient), 'Deployment', 'office'))?.spec.containers[0]?.env).toContainEqual({
-      name: 'TRADEWIND_DEFAULTS',
-      value: '0.8',
-    });
-  });
-
   test("a setting without a default must be given, as in the manual's recipe", () => {
     const services = [service(contract('bookings'), [settings({ BANK_URL: z.url(), BANK_KEY: z.string() })])];
     const hotel = assembleSystem(declareSystem('sample', { services }), services);

@@ -6,6 +6,7 @@ import { readConfig } from '@tradewind/chassis/config.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
+import { checkRemovedVariables } from '@tradewind/declaration/removed-settings.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { migrate as migrateLog } from '@tradewind/log/postgres/migrate.ts';
 import { migrateService } from '@tradewind/service-runner/migrate.ts';
@@ -19,6 +20,7 @@ import { openForServing } from './open-database.ts';
  * @throws CodedError, with one line for a user
  */
 export async function migrateSystem(system: System, env: Environment, signal: AbortSignal): Promise<void> {
+  for (const { settings } of system.services) checkRemovedVariables(settings, env);
   const config = readOneDatabaseConfig(system, env);
   const { LOG_LEVEL, START_WITHIN_MS } = readConfig(serveSchema, env);
   const logger = systemLogger({ level: LOG_LEVEL });

@@ -80,7 +80,7 @@ export function readSystemConfig(system: System, env: Environment) {
   const { START_WITHIN_MS, STOP_WITHIN_MS } = processConfig;
   const own = readConfig(z.object({ ...admissionConfig, START_WITHIN_MS, STOP_WITHIN_MS }), env);
   const { START_WITHIN_MS: startWithinMs, STOP_WITHIN_MS: stopWithinMs } = own;
-  const waits = { withinMs: databaseWaitOf(system, own, env), limit: own.WAITING };
+  const waits = { withinMs: databaseWaitOf(own, env), limit: own.WAITING };
   readConfig(z.object(upstreamSettings(system)), env);
   readPartitions(env);
   readLogLayout(env);

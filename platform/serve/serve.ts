@@ -9,7 +9,6 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-import { defaultsIn, isPatient } from '@tradewind/declaration/defaults.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { closeAll, type Closing } from '@tradewind/host/close-all.ts';
 import { databaseWaitOf, identityConfig } from '@tradewind/gateway/config.ts';
@@ -60,9 +59,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
   const closing: Closing = [() => cancelLimit(), logUncaught(logger)];
   const metrics = new Registry();
   const own: Process = { state: 'starting' };
-  const health = isPatient({ defaults: defaultsIn(system, config) })
-    ? withFailoverGrace(healthOf(own), clock)
-    : healthOf(own);
+  const health = withFailoverGrace(healthOf(own), clock);
   try {
     const admin = await openAdminPort(own, health, config, metrics);
     closing.push(() => admin?.stop());
@@ -79,7 +76,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
       host: config.HOST,
       port: config.PORT,
       clock,
-      ...graceOf(databaseWaitOf(system, config, env), config),
+      ...graceOf(databaseWaitOf(config, env), config),
     };
     const server: ListeningServer = await listen(withHealth(running.handler, health), { ...front, ...options });
     closing.push(() => drain(own, server, config));

@@ -1,5 +1,3 @@
-import { receiptSettings } from '@tradewind/declaration/commands/dispatcher.ts';
-import { defaultsConfig } from '@tradewind/declaration/defaults.ts';
 import { commandSettings } from '@tradewind/declaration/parts/handler.ts';
 import { orphansConfig } from '@tradewind/declaration/stored-names.ts';
 import { continuityConfig } from '@tradewind/event-store/continuity/finding.ts';
@@ -25,13 +23,11 @@ import { z } from 'zod';
 /** The toolkit's variables, by what a process has. A variable is shown in the first section that has it. */
 const SECTIONS: Record<string, z.ZodRawShape> = {
   'Every service': processConfig,
-  Defaults: defaultsConfig,
   'A database': databaseConfig,
   'An event store': { ...pruningConfig, ...continuityConfig, ...orphansConfig },
   'The log': { ...logConfig, ...topicsConfig },
   'The work queue': tasksConfig,
   Commands: commandSettings.shape,
-  'Aggregates and workers': receiptSettings.shape,
   Sagas: { ...sagaSettings.shape, ...sharingConfig },
   Views: viewSettings.shape,
   'Personal data and tenants': keyStoreSetting,
@@ -63,6 +59,7 @@ interface Property {
   description?: string;
   default?: unknown;
   enum?: unknown[];
+  isRemoved?: true;
 }
 
 /** Renders docs/reference/configuration.md: the toolkit's variables, and then those that the shop's processes add. */
@@ -125,7 +122,7 @@ function rows(config: z.ZodObject, wanted: (variable: string) => boolean = () =>
     required?: string[];
   };
   const lines = Object.entries(properties)
-    .filter(([variable]) => wanted(variable))
+    .filter(([variable, { isRemoved }]) => wanted(variable) && !isRemoved)
     .map(
       ([variable, property]) =>
         `| \`${variable}\` | ${cell(property.description)} | ${valueOf(property, required.includes(variable))} |`,

@@ -1,7 +1,6 @@
 import { servePlatform } from '@tradewind/start/command.ts';
 import { serveUntilSignal } from '@tradewind/host/serve-until-signal.ts';
 import { shopFile } from './file.ts';
-import { withPatience } from './patience.ts';
 
 // The entry point of `make start`, which runs the shop in one process.
-await serveUntilSignal((terminal) => servePlatform(shopFile, withPatience(process.env), terminal));
+await serveUntilSignal((terminal) => servePlatform(shopFile, process.env, terminal));

@@ -1,7 +1,6 @@
 import { serveCompose } from '@tradewind/compose/serve.ts';
 import { serveUntilSignal } from '@tradewind/host/serve-until-signal.ts';
 import { shopFile } from './file.ts';
-import { withPatience } from './patience.ts';
 
 // The entry point of `make up-compose`, which runs the shop on servers in containers.
-await serveUntilSignal((terminal) => serveCompose(shopFile, withPatience(process.env), terminal));
+await serveUntilSignal((terminal) => serveCompose(shopFile, process.env, terminal));

@@ -2,7 +2,6 @@ import type { ComposeOptions, ComposePlatform } from '@tradewind/compose/platfor
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
-import { withPatience } from '@tradewind/shop/patience.ts';
 
 /**
  * Returns the options with which this process runs the shop by `startCompose`, on ports and containers of its own. That is
@@ -10,7 +9,7 @@ import { withPatience } from '@tradewind/shop/patience.ts';
  */
 export async function prepareShopOnCompose(name: string, data: string): Promise<ComposeOptions> {
   const [project, ports] = [`tradewind-e2e-${process.pid}-${name}`, await findFreeServerPorts()];
-  return { system: shop, data, port: 0, project, ports, logLevel: 'warn', env: withPatience({}), say: () => undefined };
+  return { system: shop, data, port: 0, project, ports, logLevel: 'warn', env: {}, say: () => undefined };
 }
 
 /** Returns the process id of each server, by its name. */

@@ -34,7 +34,9 @@ const books = view('books', {
 });
 const own = { owner: 'reader' };
 const declared = service(shelf, [one, post('/books', shelf.Add, own), get('/books', books, own)], { tenants: true });
-const library = assembleSystem(system('library', { services: [declared], tenants: true }), [declared]);
+const library = assembleSystem(system('library', { platformRole: 'platform', services: [declared], tenants: true }), [
+  declared,
+]);
 
 const { privateKey, publicKey } = await generateKeyPair('EdDSA');
 const identity = { issuer: 'https://login.example/', audience: 'library' };

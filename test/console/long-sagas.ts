@@ -35,6 +35,7 @@ const parts = [
 
 /** The clinics, extended by a service with long sagas. */
 export default system('clinics', {
+  platformRole: 'platform',
   services: [clinicService, service(paperwork, parts, { tenants: true })],
   tenants: true,
   roles: clinics.roles ?? [],

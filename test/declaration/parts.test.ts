@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { warningsIn } from '@tradewind/declaration/service.ts';
+import { ReceiptStore } from '@tradewind/engine/commands/receipt-store.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Task } from '@tradewind/tasks/port.ts';
 import { aggregate, contract, get, id, part, post, saga, service, view, worker, z, type Part } from 'tradewind';
@@ -77,14 +78,9 @@ test.each([
   expect(() => route({ owner: 'riderId', shared: true })).toThrow('choose one');
 });
 
-test.each([
-  ['copy', 'copy', true],
-  ['refer', 'refer', false],
-  ['copy', 'refer', true],
-  ['refer', 'copy', false],
-])(
-  'a receipt written as %s and read as %s answers a repeated command, and lets it be undone',
-  async (first, then, copies) => {
+test.each(['refers to', 'has a copy of'])(
+  'a stored receipt that %s its events answers a repeated command, and lets it be undone',
+  async (form) => {
     const declared = shedWith(
       lending,
       post('/loans', lending),
@@ -93,14 +89,22 @@ test.each([
     );
     const sent: Task[] = [];
     const before = await bed.start(declared, {
-      settings: { RECEIPTS: first },
       ports: ({ tasks }) => ({ tasks: { ...tasks!, publish: (all) => (sent.push(...all), tasks!.publish(all)) } }),
     });
     for (const loanId of ['l1', 'l2']) await bed.request(before, 'POST /loans', { body: { loanId, riderId: 'ada' } });
     await bed.clock.sleep(2_000);
-    expect(JSON.stringify(await before.ports.store!.listLevels('receipt:', '', 10)).includes('riderId')).toBe(copies);
+    const store = before.ports.store!;
+    const receipts = new ReceiptStore({ store });
+    for (const { envelope } of form === 'has a copy of' ? sent : []) {
+      const stored = await receipts.find(envelope.id);
+      const answer = await receipts.toAnswer(envelope.id, stored.receipt.answer!);
+      await receipts.save(envelope.id, stored, { ...stored.receipt, answer });
+    }
+    expect(JSON.stringify(await store.listLevels('receipt:', '', 10)).includes('riderId')).toBe(
+      form === 'has a copy of',
+    );
     await before.stop();
-    const after = await bed.start(declared, { settings: { RECEIPTS: then } });
+    const after = await bed.start(declared);
     await after.ports.tasks!.publish(sent);
     await bed.clock.sleep(2_000);
     const causedBy = (commandId: string) => bed.stored('shed').filter(({ causationid }) => causationid === commandId);

@@ -134,7 +134,10 @@ test("such a text takes neither another tenant's limit, nor its key of an invari
     on,
     holds: (times) => times === 1,
   });
-  const whole = assembleSystem(system('desks', { services: [declared], tenants, invariants: [once] }), [declared]);
+  const whole = assembleSystem(
+    system('desks', { platformRole: 'platform', services: [declared], tenants, invariants: [once] }),
+    [declared],
+  );
   const { invariants } = await check(whole, memorySources(whole, bed.memory, bed.clock), { now: Infinity });
   expect(invariants.flatMap(({ breaches }) => breaches.first)).toEqual([]);
 });

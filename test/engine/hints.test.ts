@@ -24,7 +24,9 @@ const resting = saga(notes, 'rest', { input: note, id: 'noteId' }).wait(({ ms })
 const all = { roles: ['customer'], shared: true };
 const routes = [get('/notes/{id}', latest, all), get('/notes/{id}/state', one, all), post('/rests', resting, all)];
 const declared = service(notes, [one, post('/notes', notes.Write, all), ...routes], { tenants: true });
-const manifest = manifestOf(assembleSystem(system('desk', { services: [declared], tenants: true }), [declared]));
+const manifest = manifestOf(
+  assembleSystem(system('desk', { platformRole: 'platform', services: [declared], tenants: true }), [declared]),
+);
 
 const WIRE_MS = 2;
 /** The notes of a test. Each process folds some of them. */

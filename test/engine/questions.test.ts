@@ -13,7 +13,7 @@ import showsService, { show } from '../systems/cinema/shows.ts';
 import ticketsService from '../systems/cinema/tickets.ts';
 
 const assemble = (...services: DeclaredService[]) =>
-  assembleSystem(system('cinema', { services, tenants: true }), services);
+  assembleSystem(system('cinema', { platformRole: 'platform', services, tenants: true }), services);
 
 describe('declaring', () => {
   const plain = contract('shows', { questions: { Price: shows.Price } });

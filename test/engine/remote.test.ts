@@ -41,6 +41,7 @@ const selling = service(shop, [sale, post('/sales', sale), post('/sales/{orderId
 });
 const banking = remote(bank, { key: 'orderId', tenants: true, deadline: '2s', retries: { attempts: 4, wait: '10ms' } });
 const declaration = system('shop', {
+  platformRole: 'platform',
   services: [selling, banking],
   tenants: true,
   standIns: [standIn(bank, { Charged: () => ({ number: 0 }) })],

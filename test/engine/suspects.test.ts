@@ -12,7 +12,6 @@ const job = z.object({ jobId: id });
 const desk = contract('desk', {});
 const prints = contract('prints', { commands: { Render: job, Shred: job }, events: { Rendered: job, Shredded: job } });
 const posts = contract('posts', { commands: { Send: job }, events: { Sent: job } });
-const settings = { TRADEWIND_DEFAULTS: '0.8' };
 
 let bed: SystemTestBed;
 let front: Replica;
@@ -48,13 +47,13 @@ const mailer = service(posts, [worker(posts.Send, { run: async (data) => posts.S
 beforeEach(async () => {
   [bed, deaths, calls] = [new SystemTestBed(), 0, []];
   await startProcess();
-  front = await bed.start(office, { settings });
+  front = await bed.start(office);
 });
 afterEach(() => (void current.kill(), bed.stop()));
 
 async function startProcess() {
   current = new DyingProcess(bed);
-  running = [await current.start(printer, settings), await current.start(mailer, settings)];
+  running = [await current.start(printer), await current.start(mailer)];
 }
 
 /** Lets time pass, and starts the next process a second after each death. */

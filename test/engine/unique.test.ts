@@ -41,7 +41,10 @@ const holdersIn = (name: string) =>
 /** Returns the ledger's breaches, and what it counts as in flight. */
 async function askLedger(declared: DeclaredService): Promise<string[]> {
   await bed.clock.sleep(2_000);
-  const whole = assembleSystem(system('forum', { services: [declared], tenants: declared.tenants }), [declared]);
+  const whole = assembleSystem(
+    system('forum', { platformRole: 'platform', services: [declared], tenants: declared.tenants }),
+    [declared],
+  );
   const { invariants } = await check(whole, memorySources(whole, bed.memory, bed.clock), { now: Infinity });
   return invariants.flatMap(({ breaches, inFlight, of }) => [
     ...breaches.first.map(({ subject, detail }) => `${subject} ${detail}`),

@@ -94,4 +94,7 @@ const parts = [
 ];
 const services = [service(depot, [items, ...parts], { tenants: true })];
 
-export const depository = assembleSystem(system('depository', { services, tenants: true }), services);
+export const depository = assembleSystem(
+  system('depository', { platformRole: 'platform', services, tenants: true }),
+  services,
+);

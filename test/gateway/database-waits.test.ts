@@ -116,14 +116,11 @@ test('waiting requests are bounded, and leave the slots in flight to others', as
 });
 
 test.each([
-  [undefined, {}, 0],
-  ['0.8', {}, 35_000],
-  [undefined, { TRADEWIND_DEFAULTS: '0.8' }, 35_000],
-  ['0.8', { TRADEWIND_DEFAULTS: '0.7' }, 0],
-  ['0.8', { DEADLINE_MS: '10000' }, 0],
-  ['0.8', { DATABASE_WAIT_MS: '0' }, 0],
-  [undefined, { DEADLINE_MS: '2000', DATABASE_WAIT_MS: '50000' }, 50_000],
-] as const)('with the defaults %s and %j, a request waits for %i ms', async (defaults, env, ms) => {
+  [{}, 35_000],
+  [{ DEADLINE_MS: '10000' }, 0],
+  [{ DATABASE_WAIT_MS: '0' }, 0],
+  [{ DEADLINE_MS: '2000', DATABASE_WAIT_MS: '50000' }, 50_000],
+] as const)('with %j, a request waits for %i ms', async (env, ms) => {
   await open('refused', 0);
-  expect(databaseWaitOf({ defaults }, readConfig(z.object(admissionConfig), env), env)).toBe(ms);
+  expect(databaseWaitOf(readConfig(z.object(admissionConfig), env), env)).toBe(ms);
 });

@@ -23,7 +23,9 @@ const slow = router(
 );
 const parts = [one, slow, post('/notes', notes.Write, all), get('/notes', list, all), post('/rests', resting, all)];
 const declared = service(notes, parts, { tenants: true });
-const manifest = manifestOf(assembleSystem(system('desk', { services: [declared], tenants: true }), [declared]));
+const manifest = manifestOf(
+  assembleSystem(system('desk', { platformRole: 'platform', services: [declared], tenants: true }), [declared]),
+);
 
 const LIMIT = 200;
 let bed: SystemTestBed;

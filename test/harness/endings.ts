@@ -17,7 +17,10 @@ export async function ending(bed: SystemTestBed, replica: Replica, path: string,
 /** Asks the ledger about these services, once their work has had time to end. */
 export async function expectLedgerToHold(bed: SystemTestBed, ...services: DeclaredService[]): Promise<void> {
   await bed.clock.sleep(2_000);
-  const whole = assembleSystem(system('tested', { services, tenants: services[0]?.tenants }), services);
+  const whole = assembleSystem(
+    system('tested', { platformRole: 'platform', services, tenants: services[0]?.tenants }),
+    services,
+  );
   const { invariants } = await check(whole, memorySources(whole, bed.memory, bed.clock), { now: Infinity });
   expect(invariants.flatMap(({ breaches }) => breaches.first)).toEqual([]);
   expect(invariants.filter(({ inFlight }) => inFlight > 0)).toEqual([]);

@@ -8,9 +8,9 @@ const deadlines = 'packages/sagas/deadlines';
 export const progressBugs: Mutant[] = [
   {
     name: 'patient-step-gives-up',
-    description: 'a step that declares no limit gives up after three attempts, in spite of the defaults 0.8',
+    description: 'a step that declares no limit gives up after three attempts',
     system: hotel,
-    patches: [{ file: 'packages/sagas/runtime/commands.ts', find: '{ ...step, attempts: Infinity }', replace: 'step' }],
+    patches: [{ file: 'packages/sagas/steps.ts', find: 'timeout === undefined ? Infinity : ', replace: '' }],
   },
   {
     name: 'deadline-overtakes-answer',

@@ -129,7 +129,7 @@ function foldParts(till: typeof wholeTill, { removed = [] }: Release) {
 
   const book = projection('book', {
     from: [till],
-    into: tables({ migrations: { '1': 'create table sales (tenant text, id text, mark text)' }, strict: true }),
+    into: tables({ migrations: { '1': 'create table sales (tenant text, id text, mark text)' } }),
     fills: ['sales'],
     expiresWith: { 'till.order': { key: 'id', remove: (db, of) => db.query('delete from sales where id = $1', [of]) } },
     on: { Charged: (db, sale) => db.query('insert into sales (id, mark) values ($1, $2)', [sale.id, sale.mark]) },

@@ -13,7 +13,7 @@ test(
     const bed = new CarrierBed();
     const { bills } = await bed.open();
     const carrier = bed.carrierService();
-    for (let n = 0; n < 2; n += 1) await bed.startWith(carrier);
+    for (let n = 0; n < 2; n += 1) await bed.start(carrier);
     const msUntil = async (isReached: () => boolean) => {
       const began = bed.clock.now();
       while (!isReached() && bed.clock.now() - began < 600_000) await bed.clock.sleep(1_000);
@@ -29,7 +29,7 @@ test(
       const shippedMs = await msUntil(() => bed.happened('carrier').length === SAGAS);
       await bed.clock.sleep(OUTAGE_MS);
       const forService = await bed.depthOf('billing.bill');
-      await bed.startWith(billingService);
+      await bed.start(billingService);
       const endedMs = await msUntil(() => bed.outcomes['confirmed'] === SAGAS);
       await bed.clock.sleep(60_000);
 

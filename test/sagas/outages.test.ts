@@ -21,8 +21,8 @@ const gaps = () => bed.calls.slice(1).map(({ at }, n) => at - bed.calls[n]!.at);
 const stateOf = async (replica: Replica) =>
   ((await bed.request(replica, 'GET /worker-states/carrier')).body['workers'] as object[])[0];
 
-async function startTwo(declared: DeclaredService, defaults?: '0.7'): Promise<[Replica, Replica]> {
-  return [await bed.startWith(declared, defaults), await bed.startWith(declared, defaults)];
+async function startTwo(declared: DeclaredService): Promise<[Replica, Replica]> {
+  return [await bed.start(declared), await bed.start(declared)];
 }
 
 async function expectEnd(declared: DeclaredService, outcomes: Record<string, number>, withinMs = 32_000) {
@@ -47,9 +47,9 @@ function handWritten(redeliveries: boolean[] = []): DeclaredService {
 }
 
 describe('a command that its saga keeps sending', () => {
-  test.each(['0.7', undefined] as const)('has one series of growing waits (defaults %s)', async (defaults) => {
+  test('has one series of growing waits', async () => {
     const declared = bed.carrierService();
-    await startTwo(declared, defaults);
+    await startTwo(declared);
     bed.goDown();
     await bed.place(1);
     await pass(100_000);
@@ -62,7 +62,7 @@ describe('a command that its saga keeps sending', () => {
   test('tells a hand-written handler that it has been tried, although its retries use up no attempt', async () => {
     const redeliveries: boolean[] = [];
     const declared = handWritten(redeliveries);
-    await bed.startWith(declared);
+    await bed.start(declared);
     bed.goDown();
     await bed.place(1);
     await pass(5_000);
@@ -121,7 +121,6 @@ describe('a command that its saga keeps sending', () => {
     const declared = bed.carrierService();
     let loses = false;
     await bed.start(declared, {
-      settings: { TRADEWIND_DEFAULTS: '0.8' },
       ports: ({ tasks }) => ({
         tasks: {
           ...tasks!,
@@ -145,7 +144,7 @@ describe('a command that its saga keeps sending', () => {
   });
 });
 
-describe('with the defaults 0.8', () => {
+describe('a worker that declares no attempts', () => {
   const errorOfProgram = (status: number) => {
     try {
       readAnswer(
@@ -160,11 +159,11 @@ describe('with the defaults 0.8', () => {
   };
 
   test.each<[string, () => DeclaredService, (() => Error) | undefined]>([
-    ['a worker', () => bed.carrierService(), undefined],
+    ['a worker', () => bed.carrierService()],
     ['a worker with limits', () => bed.carrierService({ limits: { atOnce: 5 } }), undefined],
     ['a program that answers 503', () => bed.carrierService(), () => errorOfProgram(503)],
     ['a program that answers 502', () => bed.carrierService(), () => errorOfProgram(502)],
-    ['a hand-written handler', handWritten, undefined],
+    ['a hand-written handler', handWritten],
   ])(
     'the provider of %s gets probes in turn while it is down, and all sagas end after it',
     async (_, declare, error) => {
@@ -255,9 +254,9 @@ describe('with the defaults 0.8', () => {
 });
 
 describe('a reaction whose provider is down', () => {
-  const start = async (declared: DeclaredService, defaults?: '0.7') => {
-    await bed.startWith(declared, defaults);
-    await bed.startWith(
+  const start = async (declared: DeclaredService) => {
+    await bed.start(declared);
+    await bed.start(
       service(carrier, [
         worker(carrier.Ship, { run: carrier.Shipped }),
         worker(carrier.Recall, { run: carrier.Recalled }),
@@ -275,7 +274,7 @@ describe('a reaction whose provider is down', () => {
     await bed.stop();
     await pass(22 * HOUR);
     await bed.open();
-    await bed.startWith(bed.reactingService({ wait: '1m', maxWait: '1h' }));
+    await bed.start(bed.reactingService({ wait: '1m', maxWait: '1h' }));
     await pass(50 * MINUTE);
     expect(await depth()).toEqual({ waiting: 1, dead: 0 });
     await pass(75 * MINUTE);
@@ -296,7 +295,7 @@ describe('a reaction whose provider is down', () => {
     await bed.stop();
     await pass(24 * HOUR - 10 * MINUTE);
     await bed.open();
-    await bed.startWith(declared);
+    await bed.start(declared);
     await pass(8 * MINUTE);
     expect(await bed.depthOf('mails.tell')).toEqual({ waiting: 1, dead: 0 });
     await pass(6 * MINUTE);
@@ -311,13 +310,10 @@ describe('a reaction whose provider is down', () => {
     expect([bed.calls.filter(({ isDone }) => isDone).length, await depth()]).toEqual([1, { waiting: 0, dead: 0 }]);
   });
 
-  test.each([
-    ['without the defaults 0.8', undefined, '0.7', 8],
-    ['with declared attempts', { attempts: 2 }, undefined, 2],
-  ] as const)('gives up early %s', async (_, retries, defaults, calls) => {
-    await start(bed.reactingService(retries), defaults);
+  test('gives up early with declared attempts', async () => {
+    await start(bed.reactingService({ attempts: 2 }));
     await pass(MINUTE);
-    expect([bed.calls.length, await depth()]).toEqual([calls, { waiting: 0, dead: 1 }]);
+    expect([bed.calls.length, await depth()]).toEqual([2, { waiting: 0, dead: 1 }]);
   });
 });
 
@@ -325,13 +321,12 @@ describe('a pause', () => {
   const send = (to: Replica, verb: string, body: object = {}, caller?: string) =>
     bed.request(to, `POST /worker-states/carrier/${verb}`, { body: { worker: 'carrier.ship', ...body }, caller });
 
-  test.each<[string, () => DeclaredService, '0.7' | undefined]>([
-    ['a worker', () => bed.carrierService(), undefined],
-    ['a worker without the defaults 0.8', () => bed.carrierService(), '0.7'],
-    ['a hand-written handler', handWritten, undefined],
-  ])('of %s holds in all processes and over a restart, until it is resumed', async (_, declare, defaults) => {
+  test.each<[string, () => DeclaredService]>([
+    ['a worker', () => bed.carrierService()],
+    ['a hand-written handler', handWritten],
+  ])('of %s holds in all processes and over a restart, until it is resumed', async (_, declare) => {
     const declared = declare();
-    const replicas = await startTwo(declared, defaults);
+    const replicas = await startTwo(declared);
     await bed.place(4, 'early');
     await pass(1_000);
     const paused = { status: 'paused', by: 'operator:olga', reason: 'repairs', since: expect.any(String) };
@@ -340,7 +335,7 @@ describe('a pause', () => {
     await bed.place(10);
     await pass(5 * MINUTE);
     for (const each of replicas) await each.stop();
-    const [replica] = await startTwo(declared, defaults);
+    const [replica] = await startTwo(declared);
     await pass(6 * MINUTE);
     expect([bed.calls.length, await bed.depthOf()]).toEqual([4, { waiting: 10, dead: 0 }]);
     expect(await stateOf(replica)).toMatchObject(paused);

@@ -13,17 +13,7 @@ let bed: SystemTestBed;
 beforeEach(() => void (bed = new SystemTestBed()));
 afterEach(() => bed.stop());
 
-function bakery({
-  defaults,
-  step = {},
-  oven = {},
-  bakeMs = 0,
-}: {
-  defaults?: '0.8' | undefined;
-  step?: object;
-  oven?: object;
-  bakeMs?: number;
-}) {
+function bakery({ step = {}, oven = {}, bakeMs = 0 }: { step?: object; oven?: object; bakeMs?: number } = {}) {
   const order = saga(counter, 'order', { input: cake, id: 'cakeId' }).step(kitchen.Bake, {
     done: kitchen.Baked,
     ...step,
@@ -33,36 +23,43 @@ function bakery({
     run: (data) => bed.clock.sleep(bakeMs).then(() => kitchen.Baked(data)),
   });
   const services = [service(kitchen, [bake]), service(counter, [post('/cakes', order), get('/cakes/{id}', order)])];
-  const [baking, selling] = assembleSystem(
-    system('bakery', { services, ...(defaults && { defaults }) }),
-    services,
-  ).services;
+  const [baking, selling] = assembleSystem(system('bakery', { services }), services).services;
   return { baking: baking!, selling: selling! };
 }
 
 test.each([
-  ['0.8' as const, {}, {}, 'confirmed'],
-  [undefined, {}, { TRADEWIND_DEFAULTS: '0.8' }, 'confirmed'],
-  [undefined, {}, {}, 'cancelled'],
-  ['0.8' as const, {}, { TRADEWIND_DEFAULTS: '0.7' }, 'cancelled'],
-  ['0.8' as const, { timeout: '1m' }, {}, 'cancelled'],
-  ['0.8' as const, { attempts: 18 }, {}, 'cancelled'],
-])(
-  'with the defaults %s, a step with %j and the settings %j is %s after four minutes without its service',
-  async (defaults, step, settings, outcome) => {
-    const { baking, selling } = bakery({ defaults, step });
-    await (await bed.start(baking)).stop();
-    const pod = await bed.start(selling, { settings });
-    await bed.request(pod, 'POST /cakes', { body: { cakeId: 'a' } });
-    await bed.clock.sleep(4 * MINUTE);
-    await bed.start(baking);
-    expect(await ending(bed, pod, '/cakes/a', 2_000)).toMatchObject({ outcome });
-    await expectLedgerToHold(bed, baking, selling);
-  },
-);
+  [{}, 'confirmed'],
+  [{ timeout: '1m' }, 'cancelled'],
+  [{ attempts: 18 }, 'cancelled'],
+])('a step with %j is %s after four minutes without its service', async (step, outcome) => {
+  const { baking, selling } = bakery({ step });
+  await (await bed.start(baking)).stop();
+  const pod = await bed.start(selling);
+  await bed.request(pod, 'POST /cakes', { body: { cakeId: 'a' } });
+  await bed.clock.sleep(4 * MINUTE);
+  await bed.start(baking);
+  expect(await ending(bed, pod, '/cakes/a', 2_000)).toMatchObject({ outcome });
+  await expectLedgerToHold(bed, baking, selling);
+});
 
-test('a patient step is sent every five minutes in the end, and only its first resends are events', async () => {
-  const { baking, selling } = bakery({ defaults: '0.8' });
+test('an open saga that has used the last attempt of a limit goes on once its step has none', async () => {
+  const limited = bakery({ step: { attempts: 3 } });
+  await (await bed.start(limited.baking)).stop();
+  const before = await bed.start(limited.selling);
+  await bed.request(before, 'POST /cakes', { body: { cakeId: 'a' } });
+  await bed.clock.sleep(25_000);
+  expect((await bed.request(before, 'GET /sagas/order/a')).body).toMatchObject({ waits: [{ attempt: 3 }] });
+  await before.stop();
+  const { baking, selling } = bakery();
+  const pod = await bed.start(selling);
+  await bed.clock.sleep(10 * MINUTE);
+  await bed.start(baking);
+  expect(await ending(bed, pod, '/cakes/a', 2_000)).toMatchObject({ outcome: 'confirmed' });
+  await expectLedgerToHold(bed, baking, selling);
+});
+
+test('a step without a limit is sent every five minutes in the end, and only its first resends are events', async () => {
+  const { baking, selling } = bakery();
   await (await bed.start(baking)).stop();
   const sentAt: number[] = [];
   const pod = await bed.start(selling, {
@@ -83,8 +80,8 @@ test('a patient step is sent every five minutes in the end, and only its first r
   await expectLedgerToHold(bed, baking, selling);
 });
 
-test('patient sagas that wait their turn at a slow worker are all confirmed', async () => {
-  const { baking, selling } = bakery({ defaults: '0.8', oven: { limits: { atOnce: 1 } }, bakeMs: 8_000 });
+test('sagas that wait their turn at a slow worker are all confirmed', async () => {
+  const { baking, selling } = bakery({ oven: { limits: { atOnce: 1 } }, bakeMs: 8_000 });
   await bed.start(baking);
   const pod = await bed.start(selling);
   const ids = Array.from({ length: 20 }, (_, at) => `cake-${at}`);
@@ -97,7 +94,7 @@ test('patient sagas that wait their turn at a slow worker are all confirmed', as
 });
 
 test('people are told what sagas wait for, and how many have timed out', async () => {
-  const { baking, selling } = bakery({ defaults: '0.8', step: { timeout: '1m', attempts: 1 } });
+  const { baking, selling } = bakery({ step: { timeout: '1m', attempts: 1 } });
   await (await bed.start(baking)).stop();
   let pod = await bed.start(selling);
   const [since, read] = [new Date(bed.clock.now()).toISOString(), () => bed.request(pod, 'GET /sagas/order?limit=0')];

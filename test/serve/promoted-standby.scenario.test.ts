@@ -60,7 +60,7 @@ test('under `serve`, requests that are sent once outlast a promotion, and the ne
   const bed = OneDatabaseBed.at(`postgres://tradewind@127.0.0.1:${first},127.0.0.1:${second}/east`);
   try {
     await makeSynchronous(primary);
-    const running = await bed.serve(system, { TRADEWIND_DEFAULTS: '0.8' });
+    const running = await bed.serve(system);
     const lend = (bookId: string) => bed.request(running, 'POST /east/lend', { bookId, loanId: bookId });
     const { status } = await lend('before');
     const before = running.current();

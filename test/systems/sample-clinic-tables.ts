@@ -5,7 +5,7 @@ import { patients, patientsService, visitParts, visits } from './sample-clinic.t
 
 const register = projection('register', {
   from: [patients],
-  into: tables({ migrations: { '001': 'create table cards (number serial primary key, patient text)' }, strict: true }),
+  into: tables({ migrations: { '001': 'create table cards (number serial primary key, patient text)' } }),
   fills: ['cards'],
   on: { Registered: (db, { patientId }) => db.query('insert into cards (patient) values ($1)', [patientId]) },
 });

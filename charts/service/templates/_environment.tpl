@@ -28,7 +28,6 @@
 {{- $_ := set $plain "ROUTES_SERVICE_URL" (include "service.addressOf" (list . "{name}")) -}}
 {{- end -}}
 {{- with include "service.pathPrefix" . }}{{ $_ := set $plain "PATH_PREFIX" . }}{{ end -}}
-{{- if has "gateway" .Values.callers }}{{ $_ := set $plain "CALLERS_EXEMPT" "gateway-pods" }}{{ end -}}
 {{- range $variable, $program := .Values.callsPrograms }}{{ $_ := set $plain $variable (include "service.addressOf" (list $ $program)) }}{{ end -}}
 {{- if include "service.isProgram" . }}{{ $plain = pick $plain "PORT" }}{{ end -}}
 {{- range $name, $value := .Values.settings }}{{ $_ := set $plain $name (include "service.text" $value) }}{{ end -}}

@@ -10,7 +10,6 @@ const invoicedIfShipped = invariant('a shipped parcel has one invoice', {
 });
 
 export default system('billing', {
-  defaults: '0.8',
   partOf: 'parcels',
   services: ['./billing.ts'],
   external: [shipping],

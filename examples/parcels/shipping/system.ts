@@ -19,7 +19,6 @@ const paidIfShipped = invariant('a parcel is paid and routed if, and only if, it
 const claims = upstream('claims', { roles: ['customer'], start: 'node claims/app.js', build: './claims' });
 
 export default system('parcels', {
-  defaults: '0.8',
   services: ['./shipping.ts', './routing.ts'],
   upstreams: [claims],
   external: [billing],

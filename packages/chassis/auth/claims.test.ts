@@ -39,7 +39,6 @@ test.each<[string, object, Partial<ClaimMapping>, object | undefined]>([
   expect(callerFromClaims(payload, { ...defaultClaims, ...settings })).toEqual(caller);
 });
 
-const unbound = { ...ann, byOmission: true };
 const venues = { tenants: true, roles: ['organiser', 'usher'] };
 
 test.each<[string, object, object | undefined]>([
@@ -47,7 +46,7 @@ test.each<[string, object, object | undefined]>([
   ['a whole number', { tenant: 0 }, { ...ann, tenant: '0' }],
   ['a text that is no id', { tenant: 'a/b;roles=x' }, { ...ann, tenant: '_.a.2Fb.3Broles.3Dx' }],
   ["another tenant's encoded name", { tenant: '_.a.2Fb' }, { ...ann, tenant: '_._.2Ea.2E2Fb' }],
-  ['absent', {}, unbound],
+  ['absent', {}, undefined],
 ])('a tenant claim may be %s', (_, claims, caller) => {
   expect(callerFromClaims({ sub: 'ann', role: 'operator', ...claims }, defaultClaims, venues)).toEqual(caller);
 });
@@ -63,11 +62,11 @@ test.each<[string, unknown, object | undefined]>([
   ['/org/id', [{ id: 'north' }], undefined],
   ['/org/id', 'north', undefined],
   ['/org/id', null, undefined],
-  ['/org/id', {}, unbound],
-  ['/org/id', undefined, unbound],
+  ['/org/id', {}, undefined],
+  ['/org/id', undefined, undefined],
   ['/org/0', 'north', undefined],
   ['/org/0', ['north'], { ...ann, tenant: 'north' }],
-  ['/org/0', [], unbound],
+  ['/org/0', [], undefined],
 ])('the tenant at %s in %j is absent only if the claim has the shape of the pointer', (tenant, org, caller) => {
   expect(callerFromClaims({ sub: 'ann', role: 'operator', org }, { ...defaultClaims, tenant }, venues)).toEqual(caller);
 });
@@ -82,13 +81,13 @@ test('the tenant comes from the configured claim alone, and only in a system wit
 test.each<[unknown, object | undefined]>([
   ['organiser', { ...ada, roles: ['organiser'] }],
   [['usher', 'admin', 'customer'], { ...ada, roles: ['customer', 'usher'] }],
-  [['organiser', 'operator'], { role: 'operator', name: 'ada', roles: ['operator', 'organiser'], byOmission: true }],
-  [['organiser', 'tradewind-listener'], { role: 'listener', name: 'ada', byOmission: true }],
+  [['organiser', 'operator'], { role: 'operator', name: 'ada', roles: ['operator', 'organiser'] }],
+  [['organiser', 'tradewind-listener'], { role: 'listener', name: 'ada' }],
   [['customer', 'service'], ada],
   ['Organiser', undefined],
   ['organiser usher', undefined],
 ])('the role claim %j gives only roles that the system knows', (role, caller) => {
-  expect(callerFromClaims({ sub: 'ada', role }, defaultClaims, venues)).toEqual(caller);
+  expect(callerFromClaims({ sub: 'ada', role, tradewind_all_tenants: true }, defaultClaims, venues)).toEqual(caller);
 });
 
 test.each<[object, object | undefined]>([

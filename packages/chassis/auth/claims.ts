@@ -45,9 +45,7 @@ export function callerFromClaims(
   mapping: ClaimMapping,
   declared: DeclaredCallers = {},
 ): Caller | undefined {
-  const caller = readCaller(payload, mapping, declared);
-  if (!caller || !lacksPlatformRole(payload, mapping, declared)) return caller;
-  return declared.platformRole === undefined ? { ...caller, byOmission: true } : undefined;
+  return lacksPlatformRole(payload, mapping, declared) ? undefined : readCaller(payload, mapping, declared);
 }
 
 /** Whether a token would reach all tenants only because it names none. */

@@ -58,18 +58,6 @@ test('a signature is valid for its caller and deadline only, and does not reveal
   ]).toEqual(['operator:ann', 'nobody', 'nobody']);
 });
 
-test('hosts of an earlier release are trusted without a signature', async () => {
-  const { ask, heard } = listening({ secret: SECRET, exempt: (address) => Promise.resolve(address === '10.0.0.7') });
-  expect(await ask(undefined)).toBe('nobody');
-  const guarded = verifyCallers(
-    service,
-    { secret: SECRET, exempt: (address) => Promise.resolve(address === '10.0.0.7') },
-    { clock, logger: pino({ level: 'silent' }) },
-  );
-  expect((await guarded({ ...heard[0]!, remote: '10.0.0.7' })).body).toBe('operator:ann');
-  expect((await guarded({ ...heard[0]!, remote: '10.0.0.8' })).body).toBe('nobody');
-});
-
 test('a service without a secret trusts every program, but no web page', async () => {
   const { ask } = listening({ secret: undefined });
   expect(await ask(undefined)).toBe('operator:ann');

@@ -37,25 +37,22 @@ export interface CallerVerification {
   secret: string | undefined;
   /** A further secret whose signatures count, while `secret` is being rotated. */
   accepted?: string | undefined;
-  /** Whether callers at this address are trusted without a signature. */
-  exempt?: (address: string) => Promise<boolean>;
 }
 
 /** Wraps a handler so that a request whose `x-caller` has no valid signature is anonymous. */
 export function verifyCallers(
   handler: Handler,
-  { secret, accepted, exempt }: CallerVerification,
+  { secret, accepted }: CallerVerification,
   { clock, logger }: Pick<ServiceRuntime, 'clock' | 'logger'>,
 ): Handler {
   const complaints = new LogThrottle(clock, LOG_INTERVAL_MS);
-  const believed = async (request: RawRequest): Promise<boolean> => {
+  const believed = (request: RawRequest): boolean => {
     if (secret === undefined) return request.headers['origin'] === undefined;
-    if (hasValidProof(request.headers, secret) || (accepted && hasValidProof(request.headers, accepted))) return true;
-    return (await exempt?.(request.remote ?? '')) ?? false;
+    return [secret, accepted].some((each) => each && hasValidProof(request.headers, each));
   };
   return async (request) => {
     const { 'x-caller': caller, ...headers } = request.headers;
-    if (caller === undefined || (await believed(request))) return handler(request);
+    if (caller === undefined || believed(request)) return handler(request);
     if (complaints.count()) {
       logger.warn(
         {

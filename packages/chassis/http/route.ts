@@ -24,8 +24,6 @@ export interface Membership {
   tenant?: string;
   /** All roles of a caller who has some of the system's own. Other callers have their `role` alone. */
   roles?: readonly string[];
-  /** Set at the gateway if the caller reaches all tenants only because their token names none. */
-  byOmission?: true;
   /** Set at the gateway if the caller's id or tenant is encoded: those claims as the identity provider wrote them. */
   claimed?: { subject: string; tenant?: string };
 }

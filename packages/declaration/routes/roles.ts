@@ -32,8 +32,12 @@ export function checkRoles(
   }
 }
 
-/** @throws CodedError `declaration-invalid` unless the option `platformRole` is absent, or a role of its own. */
-export function checkPlatformRole(system: string, { platformRole: role, roles = [] }: DeclaredCallers): void {
+/** @throws CodedError `declaration-invalid` if a system with tenants lacks a `platformRole`, or if that is no role of its own. */
+export function checkPlatformRole(system: string, { platformRole: role, roles = [], tenants }: DeclaredCallers): void {
+  if (role === undefined && tenants)
+    refuseDeclaration(
+      `${system} has tenants, so it needs a platformRole: first give that role to the operators and listeners who reach all tenants`,
+    );
   if (role === undefined) return;
   if (typeof role !== 'string' || !ROLE_NAME.test(role))
     refuseDeclaration(`the platformRole of ${system} must be a name of up to 64 letters, digits and _ . : / -`);

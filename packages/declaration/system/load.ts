@@ -3,7 +3,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { DeclaredService } from '../service.ts';
-import { assembleSystem, withDefaultsOf, type System, type SystemDeclaration } from '../system.ts';
+import { assembleSystem, type System, type SystemDeclaration } from '../system.ts';
 
 export interface LoadedSystem extends System {
   /** The absolute path of the file that declares the system. */
@@ -34,7 +34,7 @@ export async function loadServices(
   const declared = await loadDefault<SystemDeclaration | DeclaredService>(file, 'system', 'service');
   const { services } = declared.kind === 'system' ? await loadListed(file, declared) : { services: [declared] };
   const { kind, abandoned, warnings } = declared;
-  return { kind, services: services.map((each) => withDefaultsOf(declared, each)), abandoned, warnings };
+  return { kind, services, abandoned, warnings };
 }
 
 async function loadListed(file: string, declaration: SystemDeclaration) {

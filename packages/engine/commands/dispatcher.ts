@@ -1,4 +1,4 @@
-import { receiptFormOf, dispatcher } from '@tradewind/declaration/commands/dispatcher.ts';
+import { dispatcher } from '@tradewind/declaration/commands/dispatcher.ts';
 import { handlingsOf, replacesHandler } from '@tradewind/declaration/commands/handling.ts';
 import type { Part, PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
 import { commandSettings } from '@tradewind/declaration/parts/handler.ts';
@@ -43,7 +43,7 @@ export class CommandDispatcher {
     this.#context = context;
     this.calls = new WorkerCalls(context);
     this.states = new KnownStates(context);
-    const receipts = new ReceiptStore(context, receiptFormOf(context));
+    const receipts = new ReceiptStore(context);
     const handlings = handlingsOf(context);
     const parts = (this.#parts = { context, executors: this.#executors, handlings, receipts, calls: this.calls });
     this.#early = new EarlyBegins(parts);

@@ -16,7 +16,7 @@ export interface Executor {
   readonly limited?: Limited | undefined;
   /** For a worker: the retries that replace those of its queue. */
   readonly retry?: RetryPolicy | undefined;
-  /** For a worker: whether it outlasts any outage, since it has the defaults 0.8 and declares no attempts. */
+  /** For a worker: whether it outlasts any outage, since it declares no attempts. */
   readonly isPatient?: boolean;
   /** For a worker: what holds its calls back while it is paused, or while its provider is down. */
   readonly gate?: Gate;

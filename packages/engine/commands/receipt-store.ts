@@ -28,11 +28,9 @@ export function referTo(place: NonNullable<RecordedAnswer['place']>, events: { t
 /** Keeps the receipts of a service, as levels of its event store. */
 export class ReceiptStore {
   readonly #context: { readonly store: EventStore };
-  readonly #refers: boolean;
 
-  constructor(context: { readonly store: EventStore }, form: 'copy' | 'refer') {
+  constructor(context: { readonly store: EventStore }) {
     this.#context = context;
-    this.#refers = form === 'refer';
   }
 
   async find(commandId: string): Promise<StoredReceipt> {
@@ -68,11 +66,13 @@ export class ReceiptStore {
 
   /** Returns the answer that a receipt keeps for the events of a write. */
   toRecorded({ stream, expected, events }: StreamWrite): RecordedAnswer {
-    if (!this.#refers) return { outcome: 'events', events: events.map(toWire) };
     return referTo({ stream, after: expected === 'any' ? 0 : expected }, events);
   }
 
-  /** Returns the answer to give to a repeated command, with the events that its receipt only refers to. */
+  /**
+   * Returns the answer to give to a repeated command, with the events that its receipt refers to. A stored
+   * receipt without a `place` has copies of them.
+   */
   async toAnswer(commandId: string, { place, ...answer }: RecordedAnswer): Promise<Answer> {
     delete answer.withdrawn;
     if (!place || answer.outcome !== 'events') return answer;

@@ -1,4 +1,3 @@
-import { isPatient } from '@tradewind/declaration/defaults.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { hasOwnQueue } from '@tradewind/declaration/service.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
@@ -53,9 +52,8 @@ export function superviseExecutor(
   };
 }
 
-/** Handles a command whose attempts its queue counts. Under the defaults 0.8, a failure uses up none. */
+/** Handles a command so that a failure uses up none of the attempts that its queue counts. */
 function runPatiently<Result>(context: PartContext, envelope: Envelope, handle: () => Promise<Result>) {
-  if (!isPatient(context)) return handle();
   const { clock, random } = context.runtime;
   return handle().catch((error: unknown) => Promise.reject(withPatience(error, envelope, clock.now(), random)));
 }

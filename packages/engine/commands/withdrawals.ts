@@ -28,7 +28,7 @@ export class Withdrawals {
   constructor(context: Context, executors: Executors = new Map(), hasExpired?: HasExpired) {
     this.#hasExpired = hasExpired;
     this.#context = context;
-    this.#receipts = new ReceiptStore(context, 'copy');
+    this.#receipts = new ReceiptStore(context);
     this.#executors = executors;
   }
 

@@ -2,7 +2,6 @@ import { hash } from 'node:crypto';
 import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
-import { receiptFormOf } from '@tradewind/declaration/commands/dispatcher.ts';
 import { checkEvents, checkMadeData, EventWriter, type Decided } from '@tradewind/declaration/commands/own-events.ts';
 import { isStreamId, readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
@@ -71,7 +70,7 @@ export class Deliveries {
     this.#subject = `the ${inlet.kind} ${inlet.name}`;
     if (context.tenants && !inlet.tenant)
       refuseDeclaration(`${this.#subject} needs the function tenant, since ${context.contract.service} has tenants`);
-    this.#receipts = new ReceiptStore(context, receiptFormOf(context));
+    this.#receipts = new ReceiptStore(context);
   }
 
   /**

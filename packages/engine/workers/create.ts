@@ -1,6 +1,5 @@
 import { inTenant } from '@tradewind/chassis/tenant.ts';
 import { checkEvents, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
-import { isPatient } from '@tradewind/declaration/defaults.ts';
 import type { PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
 import { commandSettings } from '@tradewind/declaration/parts/handler.ts';
 import type { WorkContext, Worked, WorkerDefinition, DeclaredWorker } from '@tradewind/declaration/parts/worker.ts';
@@ -39,7 +38,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     isConfined: () => confinement.holds,
     limited,
     retry,
-    isPatient: isPatient(context) && definition.retries?.attempts === undefined,
+    isPatient: definition.retries?.attempts === undefined,
     gate: new Gate(context, states, command.queue),
     inTurn: (_command, _lineage, work) => work(),
     async execute({ data }, { lineage, undoes, confined, onLateEnd }) {

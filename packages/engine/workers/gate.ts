@@ -1,4 +1,3 @@
-import { isPatient } from '@tradewind/declaration/defaults.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { scopedText } from '@tradewind/messages/tenant.ts';
 import type { KnownStates } from './known-states.ts';
@@ -27,7 +26,6 @@ export class Gate {
   readonly #worker: string;
   readonly #states: KnownStates;
   readonly #runtime: PartContext['runtime'];
-  readonly #probes: boolean;
   /** The commands that are known to have failed since the last success. */
   readonly #failed = new Set<string>();
   /** The commands that have had their turn as a probe. */
@@ -38,11 +36,10 @@ export class Gate {
   #wasProbing = false;
 
   /** @param worker the worker's queue. */
-  constructor(context: Pick<PartContext, 'runtime' | 'defaults'>, states: KnownStates, worker: string) {
+  constructor(context: Pick<PartContext, 'runtime'>, states: KnownStates, worker: string) {
     this.#worker = worker;
     this.#states = states;
     this.#runtime = context.runtime;
-    this.#probes = isPatient(context);
     states.add(worker);
   }
 
@@ -78,7 +75,6 @@ export class Gate {
 
   /** Makes a call, and learns from its end whether the provider is up. */
   watch<Result>(command: Omit<Asking, 'time'>, call: () => Promise<Result>): Promise<Result> {
-    if (!this.#probes) return call();
     const end = () => void (this.#runningProbe === command.id && (this.#runningProbe = undefined));
     return call().then(
       async (result) => (end(), await this.#noteSuccess(), result),
@@ -96,7 +92,7 @@ export class Gate {
 
   /** Returns the probing that is under way. When one has ended, the failures before its end count no more. */
   #noteProbing(): Probing | undefined {
-    const probing = this.#probes ? probingOf(this.#state, this.#runtime.clock.now()) : undefined;
+    const probing = probingOf(this.#state, this.#runtime.clock.now());
     if (this.#wasProbing && !probing) this.#forgetFailures();
     this.#wasProbing = probing !== undefined;
     return probing;

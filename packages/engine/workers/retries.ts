@@ -11,7 +11,7 @@ import { RetryAfterOutage } from './errors.ts';
 const SHORTEST_WAIT_MS = 100;
 /** A wait that seems to begin this far in the future was timed by a wrong clock. */
 const MOST_SKEW_MS = 60_000;
-/** Under the defaults 0.8, a command that nothing sends again is tried for this long. */
+/** A command that nothing sends again is tried for this long. */
 const PATIENCE_MS = 86_400_000;
 /** Matches the reasons of failures in the runtime and its servers, which say nothing about a worker's provider. */
 const OWN_FAILURE = /^(worker-unavailable|(store|tasks|log)-[a-z-]+|stream-conflict):/;
@@ -37,7 +37,7 @@ type Copy = { id: string; time: string };
 interface Circumstances {
   /** The worker's own retries. Without them, the queue counts the attempts too. */
   policy: RetryPolicy | undefined;
-  /** Whether the worker declares no attempts, and has the defaults 0.8. */
+  /** Whether the worker declares no attempts. */
   isPatient: boolean | undefined;
   copy: Copy;
   now: number;
@@ -103,7 +103,7 @@ function isWorthTrying(commandId: string, failingMs: number): boolean {
 }
 
 /**
- * Returns the error of a command that has no backoff in a receipt, under the defaults 0.8. The wait grows with the command's
+ * Returns the error of a command that has no backoff in a receipt. The wait grows with the command's
  * age. Once a command that nothing sends again is a day old, its queue counts the attempts.
  */
 export function withPatience(cause: unknown, { id, time }: Copy, now: number, random: Random): unknown {

@@ -77,8 +77,6 @@ export interface SagaRules {
    * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
    */
   cancelledFor?: string | undefined;
-  /** Whether a command that is sent until it is answered gets no more events after `LAST_RECORDED_ATTEMPT`. */
-  resendsQuietly?: boolean;
 }
 
 /** Everything that follows from one input, to be committed atomically. */
@@ -248,7 +246,7 @@ function timedOut(input: Input<'timeout'>, saga: SagaState, rules: SagaRules): E
     const rule = rules.ruleOf(step);
     if (rule.kind === 'command') {
       const isEndless = rule.attempts === Infinity || saga.status !== 'running';
-      const isQuiet = rules.resendsQuietly && isEndless && attempt >= LAST_RECORDED_ATTEMPT;
+      const isQuiet = isEndless && attempt >= LAST_RECORDED_ATTEMPT;
       return isQuiet ? [] : [engine.SagaStepResent({ step, attempt: attempt + 1 })];
     }
     if (rule.kind === 'time') return [engine.SagaStepDone({ step })];

@@ -1,5 +1,4 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { isPatient } from '@tradewind/declaration/defaults.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { attributionOf } from '@tradewind/messages/principal.ts';
 import { endedByHand } from '../domain/events.ts';
@@ -87,7 +86,6 @@ export class SagaInspector {
       service: definition.contract.service,
       idField: definition.id,
       stepTimeoutMs: this.#sagas.parts.settings.stepTimeoutMs,
-      isPatient: isPatient(this.#sagas.parts.context),
       counts: { running: 0, completing: 0, compensating: 0, 'compensation-failed': 0, ...countBy(open, 'state') },
       needOperator: open.filter(isMarked).length,
       atSteps: countBy(open, 'step'),

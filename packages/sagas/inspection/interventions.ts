@@ -87,7 +87,8 @@ function describeFinalStep(saga: SagaState, steps: Intervention['steps']): strin
     .map(baseOf)
     .find((name) => {
       const step = steps.get(name);
-      return step?.kind === 'command' && step.attempts === Infinity && !Object.hasOwn(saga.plan.undo, name);
+      const isFinal = step?.kind === 'command' && step.attempts === Infinity && !step.declaresNoLimit;
+      return isFinal && !Object.hasOwn(saga.plan.undo, name);
     });
   return final && `its step ${final} may have been done, and cannot be undone`;
 }

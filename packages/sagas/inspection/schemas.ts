@@ -69,7 +69,6 @@ export const listSchema = z
     service: z.string(),
     idField: z.string(),
     stepTimeoutMs: count.optional().meta({ description: 'The `STEP_TIMEOUT_MS` of the process that answers.' }),
-    isPatient: z.boolean().optional().meta({ description: 'Whether that process has the defaults 0.8.' }),
     counts: z.record(z.enum(openStates), count),
     needOperator: count.optional().meta({ description: 'The open sagas that have `needsOperator`, in any state.' }),
     atSteps: z.record(z.string(), count).meta({ description: 'Open sagas, by the first step that they are at.' }),

@@ -1,7 +1,6 @@
 import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
 import { checkMadeData, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { CommandWithdrawn, toCancelledNotice, type Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
-import { isPatient, type Defaults } from '@tradewind/declaration/defaults.ts';
 import { toTask } from '@tradewind/declaration/runtime/command-task.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
@@ -56,13 +55,9 @@ export function parseCommandId(commandId: string): CommandName | undefined {
 export class SagaCommands {
   readonly #definition: SagaDefinition;
   readonly #arguments: SagaArguments;
-  readonly #steps: SagaDefinition['steps'];
-  readonly #isPatient: boolean;
 
-  constructor(definition: SagaDefinition, defaults?: Defaults) {
+  constructor(definition: SagaDefinition) {
     this.#definition = definition;
-    this.#isPatient = isPatient({ defaults });
-    this.#steps = this.#isPatient ? withoutDefaultLimits(definition.steps) : definition.steps;
     this.#arguments = new SagaArguments(definition);
   }
 
@@ -79,14 +74,13 @@ export class SagaCommands {
 
   /** Like `stepOf`, for a step that this release may not know. */
   findStep(name: string): StepDefinition | undefined {
-    return findStep(this.#steps, name);
+    return findStep(this.#definition.steps, name);
   }
 
   /** Returns what a transition of the saga with this id needs to know of its declaration. */
   rulesOf(id: string, now: number): SagaRules {
     return {
       ruleOf: (step) => this.stepOf(step),
-      resendsQuietly: this.#isPatient,
       decide: (saga, instance) => {
         const owner = `${qualifiedName(this.#definition)} ${id}`;
         return decideStep(
@@ -185,7 +179,7 @@ export class SagaCommands {
   ): OutgoingTask[] {
     return steps.flatMap(({ hasUndo, ...pending }) => {
       // After a rollback, a step may be unknown here, and its saga must still be cancelled.
-      const step = findStep(this.#steps, pending.step);
+      const step = findStep(this.#definition.steps, pending.step);
       if (step?.kind !== 'command') return [];
       const { id: commandId, subject, isOwn } = this.#addressOf(id, saga, pending);
       // A compensation in a custom format does not name its command, so its receiver must see both.
@@ -226,12 +220,6 @@ export class SagaCommands {
       undoesunless: withoutEffect(step).join(' '),
     };
   }
-}
-
-function withoutDefaultLimits(steps: SagaDefinition['steps']): SagaDefinition['steps'] {
-  const lift = (step: StepDefinition) =>
-    step.kind === 'command' && step.hasDefaultLimit ? { ...step, attempts: Infinity } : step;
-  return new Map([...steps].map(([name, step]) => [name, lift(step)]));
 }
 
 /** Returns the wire types of the answers which mean that a step's command had no effect. */

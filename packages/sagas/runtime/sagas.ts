@@ -33,7 +33,7 @@ import { findTimer, toFailedSaga, type FailedSaga, type TimerData } from './time
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
   context: Pick<
     PartContext,
-    'contract' | 'defaults' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'
+    'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'
   >;
   /**
    * Returns the plan for a new saga.
@@ -72,7 +72,7 @@ export class Sagas implements Kin {
     this.definition = definition;
     this.#options = options;
     const journal = new Journal(definition);
-    const commands = (this.#commands = new SagaCommands(definition, options.context.defaults));
+    const commands = (this.#commands = new SagaCommands(definition));
     this.#inputs = new SagaInputs(definition);
     this.#deadlines = new Deadlines(definition, this.#inputs, options.context);
     this.#leftOut = new LeftOutEvents(options.context, qualifiedName(definition));

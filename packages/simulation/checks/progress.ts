@@ -38,10 +38,10 @@ function isDue(simulation: Simulation, { id, queue, sagaId }: { id: string; queu
   return waitMs <= DEFAULT_RETRY.maxDelayMs && !parkedKeysByGroup(simulation).some(({ keys }) => keys.includes(sagaId));
 }
 
-/** Whether the commands of a queue go to an aggregate or a worker of a patient service that declares no waits of its own. */
-function isPrompt({ services, targets }: PreparedSystem, queue: string): boolean {
+/** Whether the commands of a queue go to an aggregate or a worker that declares no waits of its own. */
+function isPrompt({ services }: PreparedSystem, queue: string): boolean {
   const service = services.find(({ name }) => name === serviceOf(queue));
-  if (!service || !targets.patient?.includes(service.name)) return false;
+  if (!service) return false;
   const part = service.parts.find((each) =>
     each.needs?.(service.contract).handles?.some((command) => command.queue === queue),
   );

@@ -12,7 +12,6 @@ import { eventsReadBy } from '@tradewind/sagas/needs.ts';
 import { SagaInputs } from '@tradewind/sagas/runtime/inputs.ts';
 import type { AwaitedStep, TimerData } from '@tradewind/sagas/runtime/timer.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { FaultTargets } from '../plan/targets.ts';
 import type { Breach } from './breach.ts';
 import { findSaga } from './find-saga.ts';
 
@@ -22,7 +21,6 @@ interface Simulation {
   plan: Plan;
   durable: SystemMemory;
   clock: Clock;
-  system: { targets: FaultTargets };
   breaches: Breach[];
   declarationOf(service: string): DeclaredService | undefined;
 }
@@ -78,10 +76,9 @@ export class TimeoutWatch {
     };
     const hasNoLimit = ({ step }: AwaitedStep) => {
       const declared = definition.steps.get(step);
-      return declared?.kind === 'command' && declared.hasDefaultLimit;
+      return declared?.kind === 'command' && declared.declaresNoLimit;
     };
-    if (this.#simulation.system.targets.patient?.includes(service) && steps.every(hasNoLimit))
-      report('only-declared-limits-end-sagas', 'which has no limit');
+    if (steps.every(hasNoLimit)) report('only-declared-limits-end-sagas', 'which has no limit');
     // A service whose clock is wrong has another idea of what is in time.
     const { faults } = this.#simulation.plan;
     if (faults.some((fault) => fault.kind === 'clock-jump' && fault.replica.service === service)) return;

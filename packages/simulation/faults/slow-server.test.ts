@@ -16,7 +16,7 @@ const trip = z.object({ tripId: z.string() });
 const seats = contract('seats', { commands: { Hold: trip, Pay: trip }, events: { Held: trip, Paid: trip } });
 const trips = contract('trips', { events: { Cancelled: trip } });
 
-function travel(options: { defaults?: '0.8' }): SimulatedSystem {
+function travel(): SimulatedSystem {
   const decide = { Hold: seats.Held, Pay: seats.Paid };
   const travelling = saga(trips, 'trip', { input: trip, id: 'tripId', cancelled: trips.Cancelled })
     .step(seats.Hold, { done: seats.Held })
@@ -30,24 +30,23 @@ function travel(options: { defaults?: '0.8' }): SimulatedSystem {
       await send('/trips', { tripId: 't1' });
     },
   };
-  const assembled = assembleSystem(system('travel', { services, ...options }), services);
+  const assembled = assembleSystem(system('travel', { services }), services);
   return toSimulated(assembled, workload({ count: 1, visits }));
 }
 
-test('some seeds of a patient system have a slow server, but none with an absence or a disaster', () => {
+test('some seeds have a slow server, but none with an absence or a disaster', () => {
   const slowSeeds = (create: typeof createPlan, simulated: SimulatedSystem) =>
     Array.from({ length: 200 }, (_, seed) => create(seed, simulated).faults.map(({ kind }) => kind)).filter((kinds) =>
       kinds.includes('slow-server'),
     );
-  const patient = travel({ defaults: '0.8' });
-  expect(slowSeeds(createPlan, patient).length).toBeGreaterThan(8);
-  expect(slowSeeds(createPlan, patient).flat()).not.toContain('away');
-  expect(slowSeeds(createRestorePlan, patient)).toEqual([]);
-  expect(slowSeeds(createPlan, travel({}))).toEqual([]);
+  const simulated = travel();
+  expect(slowSeeds(createPlan, simulated).length).toBeGreaterThan(8);
+  expect(slowSeeds(createPlan, simulated).flat()).not.toContain('away');
+  expect(slowSeeds(createRestorePlan, simulated)).toEqual([]);
 });
 
 test.each([ALL_DATABASES, 'log', 'tasks'])('a saga takes longer while %s is slow, and still ends', async (server) => {
-  const simulated = travel({ defaults: '0.8' });
+  const simulated = travel();
   const drawn = createPlan(1, simulated);
   const { breaches, seen, simulatedMs, drainedMs } = await runSimulation(
     {

@@ -111,34 +111,32 @@ export function drawDeadlineFaults(random: Random, replicas: Replicas, { service
   });
 }
 
-/**
- * Draws, in one seed of five, a service or port that stays away for a minute up to `declaredMs`. A patient system has such
- * seeds without asking, and its servers go away too.
- */
-export function drawAbsence(random: Random, targets: FaultTargets, declaredMs: number | undefined): Fault[] {
-  const { services, ports, databases, patient = [] } = targets;
-  const longestMs = declaredMs ?? (patient.length > 0 ? LONGEST_ABSENCE_MS : undefined);
-  if (longestMs === undefined || !chance(random, 0.2)) return [];
+/** Draws, in one seed of five, a service, port or server that stays away for a minute up to `longestMs`. */
+export function drawAbsence(random: Random, targets: FaultTargets, longestMs = LONGEST_ABSENCE_MS): Fault[] {
+  const { services, ports, databases } = targets;
+  if (!chance(random, 0.2)) return [];
   const all = [
     ...services.map(({ name }) => name).filter((name) => name !== GATEWAY),
     ...ports.map(({ target }) => target),
-    ...(patient.length > 0 ? [...LANES, ...databases, ALL_DATABASES] : []),
+    ...LANES,
+    ...databases,
+    ALL_DATABASES,
   ];
   const awayMs = chance(random, 0.5) ? longestMs : between(random, Math.min(60_000, longestMs), longestMs);
   return [{ kind: 'away', at: drawInstant(random) + between(random, 0, 100), absentee: oneOf(random, all), awayMs }];
 }
 
-/** Draws, in one seed of ten of a patient system, a server that is slow for minutes. */
-export function drawSlowServer(random: Random, { patient = [] }: FaultTargets): Fault[] {
-  if (patient.length === 0 || !chance(random, 0.1)) return [];
+/** Draws, in one seed of ten, a server that is slow for minutes. */
+export function drawSlowServer(random: Random): Fault[] {
+  if (!chance(random, 0.1)) return [];
   const server = oneOf(random, [...LANES, ALL_DATABASES]);
   const pace = { stallMs: between(random, 500, 5_000), runsMs: between(random, 50, 1_000) };
   return [{ kind: 'slow-server', at: drawInstant(random), server, slowMs: between(random, 60_000, 300_000), ...pace }];
 }
 
-/** Draws up to three cancellations by an operator, since no timeout cancels the sagas of a patient system. */
-export function drawCancellations(random: Random, { patient = [] }: FaultTargets): Fault[] {
-  const length = patient.length > 0 ? between(random, 0, 3) : 0;
+/** Draws up to three cancellations by an operator, since no timeout cancels a saga that declares no limit. */
+export function drawCancellations(random: Random): Fault[] {
+  const length = between(random, 0, 3);
   return Array.from({ length }, () => ({ kind: 'cancellation', at: drawInstant(random) }));
 }
 

@@ -23,7 +23,7 @@ export interface Step {
 export interface Planner<S extends Step = Step> {
   /** Generates the steps for a seed. Any `poisonRecords` that it returns replace the randomly drawn ones. */
   plan(seed: number): { steps: S[]; poisonRecords?: Fault[] };
-  /** The longest time for which a service or port stays away. Without it, none does, unless the system is patient. */
+  /** The longest time for which a service, port or server stays away, in place of the default. */
   readonly awayMs?: number | undefined;
 }
 
@@ -97,8 +97,8 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
     ...drawQuestionFaults(seededRandom(`${seed}:questions`), replicas, targets),
     ...drawRebuilds(seededRandom(`${seed}:rebuilds`), replicas, targets),
     ...drawDeadlineFaults(seededRandom(`${seed}:deadlines`), replicas, targets),
-    ...(absence.length > 0 ? absence : drawSlowServer(seededRandom(`${seed}:slow-server`), targets)),
-    ...drawCancellations(seededRandom(`${seed}:cancellations`), targets),
+    ...(absence.length > 0 ? absence : drawSlowServer(seededRandom(`${seed}:slow-server`))),
+    ...drawCancellations(seededRandom(`${seed}:cancellations`)),
   ];
   return {
     seed,

@@ -30,8 +30,6 @@ export interface FaultTargets {
   groups: { name: string; service: string; parks: boolean; ofSaga: boolean }[];
   /** Views and read models, by the path of their rebuild routes. */
   rebuildable: { service: string; path: string }[];
-  /** The services with the defaults 0.8, which must outlast any outage. */
-  patient?: string[];
 }
 
 export function faultTargetsOf({ services }: System, manifest: Manifest): FaultTargets {

@@ -10,6 +10,6 @@ export function listOutages(given: PreparedSystem): OutlastedOutage[] {
   const system = given.versions?.new ?? given;
   return outlineOf(system, system.manifest).sagas.map((saga) => {
     const stepTimeoutMs = system.settings.get(saga.service)?.['STEP_TIMEOUT_MS'] as number | undefined;
-    return findOutlastedOutage(saga, stepTimeoutMs, system.targets.patient?.includes(saga.service));
+    return findOutlastedOutage(saga, stepTimeoutMs);
   });
 }

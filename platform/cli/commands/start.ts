@@ -15,8 +15,8 @@ interface Options {
   dev?: true;
 }
 
-/** The settings that suit a new project. Released defaults differ from them. */
-const FOR_DEVELOPMENT = { LOG_LAYOUT: 'stores', RECEIPTS: 'refer', RUN_LIKE: 'serve', STAND_INS: 'on' };
+/** The settings that suit a new project. */
+const FOR_DEVELOPMENT = { LOG_LAYOUT: 'stores', RUN_LIKE: 'serve', STAND_INS: 'on' };
 
 /** `tradewind start`: runs a system in one process on this machine. */
 export function start(program: Command, context: CommandContext): void {

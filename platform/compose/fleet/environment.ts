@@ -1,5 +1,4 @@
 import { accessOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
-import { defaultsVariables } from '@tradewind/declaration/defaults.ts';
 import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
@@ -47,7 +46,6 @@ export function serviceEnvironment(
   const { env = {} } = all;
   const { databases, log, tasks, calls, settings } = describeProcess(all.system, service);
   return {
-    ...defaultsVariables(all.system),
     ...pickVariables(
       env,
       (name) =>

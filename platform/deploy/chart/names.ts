@@ -2,7 +2,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 
 /** Names that a service may not have, because the chart uses them for values, Services, Secrets and users. */
 export const NAMES_OF_THE_CHART = [
-  ...['admin', 'alerts', 'callers', 'certificates', 'collector', 'console', 'dashboards', 'gateway', 'gateway-pods'],
+  ...['admin', 'alerts', 'callers', 'certificates', 'collector', 'console', 'dashboards', 'gateway'],
   ...['gateway-routes', 'global', 'identity', 'kafka', 'ledger', 'listeners', 'operator', 'postgres', 'rabbitmq'],
   ...['rabbitmq-nodes', 'recover', 'resilience', 'system', 'tradewind-operator'],
 ];

@@ -24,10 +24,6 @@ const POSTGRES = {
 const OPERATOR = 'tradewind-operator';
 /** The default image of charts/operator. */
 const OPERATOR_IMAGE = 'tradewind/platform';
-/** An older project may have to go back to 0.3.0, which cannot read these receipts. */
-const LEAN_RECEIPTS = '  env: [{ name: RECEIPTS, value: refer }]\n';
-/** Gives the defaults 0.8 to a system that does not declare them, such as the shop. It is kept where it stands, and never added. */
-const PATIENCE = '  env: [{ name: TRADEWIND_DEFAULTS, value: "0.8" }]\n';
 /** An older project may have its data in the chart's own pod. */
 const CLOUDNATIVE_PG = '  postgres: { cloudNativePG: true }\n';
 /** Outlasts a stall of 12 s: docs/evidence/runs.md has the figures. An older project keeps its quicker takeover. */
@@ -123,20 +119,14 @@ export function productionValues(project: Project): string {
       ...sizePostgres(project, POSTGRES.production),
     }) +
       servers +
-      (hasLine(project, PATIENCE) ? PATIENCE : forNewProject(project, LEAN_RECEIPTS)) +
       (version === undefined ? '' : `  image:\n    # registry: registry.example.org/\n    ${toYaml({ tag: version })}`),
   ].join('\n');
 }
 
 /** Returns a line of the production values, unless the project already has such values without it. */
-function forNewProject(project: Project, line: string): string {
-  return hasLine(project, line) === false ? '' : line;
-}
-
-/** Whether a project's production values have a line; undefined if it has no such values yet. */
-function hasLine({ root, chart }: Project, line: string): boolean | undefined {
+function forNewProject({ root, chart }: Project, line: string): string {
   const file = path.join(root, chart, 'values-production.yaml');
-  return existsSync(file) ? readFileSync(file, 'utf8').includes(line) : undefined;
+  return !existsSync(file) || readFileSync(file, 'utf8').includes(line) ? line : '';
 }
 
 /**

@@ -1,4 +1,3 @@
-import { defaultsVariables } from '@tradewind/declaration/defaults.ts';
 import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -83,7 +82,7 @@ function serviceValues(project: Project, { name, databases: own, log, tasks, cal
     ...(calls.length > 0 && { asks: calls, balances: true }),
     callers: ['gateway', ...callers],
     ...(system.partOf !== undefined && { podLabels: { 'tradewind.dev/routes': 'announced' } }),
-    ...withDefaults(partnerValues(project, name), system.defaults && { settings: defaultsVariables(system) }),
+    ...partnerValues(project, name),
   };
 }
 

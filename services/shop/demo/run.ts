@@ -5,7 +5,6 @@ import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import type { Platform } from '@tradewind/running-system/platform.ts';
 import { startEmbedded } from '@tradewind/start/start.ts';
 import { shop } from '../loaded.ts';
-import { withPatience } from '../patience.ts';
 import { playDemo } from './demo.ts';
 import type { DemoReport } from './report.ts';
 
@@ -35,7 +34,7 @@ export async function runDemo(
   const topology = env.TOPOLOGY || 'embedded';
   const orders = readWholeNumber(env, 'ORDERS', { fallback: 2_000, low: 1, high: 10_000_000 });
   const seed = readWholeNumber(env, 'SEED', { fallback: 1, low: 0, high: 2 ** 31 });
-  const platform = await openPlatform(topology, withPatience(env), say);
+  const platform = await openPlatform(topology, env, say);
   say(`Tradewind is up: ${consoleLink(platform)}  (API documents at ${platform.origin}/docs)`);
   try {
     const here = topology === 'embedded' || topology === 'compose';

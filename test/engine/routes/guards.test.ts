@@ -62,7 +62,7 @@ let bed: RoutesBed;
 afterEach(() => bed?.stop());
 const start = async (more: t.Part[] = [], options: { tenants?: true } = {}) =>
   (bed = await new RoutesBed().open(
-    t.system('pad', { services: [t.service(pad, [...parts, ...more], options)], ...options }),
+    t.system('pad', { services: [t.service(pad, [...parts, ...more], options)], platformRole: 'platform', ...options }),
   ));
 const write = async (as: string, author = 'ada') => {
   const { status } = await bed.send('PUT /notes/n', { as, body: { author, text: 'hello' } });

@@ -162,7 +162,6 @@ export const innService = service(inn, [
 export const pricesService = service(prices, [answer(prices.Rate, { run: ({ beds }) => ({ cents: beds * 5_000 }) })]);
 
 export default system('inn', {
-  defaults: '0.8',
   services: [innService, pricesService],
   roles: ['manager'],
   errors: { error: { status: '{status}', message: '{detail}', fields: '{fields}' } },

@@ -268,7 +268,9 @@ describe('a declaration', () => {
   const desk = contract('desk', {});
   const tenants = true;
   const assemble = (declared: DeclaredService, more: Partial<SystemDefinition> = { tenants }) =>
-    manifestOf(assembleSystem(system('tested', { services: [declared], ...more }), [declared]));
+    manifestOf(
+      assembleSystem(system('tested', { platformRole: 'platform', services: [declared], ...more }), [declared]),
+    );
   const within = (...listed: Parameters<typeof service>[1]) => service(desk, listed as never, { tenants });
   const byHand = (roles: string[]) => router('/raw', () => express.Router(), { roles });
   const rows = view('rows', {

@@ -27,7 +27,9 @@ test("the ledger finds the saga that a tenant's event has started, and does not 
   };
   await handler({ method: 'POST', path: '/items', headers, body: Buffer.from('{"itemId":"a"}') });
   await bed.clock.sleep(5_000);
-  const whole = assembleSystem(system('tested', { services: [declared], tenants: true }), [declared]);
+  const whole = assembleSystem(system('tested', { platformRole: 'platform', services: [declared], tenants: true }), [
+    declared,
+  ]);
   const { invariants } = await check(whole, memorySources(whole, bed.memory, bed.clock), { now: bed.clock.now() });
   expect(invariants.find(({ name }) => name === 'every-saga-ends')).toMatchObject({ judged: 1, inFlight: 0 });
 });

@@ -34,7 +34,7 @@ const era = fc.record({
 const late = fc.constantFrom('fails', 'succeeds');
 
 export const history = fc.record({
-  env: fc.record({ LOG_LAYOUT: fc.constantFrom('stores', 'copies'), RECEIPTS: fc.constantFrom('copy', 'refer') }),
+  env: fc.record({ LOG_LAYOUT: fc.constantFrom('stores', 'copies') }),
   eras: fc.array(era, { minLength: 2, maxLength: 4 }),
   lastWrites: writes,
   lateForExpiry: late,

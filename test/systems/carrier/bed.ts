@@ -1,5 +1,4 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { Defaults } from '@tradewind/declaration/defaults.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Limits } from '@tradewind/declaration/workers/limits.ts';
 import type { Retries } from '@tradewind/declaration/workers/retries.ts';
@@ -76,14 +75,10 @@ export class CarrierBed extends SystemTestBed {
     return service(contract('mails', {}), [tell]);
   }
 
-  startWith(declared: DeclaredService, defaults: Defaults = '0.8'): Promise<Replica> {
-    return this.start(declared, { settings: { TRADEWIND_DEFAULTS: defaults } });
-  }
-
   /** Starts the saga's service and the billing. */
   async open(): Promise<{ bills: Replica }> {
-    const bills = await this.startWith(billingService);
-    this.#api = await this.startWith(ordersService);
+    const bills = await this.start(billingService);
+    this.#api = await this.start(ordersService);
     return { bills };
   }
 

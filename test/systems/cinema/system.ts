@@ -1,3 +1,3 @@
 import { system } from 'tradewind';
 
-export default system('cinema', { services: ['./shows.ts', './tickets.ts'], tenants: true });
+export default system('cinema', { platformRole: 'platform', services: ['./shows.ts', './tickets.ts'], tenants: true });

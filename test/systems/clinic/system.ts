@@ -124,6 +124,7 @@ const admittedOnce = invariant('a patient is admitted once', {
 export const clinicService = service(clinic, parts, { tenants: true });
 
 export default system('clinics', {
+  platformRole: 'platform',
   services: [clinicService],
   tenants: true,
   roles: ['doctor'],

@@ -123,7 +123,7 @@ const takings = view('takings', {
 /** One event writes a row that goes with its rental, and a row that stays with its locker. */
 const wear = projection('wear', {
   from: [lockers],
-  into: tables({ migrations: { '1': 'create table marks (id text)' }, strict: true }),
+  into: tables({ migrations: { '1': 'create table marks (id text)' } }),
   fills: ['marks'],
   expiresWith: {
     'rentals.rental': { key: 'rentalId', remove: (db, of) => db.query('delete from marks where id = $1', [of]) },

@@ -18,7 +18,6 @@ const hiring = saga(pier, 'hire', { input: hire, id: 'hireId' })
   .undo(pier.Tie, { done: pier.Tied });
 
 export default system('boats', {
-  defaults: '0.8',
   services: [
     service(till, [payment, post('/payments', till.Pay)]),
     service(pier, [

@@ -46,7 +46,7 @@ export async function prepareTables(definition: TablesDefinition, destination: D
   try {
     await client.openSession(migrationSettings(schema));
     const role = tenants && (await chooseRole(client));
-    const keeping = { schema, own, role, isStrict: Boolean(definition.strict), warn: warnOnce(logger) };
+    const keeping = { schema, own, role, isStrict: definition.strict !== false, warn: warnOnce(logger) };
     reportLeftOut(definition, files, keeping);
     const session = { client, keeping, hasTenants: Boolean(tenants), isDatabaseShared: schemaOf(url) !== undefined };
     await migratePatiently({ ...session, lockTimeoutMs: LOCK_TIMEOUT_MS.first }, files, destination);

@@ -61,7 +61,7 @@ function judgeOther(object: Described): Verdict[] {
 }
 
 /**
- * Reports a fault that 0.5.0 has let pass.
+ * Reports a fault that `strict: false` lets pass.
  * @throws CodedError `tables-refused` if the tables are strict
  */
 export function warnOrRefuse({ isStrict, warn }: Keeping, text: string): void {

@@ -17,7 +17,7 @@ function pay(given) {
   if (given.sum.amount === 0) throw new Refusal('sum-zero', 'Nothing is paid.');
   return club.Paid(given);
 }
-export default system('club', { tenants: true, services: [service(club, [
+export default system('club', { platformRole: 'platform', tenants: true, services: [service(club, [
   aggregate(club, 'member', { id: 'memberId', initial: {}, decide: { Join: club.Joined }, evolve: {} }),
   aggregate(club, 'account', { id: 'accountId', initial: {}, decide: { Pay: pay }, evolve: {} }),
   post('/members', club.Join),

@@ -4,16 +4,10 @@ import { describeOutage, findOutlastedOutage } from '@tradewind/sagas/outages.ts
 import { formatDuration } from '../format.ts';
 
 /** Says how long an outage a saga outlasts, once its service has told its settings. */
-export function Outage({
-  saga,
-  told,
-}: {
-  saga: SagaOutline;
-  told: Pick<SagaList, 'stepTimeoutMs' | 'isPatient'> | undefined;
-}) {
-  const { stepTimeoutMs, isPatient } = told ?? {};
+export function Outage({ saga, told }: { saga: SagaOutline; told: Pick<SagaList, 'stepTimeoutMs'> | undefined }) {
+  const { stepTimeoutMs } = told ?? {};
   if (stepTimeoutMs === undefined || !saga.limits) return null;
-  const [figure, ...rest] = describeOutage(findOutlastedOutage(saga, stepTimeoutMs, isPatient), formatDuration);
+  const [figure, ...rest] = describeOutage(findOutlastedOutage(saga, stepTimeoutMs), formatDuration);
   return (
     <p>
       <strong>This saga {figure}</strong> <span class="quiet">{rest.join(' ')}</span>

@@ -44,10 +44,6 @@ test('with a role for all tenants, a token that names none is refused, and told 
   });
 });
 
-test('without that role, the start warns, and the log names the caller', async () => {
-  expect(await play({ tenants: true })).toEqual({
-    answers: [200, 200, 200],
-    logged: ['declaration-doubtful', 'tenant-omitted'],
-  });
+test('a system without tenants asks for no such role', async () => {
   expect(await play({})).toEqual({ answers: [200, 200, 200], logged: [] });
 });
