@@ -16,7 +16,7 @@ import { z } from 'zod';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { accessOfProcess, serviceNames } from '../../test/harness/shop-processes.ts';
 import { describeWith } from '../../test/harness/describe-with.ts';
-import { renderManifests, valueArguments } from '../test/helm.ts';
+import { renderManifests } from '../test/helm.ts';
 import { podOf, findManifest, type Manifest, type NetworkPeer, type NetworkRule } from '../test/manifest.ts';
 import { mountedFiles } from '../test/mounted.ts';
 

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (003a3e1d). Once you edit it, it is left alone.
+# Written by `tradewind generate` (e1306dfb). Once you edit it, it is left alone.
 # A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
 # docs/operate/kubernetes.md lists the values that you must set yourself.
 gateway:

@@ -39,12 +39,16 @@ export function removedVariables<Name extends string>(table: Record<Name, Remove
 
 export const removedConfig = removedVariables(REMOVED.variables);
 
+export function isRemoved(schema: z.core.$ZodType): boolean {
+  return z.globalRegistry.get(schema)?.['isRemoved'] === true;
+}
+
 /**
  * Checks only the removed variables among these settings, for a process that needs no others, such as a migration.
  * @throws CodedError `config-invalid`
  */
 export function checkRemovedVariables(settings: z.ZodRawShape, env: Record<string, string | undefined>): void {
-  const removed = Object.entries(settings).filter(([, schema]) => z.globalRegistry.get(schema)?.['isRemoved']);
+  const removed = Object.entries(settings).filter(([, schema]) => isRemoved(schema));
   readConfig(z.object(Object.fromEntries(removed)), env);
 }
 

@@ -56,7 +56,8 @@ test('one transaction starts sagas with the same id and key for two tenants', as
 
 test.each<[object, string]>([
   [{ customer: 'd1', roles: ['doctor'] }, 'tenant-missing'],
-  [{ operator: 'olga' }, 'tenant-missing'],
+  [{ operator: 'olga', roles: ['platform'] }, 'tenant-missing'],
+  [{ operator: 'olga' }, 'caller-invalid'],
   [{ customer: 'd1', tenant: 'north' }, 'forbidden'],
   [{ customer: 'd1', tenant: 'north', roles: ['operator'] }, 'caller-invalid'],
   [{ operator: 'olga', tenant: '' }, 'caller-invalid'],

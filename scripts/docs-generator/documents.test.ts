@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { isRemoved } from '@tradewind/declaration/removed-settings.ts';
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -88,7 +89,7 @@ test('every service that is a process is configured, and each of its variables i
   expect(Object.keys(configurations)).toEqual(expect.arrayContaining(services));
   const page = configurationPage(configurations);
   for (const { shape } of Object.values(configurations))
-    for (const variable of Object.keys(shape))
+    for (const variable of Object.keys(shape).filter((name) => !isRemoved(shape[name])))
       expect(page).toMatch(new RegExp(`^\\| \`${variable}\` \\| \\S.* \\| .* \\|$`, 'm'));
 });
 

@@ -197,12 +197,13 @@ test('metrics tell what becomes of orders, and at which step a saga has waited f
   ]);
   const [oldest] = (await at('saga_oldest_step_seconds', 'take-payment')) ?? [];
   expect(Math.round(oldest?.value ?? 0)).toBe(15);
+  await cancel();
   await ended();
   expect((await metric('sagas_in_progress'))?.filter(({ value }) => value > 0)).toEqual([]);
   expect(await metric('orders_placed_total')).toEqual([{ value: 1, labels: {} }]);
   expect(await metric('orders_confirmed_total')).toEqual([{ value: 0, labels: {} }]);
   expect((await metric('orders_cancelled_total'))?.filter(({ value }) => value > 0)).toEqual([
-    { value: 1, labels: { reason: 'step-timed-out' } },
+    { value: 1, labels: { reason: 'requested-by-customer' } },
   ]);
 });
 
@@ -297,25 +298,24 @@ test('a payment that comes after a cancellation that has not reached the saga is
   });
 });
 
-test('a payment that is never answered is asked for three times by two replicas, then taken back', async () => {
+test('a payment that is never answered is asked for by two replicas until the order is cancelled, then taken back', async () => {
   instead.TakePayment = () => [];
   await platform.start(make());
   await platform.start(make());
-  const begun = platform.clock.now();
   await place();
-  await ended();
+  await platform.clock.sleep(60_000);
   expect(asked.filter((id) => id === 'o1:take-payment')).toHaveLength(3);
-  expect(platform.clock.now() - begun).toBeGreaterThanOrEqual(30_000);
-  expect(platform.clock.now() - begun).toBeLessThan(35_000);
+  expect([...traces]).toStrictEqual([expect.stringMatching(/^00-/)]);
+  await cancel();
+  await ended();
   expect(await platform.events(streamName.order('o1'))).toMatchObject([
     { type: 'OrderPlaced' },
-    { type: 'OrderCancelled', data: { reason: 'step-timed-out' } },
+    { type: 'OrderCancelled', data: { reason: 'requested-by-customer' } },
   ]);
   expect(asked.slice(5)).toEqual(['o1:refund-payment', 'o1:release-stock', 'o1:release-credit']);
-  expect([...traces]).toStrictEqual([expect.stringMatching(/^00-/)]);
 });
 
-test('a step whose timer was set by a clock that was hours ahead times out as if it began now', async () => {
+test('a step whose timer was set by a clock that was hours ahead is sent again as if it began now', async () => {
   instead.TakePayment = () => [];
   await platform.start(make());
   await place();
@@ -323,7 +323,7 @@ test('a step whose timer was set by a clock that was hours ahead times out as if
   const [timer] = await timers();
   await platform.ports.store.append([], { timers: { set: [{ ...timer!, dueAt: timer!.dueAt + 3 * 3_600_000 }] } });
   const begun = platform.clock.now();
-  await ended();
+  await platform.clock.until(() => asked.filter((id) => id === 'o1:take-payment').length > 1, 60_000);
   expect(platform.clock.now() - begun).toBeGreaterThanOrEqual(10_000);
   expect(platform.clock.now() - begun).toBeLessThan(60_000);
 });

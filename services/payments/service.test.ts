@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { loseAppendResponses, ServiceTestBed } from '../../test/harness/service-test-bed.ts';
@@ -70,18 +71,18 @@ test('a payment is taken and refunded, and the book agrees', async () => {
 });
 
 test('what a database that was put back has forgotten is learnt from the provider again', async () => {
+  await platform.stop();
+  platform = new ServiceTestBed(payments);
   const { clock, ports } = platform;
+  let current: Pick<EventStore, 'load' | 'append'> = { ...ports.store };
+  ports.store.load = (...args) => current.load(...args);
+  ports.store.append = (...args) => current.append(...args);
+  await start();
   for (const command of [take('one'), refund('one')]) {
     await platform.send(command);
     await platform.waitUntilSettled();
     const before = await platform.request('GET', '/payments/one');
-    const { load, append } = memoryEventStore({
-      topic: topics.payments,
-      name: 'payments',
-      clock,
-      wakeup: ports.wakeup,
-    });
-    Object.assign(ports.store, { load, append });
+    current = memoryEventStore({ topic: topics.payments, name: 'payments', clock, wakeup: ports.wakeup });
     if (command.type === 'RefundPayment') await platform.send(take('one'));
     await platform.send(command);
     await platform.waitUntilSettled();

@@ -119,7 +119,11 @@ describe('a misspelled option', () => {
     ['post', { teamOwner: 'billing' }, 'teamOwner, which is ignored'],
     ['get', { showInDocs: true }, 'showInDocs, which is ignored'],
     ['worker', { creditLimit: 5 }, 'creditLimit, which is ignored'],
-    ['system', { tenants: { first: 'north', platformRole: 'all' } }, 'platformRole, which is ignored'],
+    [
+      'system',
+      { tenants: { first: 'north', platformRole: 'all' }, platformRole: 'all' },
+      'platformRole, which is ignored',
+    ],
     ['service', { owner: 'the club' }, 'owner, which is ignored'],
   ])('that leaves no guard out gets a warning: %s with %j', (kind, more, text) => {
     expect(declarations[kind]!(more)).toEqual([expect.stringContaining(text)]);

@@ -124,11 +124,14 @@ describe('a changed declaration', () => {
 test('a function that fails is tried again with its key, and ends as a dead letter that can be redriven', async () => {
   const keys: string[] = [];
   let isBroken = true;
-  const mail = on(orders.Placed, { name: 'mail' }).run((placed, { key }) => {
-    keys.push(key);
-    if (isBroken) throw new Error('no mail today');
-    return perks.Awarded(placed);
-  });
+  const mail = on(orders.Placed, { name: 'mail' }).run(
+    (placed, { key }) => {
+      keys.push(key);
+      if (isBroken) throw new Error('no mail today');
+      return perks.Awarded(placed);
+    },
+    { retries: { attempts: 8 } },
+  );
   const { tasks } = (await bed.start(withParts(mail))).ports;
   await place('o');
   await bed.clock.until(async () => (await tasks?.deadLetters('perks.on-mail', 9))?.length === 1, 120_000);

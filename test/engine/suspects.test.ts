@@ -53,7 +53,7 @@ afterEach(() => (void current.kill(), bed.stop()));
 
 async function startProcess() {
   current = new DyingProcess(bed);
-  running = [await current.start(printer), await current.start(mailer)];
+  running = [await current.start(printer, {}), await current.start(mailer, {})];
 }
 
 /** Lets time pass, and starts the next process a second after each death. */

@@ -42,11 +42,16 @@ const call = async <Event>(name: string, key: string, event: Event) => (
 );
 const fail = () => Promise.reject(new Error('the provider answered 400'));
 
+/** A call that keeps failing leaves a dead letter. */
+const retries = { attempts: 8 };
 const bankService = service(bank, [
-  worker(bank.Hold, { run: (data, { key }) => call('hold', key, bank.Held(data)) }),
+  worker(bank.Hold, { retries, run: (data, { key }) => call('hold', key, bank.Held(data)) }),
   worker(bank.Free, { run: (data, { key }) => call('free', key, bank.Freed(data)) }),
-  worker(bank.Charge, { run: (data, { key }) => call('charge', key, bank.Charged({ ...data, chargeId: 'real' })) }),
-  worker(bank.Void, { run: (data, { key }) => call('void', key, bank.Voided(data)) }),
+  worker(bank.Charge, {
+    retries,
+    run: (data, { key }) => call('charge', key, bank.Charged({ ...data, chargeId: 'real' })),
+  }),
+  worker(bank.Void, { retries, run: (data, { key }) => call('void', key, bank.Voided(data)) }),
   worker(bank.Bill, { run: (data, { key }) => call(`bill ${data.chargeId}`, key, bank.Billed(data)) }),
   handler([bank.Stamp], {
     create:
@@ -144,7 +149,9 @@ describe('a skip', () => {
     });
     expect(await report('void')).toMatchObject({ failure: { error: 'the provider answered 400' } });
     expect(await api.metrics.metrics()).toContain('sagas_overdue{step="void",queue="bank.void"} 1');
-    expect(await banks.metrics.metrics()).toContain('{queue="bank.void",error="the provider answered 400"}');
+    expect(await banks.metrics.metrics()).toContain(
+      '{queue="bank.void",error="attempt 8 of 8 failed: the provider answered 400"}',
+    );
 
     expect((await skip('void')).status).toBe(200);
     await pass(1);
@@ -209,10 +216,11 @@ describe('a skip', () => {
     before = { stamp: fail };
     await start(begin().step(bank.Stamp, { done: bank.Signed, attempts: Infinity }).wait('30d'));
     await pass(40);
+    const depths = await banks.ports.tasks!.depths();
+    expect(depths.find(({ queue }) => queue === 'bank.stamp')?.retrying).toBeGreaterThan(0);
     await skip('stamp');
     await pass(1);
     before = {};
-    expect(await banks.ports.tasks!.redrive('bank.stamp')).toBeGreaterThan(0);
     await pass(40);
     expect(made).toEqual([]);
     await expectAtRest();
@@ -417,7 +425,10 @@ describe('a dead letter', () => {
   test('is archived by its receipt alone where the saga runs apart', async () => {
     await failForAWhile(true);
     expect(await letters('charge')).toEqual([]);
-    expect((await archive()).letters[0]).toMatchObject({ queue: 'bank.charge', error: 'the provider answered 400' });
+    expect((await archive()).letters[0]).toMatchObject({
+      queue: 'bank.charge',
+      error: 'attempt 8 of 8 failed: the provider answered 400',
+    });
     await cancel();
     await expectAtRest();
     expect(made).toEqual(['hold', 'charge', 'void', 'free']);
@@ -425,7 +436,7 @@ describe('a dead letter', () => {
 
   test('that was never answered stays until an operator archives it, and the ledger names who and why', async () => {
     before = { hold: fail };
-    await start(begin().step(bank.Hold, { done: bank.Held }).undo(bank.Free, { done: bank.Freed }));
+    await start(begin().step(bank.Hold, { done: bank.Held, attempts: 3 }).undo(bank.Free, { done: bank.Freed }));
     await pass(150);
     const found = await letters('hold');
     expect([(await story()).state, found.length]).toEqual(['compensating', 1]);

@@ -159,11 +159,11 @@ describe('a worker that declares no attempts', () => {
   };
 
   test.each<[string, () => DeclaredService, (() => Error) | undefined]>([
-    ['a worker', () => bed.carrierService()],
+    ['a worker', () => bed.carrierService(), undefined],
     ['a worker with limits', () => bed.carrierService({ limits: { atOnce: 5 } }), undefined],
     ['a program that answers 503', () => bed.carrierService(), () => errorOfProgram(503)],
     ['a program that answers 502', () => bed.carrierService(), () => errorOfProgram(502)],
-    ['a hand-written handler', handWritten],
+    ['a hand-written handler', handWritten, undefined],
   ])(
     'the provider of %s gets probes in turn while it is down, and all sagas end after it',
     async (_, declare, error) => {

@@ -111,10 +111,10 @@ test('of steps side by side only the expired one is sent again; the timer is set
 });
 
 test('steps after the confirmation and compensations are asked for without end, the unanswered ones only', () => {
-  expect(last([...secured, ...done('pay', 'mail'), ...timeouts(9)]).asked).toEqual([
-    { step: 'ticket', attempt: 10, resumed: 0 },
+  expect(last([...secured, ...done('pay', 'mail'), ...timeouts(5)]).asked).toEqual([
+    { step: 'ticket', attempt: 6, resumed: 0 },
   ]);
-  expect(last([...secured, cancel, ...timeouts(9)]).asked).toEqual([{ step: 'undo-pay', attempt: 10, resumed: 0 }]);
+  expect(last([...secured, cancel, ...timeouts(5)]).asked).toEqual([{ step: 'undo-pay', attempt: 6, resumed: 0 }]);
 });
 
 test('a rejected compensation waits for an operator; each resumption counts, and ignores earlier rejections', () => {

@@ -66,7 +66,7 @@ const RECONNECT_MS = 3_000;
 test.each([
   {
     says: 'outlasts an outage of 12 s. Then hold has had 3 attempts of 4 s, and the saga is cancelled.',
-    declared: begun.step(seats.Hold, held).undo(seats.Free, { done: seats.Freed, timeout: '1s' }),
+    declared: begun.step(seats.Hold, { ...held, attempts: 3 }).undo(seats.Free, { done: seats.Freed, timeout: '1s' }),
     cancels: ['Cancelled'],
   },
   {
@@ -81,7 +81,7 @@ test.each([
     says: 'outlasts an outage of 12 s. Then hold has had 3 attempts of 4 s, and the saga is cancelled.',
     declared: begun.repeat(
       'rounds',
-      (round) => round.step(seats.Hold, { ...held, each: () => [1, 2], data: (input) => input }),
+      (round) => round.step(seats.Hold, { ...held, attempts: 3, each: () => [1, 2], data: (input) => input }),
       {
         until: () => true,
         atMost: 3,

@@ -26,7 +26,8 @@ describe('tenants', () => {
     ['nobypassrls', false],
   ])('stay apart for a role with %s, and a lookup by id uses the key', async (attribute, ownsDatabase) => {
     await bed.becomeRole(attribute, ownsDatabase);
-    const store = await open({ migrations: { NOTES, view: 'create view seen as select * from notes' } });
+    const view = 'create view seen as select * from notes';
+    const store = await open({ migrations: { NOTES, view } });
     await ask(store, 'north', 'insert into notes (id) select generate_series(1, 20000)');
     await ask(store, 'south', 'insert into notes (id) values (1)');
     expect(await ask(store, 'south', 'select * from seen')).toEqual([{ tenant: 'south', id: 1 }]);
@@ -35,7 +36,7 @@ describe('tenants', () => {
     await bed.admin.query('analyze');
     const plan = await ask(store, 'north', 'explain select * from notes where id = 7');
     expect(JSON.stringify(plan)).toMatch(/Index Cond: \(\(tenant = [^"]*\(id = 7\)/);
-    await open({ migrations: { later: 'delete from notes where id > 1' } });
+    await open({ migrations: { NOTES, view, x: 'delete from notes where id > 1' } });
     expect(await store.transact('read', (each) => store.contentsIn(each).count(['notes']))).toBe(2);
   });
 
@@ -81,7 +82,7 @@ test('processes that start at once run the files of a folder once, as other tool
     ),
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
-  const definition = { migrations: pathToFileURL(folder) };
+  const definition = { migrations: pathToFileURL(folder), strict: false };
   const [store] = await Promise.all([open(definition), open(definition)]);
   expect(bed.warnings).toContainEqual(expect.stringContaining('3_round_down.sql does not run'));
   expect(await ask(store, 'north', 'select id from notes')).toEqual([{ id: 1 }]);

@@ -206,7 +206,7 @@ test("an owner copies all tenants of the user's tables, and is refused where ano
   const [old = '', next = ''] = [from, to].map(({ url }) => Object.assign(new URL(url), { username }).href);
   const migrate = (url: string, more: Record<string, string>) =>
     prepareTables(
-      { migrations: { a: 'create table notes (tenant text primary key)', ...more } },
+      { migrations: { a: 'create table notes (tenant text primary key)', ...more }, strict: false },
       { url, tenants: true },
     );
   await migrate(inSchema(old, PLACE.schema), { b: `insert into notes values ('north'), ('south')` });

@@ -19,13 +19,13 @@ function play({ role, rounds }: Story, tenants: string[]): Promise<string[]> {
   return TablesBed.with(role, async (bed) => {
     const seen: string[] = [];
     const all: [string, string][] = [['0', FIRST_MIGRATION]];
-    await bed.start({ migrations: Object.fromEntries(all), strict: true });
+    await bed.start({ migrations: Object.fromEntries(all) });
     for (const { release, batches } of rounds) {
       const applied = (await bed.sql('select name from projections.migrations')).map(({ name }) => name);
       const known = all.length;
       for (const sql of release) all.push([String(all.length), sql.replaceAll('@', `made_${all.length}`)]);
       const migrations = Object.fromEntries(all.filter(([name], at) => at >= known || applied.includes(name)));
-      await bed.start({ migrations, strict: true }).catch((error) => deepStrictEqual(error.code, 'tables-refused'));
+      await bed.start({ migrations }).catch((error) => deepStrictEqual(error.code, 'tables-refused'));
       for (const batch of batches.flatMap((each) => [each.filter(({ tenant }) => tenants.includes(tenant)), LOOK]))
         seen.push(...(await commit(bed, batch)).filter((line) => line.startsWith('south')));
     }

@@ -80,7 +80,7 @@ test('a new database takes a history in which tenants came late', async () => {
     5: 'alter table shirts alter tenant type text',
     6: `${BARE}create index concurrently on shirts (size)`,
   };
-  await bed.start({ migrations, strict: true }, { url: inSchema(bed.url, 'new') });
+  await bed.start({ migrations }, { url: inSchema(bed.url, 'new') });
   expect([await bed.ask('north', 'select size from shirts'), await bed.ask('south', 'table shirts')]).toEqual([
     [{ size: 'm' }],
     [],

@@ -22,7 +22,7 @@ describe.each(ROLES)('as the %s', (role) => {
 
   test("a foreign key takes another tenant's row for a missing one, and is in no later migration's way", () =>
     TablesBed.with(role, async (bed) => {
-      await bed.start({ migrations: { 1: BILLS }, strict: true });
+      await bed.start({ migrations: { 1: BILLS } });
       await bed.ask('north', 'insert into invoices default values');
       const pay = (tenant: string, invoice: number | null) =>
         bed.ask(tenant, 'insert into payments (invoice) values ($1)', invoice).catch((error) => ({ ...error }));
@@ -43,21 +43,20 @@ test('an unsafe migration is committed only together with its cure', () =>
       'the migration 4, with those since 2, was rolled back',
     );
     expect(await bed.sql(`select to_regclass('tables.tags') as tags`)).toEqual([{ tags: null }]);
-    await bed.start({ migrations: { ...migrations, 4: `update tags set tenant = 'north'` }, strict: true });
+    await bed.start({ migrations: { ...migrations, 4: `update tags set tenant = 'north'` } });
     expect(await bed.ask('north', 'select id from tags')).toEqual([{ id: 1 }]);
   }));
 
-test('what cannot be protected is named at each start, and refused if the tables are strict', () =>
+test('what cannot be protected is refused, or with strict: false named at each start', () =>
   TablesBed.with('owner', async (bed) => {
     const migrations = { 1: `do $$ begin create table public.a (id int); end $$`, 2: 'alter table a rename to b' };
     for (let starts = 0; starts < 2; starts++) {
-      await bed.start({ migrations });
+      await bed.start({ migrations, strict: false });
       expect(bed.warnings).toEqual([expect.stringContaining('the table public.b needs the column')]);
     }
-    await expect(bed.start({ migrations, strict: true })).rejects.toThrow('the table public.b');
+    await expect(bed.start({ migrations })).rejects.toThrow('the table public.b');
     await bed.start({
       migrations: { ...migrations, 3: `comment on table b is 'shared by all tenants'` },
-      strict: true,
     });
   }));
 
@@ -69,16 +68,16 @@ test('tables that no inventory lists are found by their migrations, and rows tha
     };
     await bed.start({ migrations }, { tenants: undefined });
     await bed.sql('delete from projections.objects; create table theirs (tenant text)');
-    await bed.start({ migrations });
+    await bed.start({ migrations, strict: false });
     expect(bed.warnings).toEqual([expect.stringContaining('rows of payments refer to those of another tenant')]);
     expect(await bed.ask('south', 'table notes')).toEqual([]);
     expect(await bed.sql(`select from pg_class where relname = 'theirs' and relrowsecurity`)).toEqual([]);
-    await bed.start({ migrations: { ...migrations, 2: 'delete from payments' }, strict: true });
+    await bed.start({ migrations: { ...migrations, 2: 'delete from payments' } });
   }));
 
 test('a table that a step makes is protected, or refused', () =>
   TablesBed.with('owner', async (bed) => {
-    await bed.start({ migrations: { 1: `${NOTES} partition by list (id)` }, strict: true });
+    await bed.start({ migrations: { 1: `${NOTES} partition by list (id)` } });
     await bed.ask('north', 'do $$ begin create table first partition of notes default; end $$');
     await bed.ask('north', 'insert into notes (id) values (1)');
     expect(await bed.ask('south', 'table first')).toEqual([]);
@@ -92,14 +91,14 @@ test("a migration's writes mix no tenants, and no early commit opens a table", (
     const first = `${BILLS}; ${NOTES}; insert into invoices values ('north'); insert into payments values ('south');
       create function f() returns trigger language plpgsql as 'begin delete from invoices; return null; end';
       create trigger g after update on notes execute function f()`;
-    await bed.start({ migrations: { first }, strict: true });
+    await bed.start({ migrations: { first } });
     for (const [second, fault] of Object.entries({
       'update payments set invoice = 1': 'refer to those of another tenant',
       'insert into invoices default values': 'rows without a tenant',
       'update notes set id = 1': 'the trigger "g" on notes sees all tenants',
       "set local tradewind.tenant = 'north'; delete from payments": 'does not limit a migration',
     }))
-      await expect(bed.start({ migrations: { first, second }, strict: true })).rejects.toThrow(fault);
+      await expect(bed.start({ migrations: { first, second } })).rejects.toThrow(fault);
     const second = 'create policy everybody on invoices using (true)';
     const third = '-- tradewind: no transaction\ncreate index concurrently on notes (id)';
     await expect(bed.start({ migrations: { first, second, third } })).rejects.toThrow('the policy everybody');
