@@ -1024,8 +1024,6 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
     tenant?: string;
     /** All roles of a caller who has some of the system's own. Other callers have their `role` alone. */
     roles?: readonly string[];
-    /** Set at the gateway if the caller reaches all tenants only because their token names none. */
-    byOmission?: true;
     /** Set at the gateway if the caller's id or tenant is encoded: those claims as the identity provider wrote them. */
     claimed?: {
       subject: string;
@@ -2009,39 +2007,6 @@ declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
   export function toCancelledNotice(commandType: string, cancelled: Cancelled): Withdrawal;
 }
 
-declare module 'tradewind/internal/declaration/defaults.ts' {
-  import { z } from 'zod';
-  /** The sets of defaults, each named by its release. A set never changes after that release. */
-  const SETS: readonly ["0.7", "0.8"];
-  /** A set of defaults. `0.7` is how a system behaves that names none. */
-  export type Defaults = (typeof SETS)[number];
-  export const defaultsConfig: {
-    TRADEWIND_DEFAULTS: z.ZodOptional<z.ZodEnum<{
-      0.7: "0.7";
-      0.8: "0.8";
-    }>>;
-  };
-  /** Returns the defaults of a service: those of its setting, or else those of its system. */
-  export function defaultsIn(declared: {
-    defaults?: Defaults | undefined;
-  }, settings?: object): Defaults;
-  /** Whether steps, workers and reactions that declare no limit wait out an outage, instead of giving up. */
-  export function isPatient({ defaults }: {
-    defaults?: Defaults | undefined;
-  }): boolean;
-  /** Returns the variables by which a process that loads only its own service learns the defaults of its system. */
-  export function defaultsVariables({ defaults }: {
-    defaults?: Defaults | undefined;
-  }): Record<string, string>;
-  /** @throws CodedError `declaration-invalid` */
-  export function checkDefaults(system: string, { defaults, tenants, platformRole }: {
-    defaults?: Defaults;
-    tenants?: unknown;
-    platformRole?: string;
-  }): void;
-  export {};
-}
-
 declare module 'tradewind/internal/declaration/express/router.ts' {
   import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
   import type { RequestHandler } from 'express';
@@ -2248,8 +2213,6 @@ declare module 'tradewind/internal/declaration/outline-types.ts' {
     attempts?: number;
     /** Absent if a command waits for `STEP_TIMEOUT_MS`, or if a deadline is computed. */
     timeoutMs?: number;
-    /** Set if the step declares no limit. It then has none under the defaults 0.8. */
-    isDefault?: true;
     /** What becomes of the saga when the step gives up. */
     outcome: 'cancelled' | 'child-cancelled' | 'goes-on';
   }
@@ -2314,7 +2277,6 @@ declare module 'tradewind/internal/declaration/part.ts' {
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
   import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
-  import type { Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { PartOutline } from 'tradewind/internal/declaration/outline-types.ts';
   import type { PartRecovery } from 'tradewind/internal/declaration/recovery.ts';
   import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
@@ -2496,8 +2458,6 @@ declare module 'tradewind/internal/declaration/part.ts' {
     readonly http: HttpClient | undefined;
     /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
     readonly personal?: Personal | undefined;
-    /** The set of defaults that applies to the service. */
-    readonly defaults?: Defaults | undefined;
     /** The tenants that the service declares, if any. */
     readonly tenants?: Tenants | undefined;
     /** The retention that the service declares, if any. Only then has it `expiries`. */
@@ -2533,8 +2493,6 @@ declare module 'tradewind/internal/declaration/part.ts' {
     readonly name: string;
     /** Returns what to call in the place of `migrate`, for a port whose tables depend on the service's tenants. */
     migrationFor?(tenants: Tenants | undefined, waiting?: Pick<ServiceRuntime, 'logger'> & Pick<OpenContext, 'signal'>): (url: string) => Promise<void>;
-    /** Set for a service's own tables without the option `strict`. */
-    readonly isLenient?: boolean;
     simulate(context: SimulateContext & {
       deliver?: DeliverWebhook | undefined;
     }): Adapter;
@@ -3943,7 +3901,6 @@ declare module 'tradewind/internal/declaration/service.ts' {
   import { PersonalMessages } from 'tradewind/internal/privacy/personal-messages.ts';
   import type { z } from 'zod';
   import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
-  import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { Needs, Part, Port } from 'tradewind/internal/declaration/part.ts';
   import type { Program } from 'tradewind/internal/declaration/programs/program.ts';
   import type { Endpoints } from 'tradewind/internal/declaration/routes/endpoint.ts';
@@ -3982,8 +3939,6 @@ declare module 'tradewind/internal/declaration/service.ts' {
     readonly needs: ServiceNeeds;
     readonly ports: readonly Port[];
     readonly remote?: Remote;
-    /** The `defaults` of the system that the service was loaded with. */
-    readonly defaults?: Defaults;
     /** The schemas of the environment variables that the service's parts declare. */
     readonly settings: z.ZodRawShape;
     /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
@@ -4176,7 +4131,6 @@ declare module 'tradewind/internal/declaration/stored-names.ts' {
 declare module 'tradewind/internal/declaration/system.ts' {
   import { type Contract } from 'tradewind/internal/messages/contract.ts';
   import type { Duration } from 'tradewind/internal/messages/duration.ts';
-  import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { Objective } from 'tradewind/internal/declaration/objective.ts';
   import type { Upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
   import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
@@ -4199,10 +4153,8 @@ declare module 'tradewind/internal/declaration/system.ts' {
      * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
      */
     services: readonly (string | DeclaredService)[];
-    /**
-     * The release whose defaults the system has. With `'0.8'`, an outage delays a saga and never cancels it. Default: `'0.7'`.
-     */
-    defaults?: Defaults;
+    /** @deprecated This option has no effect. Remove it. */
+    defaults?: '0.8';
     /** The existing HTTP services that stand behind the gateway, each made by `upstream(…)`. */
     upstreams?: readonly Upstream[];
     invariants?: readonly SystemInvariant[];
@@ -4212,13 +4164,10 @@ declare module 'tradewind/internal/declaration/system.ts' {
     tenants?: Tenants;
     /** How long ended sagas, closed aggregates and the log are kept, such as `90d`. Each service needs the same option. Default: for ever. */
     retention?: Duration;
-    /**
-     * The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Without this
-     * option, a token reaches all tenants by naming none.
-     */
+    /** The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Required with `tenants`. */
     platformRole?: string;
-    /** Requires the option `strict` of each `tables(…)`. A pod loads its own service only, so the tables must say it too. Default: true with the defaults 0.8. */
-    strictTables?: boolean;
+    /** @deprecated This option has no effect, since tables are strict by default. Remove it. */
+    strictTables?: true;
     /**
      * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
      * from the routes' schemas.
@@ -4281,10 +4230,6 @@ declare module 'tradewind/internal/declaration/system.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function assembleSystem(declaration: Omit<System, 'services'> & SystemDeclaration, services: readonly DeclaredService[]): System;
-  /** Gives a service the defaults of its system. */
-  export function withDefaultsOf({ defaults }: {
-    defaults?: Defaults | undefined;
-  }, service: DeclaredService): DeclaredService;
 }
 
 declare module 'tradewind/internal/declaration/tenants/closures.ts' {
@@ -4665,7 +4610,7 @@ declare module 'tradewind/internal/engine/manifest.ts' {
   import { type Source } from 'tradewind/internal/declaration/sources/source.ts';
   import type { System } from 'tradewind/internal/declaration/system.ts';
   /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
-  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors' | 'defaults'> {
+  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors'> {
     /** Whether the system has tenants. */
     tenants?: true;
     services: ServiceManifest[];
@@ -8443,8 +8388,8 @@ declare module 'tradewind/internal/sagas/definition.ts' {
     reason: string;
     detail?(event: unknown): string;
     attempts: number;
-    /** Set if the step declares neither `attempts` nor `timeout`, so that the system's defaults decide whether it gives up. */
-    hasDefaultLimit?: boolean;
+    /** Set if the step declares neither `attempts` nor `timeout`. Unlike `attempts: Infinity`, that does not make it final. */
+    declaresNoLimit?: boolean;
   }
   export interface EventStep extends AnyStep {
     kind: 'event';
@@ -9001,8 +8946,6 @@ declare module 'tradewind/internal/sagas/domain/transition.ts' {
      * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
      */
     cancelledFor?: string | undefined;
-    /** Whether a command that is sent until it is answered gets no more events after `LAST_RECORDED_ATTEMPT`. */
-    resendsQuietly?: boolean;
   }
   /** Everything that follows from one input, to be committed atomically. */
   export interface Transition {
@@ -9111,7 +9054,6 @@ declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
     service: z.ZodString;
     idField: z.ZodString;
     stepTimeoutMs: z.ZodOptional<z.ZodInt>;
-    isPatient: z.ZodOptional<z.ZodBoolean>;
     counts: z.ZodRecord<z.ZodEnum<{
       running: "running";
       completing: "completing";
@@ -9572,7 +9514,6 @@ declare module 'tradewind/internal/sagas/runtime/changes.ts' {
 
 declare module 'tradewind/internal/sagas/runtime/commands.ts' {
   import { type EventWriter } from 'tradewind/internal/declaration/commands/own-events.ts';
-  import { type Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { OutgoingTask } from 'tradewind/event-store/port.ts';
   import { type WireMessage } from 'tradewind/messages/codec.ts';
   import type { SagaDefinition, StepDefinition } from 'tradewind/internal/sagas/definition.ts';
@@ -9591,7 +9532,7 @@ declare module 'tradewind/internal/sagas/runtime/commands.ts' {
   /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
   export class SagaCommands {
     #private;
-    constructor(definition: SagaDefinition, defaults?: Defaults);
+    constructor(definition: SagaDefinition);
     /**
      * Looks up the definition of a step, by its name or that of an instance.
      * @throws CodedError `saga-step-unknown`
@@ -9856,7 +9797,7 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
   import { type TimerSettings } from 'tradewind/internal/sagas/runtime/saga-timers.ts';
   import { type FailedSaga } from 'tradewind/internal/sagas/runtime/timer.ts';
   interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-    context: Pick<PartContext, 'contract' | 'defaults' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'>;
+    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'>;
     /**
      * Returns the plan for a new saga.
      * @throws CodedError `saga-not-deployed`
@@ -9876,7 +9817,7 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
-      context: Pick<PartContext, "log" | "runtime" | "store" | "defaults" | "contract" | "lot" | "personal" | "wakeup" | "sharedCommits" | "outboxOf">;
+      context: Pick<PartContext, "log" | "runtime" | "store" | "contract" | "lot" | "personal" | "wakeup" | "sharedCommits" | "outboxOf">;
       subject: import("tradewind/internal/sagas/definition.ts").SagaSubject | undefined;
       settings: TimerSettings;
       commands: SagaCommands;
@@ -10507,8 +10448,8 @@ declare module 'tradewind/internal/sagas/step-options.ts' {
   }
   export interface StepOptions extends PlacementOptions {
     /**
-     * The number of unanswered attempts after which the saga is cancelled. Default: 3, but with the defaults 0.8 a step
-     * without `timeout` has no limit. Write `Infinity` for a step that cannot be undone.
+     * The number of unanswered attempts after which the saga is cancelled. Default: 3 with a `timeout`, and
+     * otherwise no limit. Write `Infinity` for a step that cannot be undone.
      */
     attempts?: number;
     /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
@@ -10893,15 +10834,11 @@ declare module 'tradewind/internal/simulation/checks/timeouts.ts' {
   import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { Plan } from 'tradewind/internal/simulation/plan/plan.ts';
-  import type { FaultTargets } from 'tradewind/internal/simulation/plan/targets.ts';
   import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
   interface Simulation {
     plan: Plan;
     durable: SystemMemory;
     clock: Clock;
-    system: {
-      targets: FaultTargets;
-    };
     breaches: Breach[];
     declarationOf(service: string): DeclaredService | undefined;
   }
@@ -11373,7 +11310,7 @@ declare module 'tradewind/internal/simulation/plan/plan.ts' {
       steps: S[];
       poisonRecords?: Fault[];
     };
-    /** The longest time for which a service or port stays away. Without it, none does, unless the system is patient. */
+    /** The longest time for which a service, port or server stays away, in place of the default. */
     readonly awayMs?: number | undefined;
   }
   export type Version = 'old' | 'new';
@@ -11473,8 +11410,6 @@ declare module 'tradewind/internal/simulation/plan/targets.ts' {
       service: string;
       path: string;
     }[];
-    /** The services with the defaults 0.8, which must outlast any outage. */
-    patient?: string[];
   }
   export function faultTargetsOf({ services }: System, manifest: Manifest): FaultTargets;
   export function leadsOutside({ database }: Port): boolean;
@@ -12043,7 +11978,8 @@ declare module 'tradewind/internal/tables/definition.ts' {
     /** The schema of tables that an application has already, such as `public`. Default: one of the service's own. */
     schema?: string;
     /**
-     * Refuses an object that could mix tenants, and a migration that could run twice. Without this, each gets a warning.
+     * With `false`, an object that could mix tenants, or a migration that could run twice, gets a warning and is not refused.
+     * Default: true.
      */
     strict?: boolean;
     /** Makes the plain data that stands in for one tenant's tables in a simulation. Default: `{}`. */
@@ -12661,7 +12597,6 @@ declare module 'tradewind/internal/testing/given.ts' {
 }
 
 declare module 'tradewind/internal/testing/saga-scenario.ts' {
-  import type { Defaults } from 'tradewind/internal/declaration/defaults.ts';
   import type { CommandType, Named } from 'tradewind/internal/messages/contract.ts';
   import { type Duration } from 'tradewind/internal/messages/duration.ts';
   import type { Saga } from 'tradewind/internal/sagas/saga.ts';
@@ -12678,8 +12613,8 @@ declare module 'tradewind/internal/testing/saga-scenario.ts' {
     #private;
     private constructor();
     static of({ name, definition }: Saga): SagaScenario;
-    /** Gives the saga the `defaults` of its system. Without them, a step that declares no limit gives up after three attempts. */
-    withDefaults(defaults: Defaults): SagaScenario<Input>;
+    /** @deprecated This method has no effect. Remove the call. */
+    withDefaults(defaults: '0.8'): this;
     /** Starts the saga, as a request to its route would. */
     whenStarted(input: Input): SagaScenario<Input>;
     /** Delivers an event to the saga: the answer to a command, or an event for `waitFor`, `startOn` or `cancelOn`. */
