@@ -1,3 +1,5 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
+
 /** The health state of a replica. Times are on `Clock.elapsed`. */
 export type Health =
   | {
@@ -100,7 +102,7 @@ function ejectionsLately({ since, ejections }: Active, now: number, { forgiveMs 
 /** Ejects a replica. One that announced its stop gets no penalty, and is back as soon as it is ready. */
 function eject({ draining, ejections }: Active, cause: EjectionCause, now: number, policy: HealthPolicy): Ejected {
   if (draining) return { status: 'ejected', cause, until: now, passedProbes: 0, ejections };
-  const away = Math.min(policy.ejectionMs * 2 ** ejections, policy.maxEjectionMs);
+  const away = backoffMs(ejections, policy.ejectionMs, policy.maxEjectionMs);
   return { status: 'ejected', cause, until: now + away, passedProbes: 0, ejections: ejections + 1 };
 }
 

@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 
 export interface Backoff {
@@ -14,6 +15,6 @@ export interface Backoff {
  * @param failures the number of consecutive failures, at least 1
  */
 export function pauseAfter(failures: number, { firstMs, maxMs, jitter = 1 }: Backoff, random: Random): number {
-  const longest = Math.min(firstMs * 2 ** Math.min(failures - 1, 52), maxMs);
+  const longest = backoffMs(failures - 1, firstMs, maxMs);
   return jitter === 0 ? longest : longest * (1 - jitter * random.next());
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { CodedError } from '@tradewind/messages/errors.ts';
 import { refusal } from './errors.ts';
@@ -168,7 +169,7 @@ export function afterFailure(state: Closed, tally: Tally, now: number, limits: B
 }
 
 function open(openings: number, now: number, { openMs, maxOpenMs }: BreakerLimits): BreakerState {
-  return { status: 'open', until: now + Math.min(openMs * 2 ** openings, maxOpenMs), openings: openings + 1 };
+  return { status: 'open', until: now + backoffMs(openings, openMs, maxOpenMs), openings: openings + 1 };
 }
 
 /** Whether the caller abandoned the call before its deadline, which says nothing about the server. */

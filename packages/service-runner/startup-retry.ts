@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
@@ -53,7 +54,8 @@ export async function retryUntilOpen<T>(
   open: () => Promise<T>,
   { clock, logger, until, signal, waitsOnRefusal = false }: StartupRetryWindow,
 ): Promise<T> {
-  for (let delay = FIRST_DELAY_MS; ; delay = Math.min(delay * 2, MAX_DELAY_MS)) {
+  for (let failures = 0; ; failures++) {
+    const delay = backoffMs(failures, FIRST_DELAY_MS, MAX_DELAY_MS);
     try {
       return await open();
     } catch (error) {

@@ -1,4 +1,5 @@
 import { isNativeError } from 'node:util/types';
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { Agent, request, type Dispatcher } from 'undici';
@@ -94,7 +95,7 @@ export class RetryingClient {
       if (isUncertain(reply)) what.onUncertain?.();
       const again = isNativeError(reply) || [429, 503, 504].includes(reply.status);
       if (!again) return reply;
-      const pause = Math.max(Math.min(50 * 2 ** tries, 1_000) * (0.5 + Math.random()), retryAfter(reply));
+      const pause = Math.max(backoffMs(tries, 50, 1_000) * (0.5 + Math.random()), retryAfter(reply));
       if (this.#clock.elapsed() + pause >= begun + this.#persist || this.#closed) {
         if (isNativeError(reply)) throw reply;
         return reply;

@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
@@ -91,7 +92,7 @@ async function startLater(
     id,
     async started(withinMs = STARTED_WITHIN_MS) {
       const end = clock.elapsed() + withinMs;
-      for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, MAX_PAUSE_MS)) {
+      for (let looks = 0; ; looks++) {
         const written = await ask<Written | undefined>('look');
         if (written) return written;
         if (clock.elapsed() >= end)
@@ -99,7 +100,7 @@ async function startLater(
             'start-pending',
             `${id} has not started within ${withinMs} ms: its transaction is open or rolled back, or see \`tradewind dead-letters\``,
           );
-        await clock.sleep(pause);
+        await clock.sleep(backoffMs(looks, FIRST_PAUSE_MS, MAX_PAUSE_MS));
       }
     },
   };

@@ -1,3 +1,5 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
+
 const FIRST_MS = 250;
 const LONGEST_MS = 10_000;
 /** A process that ran for this long counts as having started well, which resets its restart backoff. */
@@ -7,8 +9,8 @@ const HEALTHY_MS = 30_000;
  * Returns the delay before a crashed process is restarted.
  * @param deaths the number of consecutive crashes, this one included.
  */
-export function backoffMs(deaths: number): number {
-  return Math.min(FIRST_MS * 2 ** (deaths - 1), LONGEST_MS);
+export function restartDelayMs(deaths: number): number {
+  return backoffMs(deaths - 1, FIRST_MS, LONGEST_MS);
 }
 
 /** Counts one more consecutive crash. The count starts again at 1 if the process had run for `HEALTHY_MS`. */

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { programsOf, type Program } from '@tradewind/declaration/programs/program.ts';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
-import { backoffMs, deathsInARow } from '@tradewind/host/backoff.ts';
+import { restartDelayMs, deathsInARow } from '@tradewind/host/backoff.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { isStartedHere, type Environment } from '@tradewind/running-system/local-config.ts';
 import { ProgramProcess, type ProgramRun } from './process.ts';
@@ -77,7 +77,7 @@ function supervise(given: Omit<ProgramRun, 'write'>, logFile: string) {
       const [since, end] = [Date.now(), await current.ended];
       signal.throwIfAborted();
       run.say(`Restarting, since ${end}`);
-      await sleep(backoffMs((deaths = deathsInARow(deaths, Date.now() - since))), undefined, { signal });
+      await sleep(restartDelayMs((deaths = deathsInARow(deaths, Date.now() - since))), undefined, { signal });
     }
   };
   const started = current.untilListening();

@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import { HEARTBEAT_LASTS_MS, isRecent, type SlowCalls } from '../workers/slow-calls.ts';
 
 // This file decides whether a command kills its processes. A call that began and never ended counts as a death.
@@ -71,7 +72,7 @@ export function judge(begins: Begins, deaths: Deaths, { process, now, livedMs, h
   if (alone.length >= DEATHS_ALONE) return { type: 'set-aside' };
   const tooYoungMs = alone.length * LIFE_FOR_EACH_DEATH_MS - livedMs;
   if (tooYoungMs > 0) return { type: 'wait', ms: tooYoungMs };
-  const forMs = Math.min(ALONE_MS.first * 2 ** (silent.length - DEATHS_OF_A_SUSPECT), ALONE_MS.longest);
+  const forMs = backoffMs(silent.length - DEATHS_OF_A_SUSPECT, ALONE_MS.first, ALONE_MS.longest);
   return { type: 'run-alone', forMs };
 }
 

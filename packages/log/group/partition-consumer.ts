@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { logErrors, type LogRecord } from '../port.ts';
@@ -156,7 +157,7 @@ export class PartitionConsumer {
         const { group, topic, partition } = this.lease;
         logger?.warn({ err: error, group, topic, partition, position: this.#position, attempt }, failure);
       }
-      await clock.sleep(backoffMs(attempt), this.#stopping.signal);
+      await clock.sleep(backoffMs(attempt, FIRST_DELAY_MS, MAX_DELAY_MS), this.#stopping.signal);
     }
     return false;
   }
@@ -199,12 +200,8 @@ export class PartitionConsumer {
       } catch (error) {
         if (attempt === 0) logger?.warn({ err: error, ...this.lease, next }, 'position not committed yet');
       }
-      await clock.sleep(backoffMs(attempt));
+      await clock.sleep(backoffMs(attempt, FIRST_DELAY_MS, MAX_DELAY_MS));
     }
     return false;
   }
-}
-
-function backoffMs(attempt: number): number {
-  return Math.min(FIRST_DELAY_MS * 2 ** attempt, MAX_DELAY_MS);
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { logErrors } from '../port.ts';
 import type { TopicPartition } from '../group/store.ts';
@@ -197,7 +198,8 @@ export class KafkaCluster {
   /** Retries until the attempt succeeds, fails permanently or runs out of time. @throws CodedError */
   async retry<Result>(attempt: () => Promise<Result>): Promise<Result> {
     const { clock, tryMs } = this.#options;
-    for (let delay = FIRST_DELAY_MS, end = clock.elapsed() + tryMs; ; delay = Math.min(delay * 2, MAX_DELAY_MS)) {
+    for (let failures = 0, end = clock.elapsed() + tryMs; ; failures++) {
+      const delay = backoffMs(failures, FIRST_DELAY_MS, MAX_DELAY_MS);
       try {
         return await attempt();
       } catch (error) {
@@ -214,7 +216,7 @@ export class KafkaCluster {
       if (known) return known;
       if (times >= MAX_TOPIC_LOOKUPS && this.isExternal(name)) return new Map();
       if (times >= MAX_TOPIC_LOOKUPS) throw logErrors.error('topic-unknown', `topic ${name} was never created`);
-      await this.#options.clock.sleep(FIRST_DELAY_MS * 2 ** times);
+      await this.#options.clock.sleep(backoffMs(times, FIRST_DELAY_MS));
     }
   }
 

@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { spreadOver } from '../partition-count.ts';
@@ -258,7 +259,7 @@ export class KafkaPublisher {
     if (failures === 0)
       logger?.warn({ err: error, topic, partition, records: queue.batch.length }, 'not published yet');
     queue.failures += 1;
-    this.#again(queue, Math.min(FIRST_DELAY_MS * 2 ** failures, MAX_DELAY_MS));
+    this.#again(queue, backoffMs(failures, FIRST_DELAY_MS, MAX_DELAY_MS));
   }
 
   #again(queue: PartitionQueue, ms: number): void {

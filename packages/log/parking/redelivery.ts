@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { LogRecord } from '../port.ts';
@@ -28,7 +29,7 @@ export function decideRedelivery(
   if (isOutage(error)) return { type: 'give-back' };
   if (error instanceof CodedError || attempt >= attempts)
     return { type: 'park', code: failureCode(error), reason: failureReason(error) };
-  return { type: 'again', afterMs: firstDelayMs * 2 ** (attempt - 1) };
+  return { type: 'again', afterMs: backoffMs(attempt - 1, firstDelayMs) };
 }
 
 export function isOutage(error: unknown): boolean {

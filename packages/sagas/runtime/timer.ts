@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { EventStore, Timer, TimerPaths } from '@tradewind/event-store/port.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
@@ -90,7 +91,7 @@ export function timeoutOf(step: StepDefinition, { attempt }: PendingStep, status
   const firstMs = step.timeoutMs ?? usualMs;
   return status === 'running' && step.attempts !== Infinity
     ? firstMs
-    : Math.min(firstMs * 2 ** (attempt - 1), Math.max(MAX_ANSWER_TIMEOUT_MS, firstMs));
+    : backoffMs(attempt - 1, firstMs, Math.max(MAX_ANSWER_TIMEOUT_MS, firstMs));
 }
 
 /** Returns the longest time for which a timer is set, for this step. */

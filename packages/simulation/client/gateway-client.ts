@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
@@ -98,7 +99,7 @@ export class GatewayClient {
       if (reply && !RETRYABLE_STATUSES.has(reply.status)) return reply;
       // A read that waits for a write which a restore has lost would wait for ever.
       if (reply && asked.method === 'GET' && this.#simulation.restores.concernsVanished(asked.path)) return reply;
-      await this.#simulation.clock.sleep(50 + this.#random.next() * Math.min(2_000, 100 * 2 ** attempt));
+      await this.#simulation.clock.sleep(50 + this.#random.next() * backoffMs(attempt, 100, 2_000));
     }
   }
 

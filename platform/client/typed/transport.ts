@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import type { Method } from '@tradewind/declaration/routes/own-route-types.ts';
@@ -161,8 +162,8 @@ function readRetryAfter(header: string | null, now: number): number {
 
 /** Returns the pause after a number of failures in a row. It doubles, and jitter keeps clients from returning together. */
 export function pauseAfter(failures: number, retryAfterMs = 0): number {
-  const backoffMs = Math.min(PAUSE.firstMs * 2 ** failures, PAUSE.maxMs);
-  return Math.max(retryAfterMs, backoffMs / 2) + (Math.random() * backoffMs) / 2;
+  const longestMs = backoffMs(failures, PAUSE.firstMs, PAUSE.maxMs);
+  return Math.max(retryAfterMs, longestMs / 2) + (Math.random() * longestMs) / 2;
 }
 
 /** @throws the reason of the signal, as soon as that aborts */

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { backoffMs, deathsInARow } from '@tradewind/host/backoff.ts';
+import { restartDelayMs, deathsInARow } from '@tradewind/host/backoff.ts';
 import { readHolder } from '@tradewind/service-runner/active-passive/holder.ts';
 import { processConfig } from '@tradewind/service-runner/config.ts';
 import type { ErrorInjection } from '@tradewind/service-runner/injected-errors.ts';
@@ -219,7 +219,7 @@ export class ServiceProcess {
     if (!this.#wanted) return;
     this.#deaths = deathsInARow(this.#deaths, livedMs);
     this.#gaveUp = code === UNRECOVERABLE_EXIT_CODE;
-    const delay = backoffMs(this.#deaths);
+    const delay = restartDelayMs(this.#deaths);
     this.#options.say(`${this.name} ended (${signal ?? `code ${code}`}): starting it again in ${delay} ms`);
     this.#wake = new AbortController();
     await sleep(delay, undefined, { signal: this.#wake.signal }).catch(() => undefined);

@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import { findBundled, type Runnable } from './bundled.ts';
 import { openReadFiles } from './read-files.ts';
 
@@ -59,7 +60,7 @@ export function runProgram(
   function noteEnd(cause: number | string | null): void {
     const line = `${file} ended with ${cause}; it begins again when a file changes`;
     if (FINAL_CODES.includes(cause)) return say(line);
-    const delayMs = Math.min(RETRY_MS.first * 2 ** crashes, RETRY_MS.longest);
+    const delayMs = backoffMs(crashes, RETRY_MS.first, RETRY_MS.longest);
     crashes += 1;
     retry = setTimeout(start, delayMs);
     say(`${line}, or in ${delayMs / 1_000} s`);

@@ -35,6 +35,11 @@ var AFTER_HEADER = "tradewind-after";
 // packages/declaration/routes/prefer-wait.ts
 var MAX_WAIT_SECONDS = 30;
 
+// packages/chassis/backoff.ts
+function backoffMs(doublings, firstMs, maxMs = Infinity) {
+  return Math.min(firstMs * 2 ** Math.min(doublings, 52), maxMs);
+}
+
 // platform/client/typed/target.ts
 function fillPath(template, fields) {
   const used = /* @__PURE__ */ new Set();
@@ -163,8 +168,8 @@ function readRetryAfter(header, now) {
   return (/^\d+$/.test(header) ? 1e3 * Number(header) : Date.parse(header) - now) || 0;
 }
 function pauseAfter(failures, retryAfterMs = 0) {
-  const backoffMs = Math.min(PAUSE.firstMs * 2 ** failures, PAUSE.maxMs);
-  return Math.max(retryAfterMs, backoffMs / 2) + Math.random() * backoffMs / 2;
+  const longestMs = backoffMs(failures, PAUSE.firstMs, PAUSE.maxMs);
+  return Math.max(retryAfterMs, longestMs / 2) + Math.random() * longestMs / 2;
 }
 function sleep(ms, signal) {
   return new Promise((resolve, reject) => {

@@ -1,3 +1,4 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { ChargeRecord } from './charge-store.ts';
@@ -50,7 +51,7 @@ export class CallbackSender {
       try {
         return await listener(callback);
       } catch {
-        await clock.sleep(FIRST_RETRY_DELAY_MS * 2 ** attempt, this.#closing);
+        await clock.sleep(backoffMs(attempt, FIRST_RETRY_DELAY_MS), this.#closing);
       }
   }
 }
