@@ -9,6 +9,7 @@ const OF_A_CLONE = ['private', 'workspaces', 'scripts', 'prettier', 'devDependen
 
 /** What `serve`, `embed` and the commands of an operator load on one database. */
 const RUNTIME_DEPENDENCIES = [
+  'chardet',
   'commander',
   'cors',
   'croner',

@@ -2,7 +2,8 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { openHistoryFile } from './history-file.ts';
+import { setTimeout } from 'node:timers/promises';
+import { openHistoryFile, type HistoryFileOptions } from './history-file.ts';
 import { readHistory } from './read-history.ts';
 
 let folder: string;
@@ -12,10 +13,10 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Reads a file's content, and returns each order with its products. */
-async function read(content: string | Buffer, encoding?: string): Promise<object[]> {
+async function read(content: string | Buffer, how: HistoryFileOptions = {}): Promise<object[]> {
   const file = path.join(folder, 'history.csv');
   writeFileSync(file, content);
-  const history = await openHistoryFile(file, encoding === undefined ? {} : { encoding });
+  const history = await openHistoryFile(file, how);
   const options = { forms: {}, usesTime: true, stop: new AbortController().signal };
   const batches = [];
   try {
@@ -85,11 +86,14 @@ test.each([
   ['gbk', 'cca8b5c6bedf', '台灯具'],
   ['windows-1250', '62b96b', 'bąk'],
   ['windows-1251', 'cbe0ecefe0', 'Лампа'],
-])('letters in %s are asked for, and then read', async (encoding, letters, name) => {
+])('a few letters in %s get a warning, and are read once their encoding is named', async (encoding, letters, name) => {
   const [before = '', after = ''] = swap('Café', '').split('lamp');
   const content = Buffer.concat([Buffer.from(before), Buffer.from(letters, 'hex'), Buffer.from(after)]);
-  await expect(read(content)).rejects.toThrow('history.csv: its letters are in an encoding that cannot be told');
-  expect(await read(content, encoding)).toMatchObject([{ lines: [{ product: { name } }, {}] }]);
+  const warnings: string[] = [];
+  const warn = (line: string) => void warnings.push(line);
+  await read(content, { warn });
+  expect(await read(content, { encoding, warn })).toMatchObject([{ lines: [{ product: { name } }, {}] }]);
+  expect(warnings).toEqual([expect.stringMatching(/history.csv is read as Windows-1252.* say --encoding NAME/)]);
 });
 
 test('what stands for nothing is nothing', async () => {
@@ -127,7 +131,11 @@ test('a question is asked only of a file that was read whole', async () => {
 });
 
 test('nothing of a file that was put into UTF-8 is left behind', async () => {
-  const before = readdirSync(tmpdir()).filter((name) => name.startsWith('tradewind-import-'));
+  const listCopies = () => readdirSync(tmpdir()).filter((name) => name.startsWith('tradewind-import-'));
+  const before = listCopies();
   await read(utf16be());
-  expect(readdirSync(tmpdir()).filter((name) => name.startsWith('tradewind-import-'))).toEqual(before);
+  const added = listCopies().filter((name) => !before.includes(name));
+  // A test in another process may have a copy there for a moment.
+  await setTimeout(added.length > 0 ? 1_000 : 0);
+  expect(listCopies().filter((name) => added.includes(name))).toEqual([]);
 });

@@ -29,6 +29,8 @@ export interface HistoryFileOptions extends RowChoice {
   rowIsOrder?: true;
   /** The file's character encoding. Default: detected from its content. */
   encoding?: Encoding;
+  /** Gets a line for the user if the encoding is only assumed. */
+  warn?: (line: string) => void;
   /** The sheet to read from a workbook that has several. */
   sheet?: string;
   /** A second file with the data of whole orders, if the first has only their lines. */
@@ -61,8 +63,9 @@ export interface HistoryFile {
  * @throws UserError if it cannot be read, lacks a column or has one twice.
  */
 export async function openHistoryFile(file: string, options: HistoryFileOptions = {}): Promise<HistoryFile> {
-  const { column: own = {}, encoding, sheet } = options;
-  const table = await openTable(file, (names) => countColumns(names, own), { encoding, sheet, sheetFlag: '--sheet' });
+  const { column: own = {}, encoding, sheet, warn } = options;
+  const form = { encoding, sheet, warn, sheetFlag: '--sheet' };
+  const table = await openTable(file, (names) => countColumns(names, own), form);
   let orders: Orders | undefined;
   const close = () => {
     orders?.table.close();
@@ -125,7 +128,12 @@ function joinTables(
 }
 
 async function readOrders(file: string, options: HistoryFileOptions, choice: ColumnChoice): Promise<Orders> {
-  const form = { encoding: options.encoding, sheet: options.ordersSheet, sheetFlag: '--orders-sheet' };
+  const form = {
+    encoding: options.encoding,
+    warn: options.warn,
+    sheet: options.ordersSheet,
+    sheetFlag: '--orders-sheet',
+  };
   const source = await openTable(file, (names) => countColumns(names, choice.own), form);
   const table = new OrderTable();
   try {

@@ -47,7 +47,8 @@ export async function runImport(
   );
   const route = findRoute(document, options.method, options.path);
   if (context.screen.isTTY) context.err(`Reading ${file}`);
-  await withRows(file, route, options, async ({ count: rows, read }) => {
+  const warn = (line: string) => context.err(line);
+  await withRows(file, route, { ...options, warn }, async ({ count: rows, read }) => {
     const place = await findJournal(resolveTarget(program, context), context, route, options);
     const journal = await (dryRun ? Journal.read(place) : Journal.open(place)).catch((error: unknown) => {
       throw new UserError(`the journal cannot be opened: ${firstLine(error)}; --journal names another folder`);

@@ -1,13 +1,9 @@
+import { isAscii } from 'node:buffer';
+
 /**
  * A file's character encoding, by a name that TextDecoder knows. Other encodings are converted to UTF-8 before reading.
  */
 export type Encoding = string;
-
-const MARKS: [Encoding, number[]][] = [
-  ['utf-8', [0xef, 0xbb, 0xbf]],
-  ['utf-16le', [0xff, 0xfe]],
-  ['utf-16be', [0xfe, 0xff]],
-];
 
 const BINARY: [string, number[]][] = [
   ['an .xls workbook, or one with a password', [0xd0, 0xcf, 0x11, 0xe0]],
@@ -25,49 +21,29 @@ export function describeBinary(head: Buffer): string | undefined {
 }
 
 /**
- * Detects the encoding from a file's first bytes: by a byte order mark, or by the zero bytes that UTF-16 has in Latin
- * letters.
+ * Detects the encoding of a text.
+ * @returns undefined for a text with one byte a letter, or with too few letters to tell
  */
-export function encodingOfHead(head: Buffer): Encoding | undefined {
-  const marked = MARKS.find(([, mark]) => startsWith(head, mark));
-  if (marked) return marked[0];
-  const zeros = [0, 0];
-  for (const [at, byte] of head.entries()) if (byte === 0) zeros[at % 2] = (zeros[at % 2] ?? 0) + 1;
-  const [even = 0, odd = 0] = zeros;
-  if (Math.max(even, odd) < head.length / 8) return undefined;
-  return odd > even ? 'utf-16le' : 'utf-16be';
+export async function detectEncoding(chunks: AsyncIterable<Buffer>): Promise<Encoding | undefined> {
+  // The library is imported lazily, so that other commands do not load it.
+  const { analyse } = await import('chardet');
+  // chardet tells the single-byte encodings apart by the language of prose, which a table does not have. It would take
+  // one in ten Windows-1252 tables for Polish, Baltic or Japanese.
+  const found = analyse(await takeSample(chunks)).find(
+    ({ name, confidence }) => confidence >= 80 && !/^(ISO-8859|windows|KOI8)-/.test(name),
+  );
+  return found?.name === 'ASCII' ? 'utf-8' : found?.name.toLowerCase();
 }
 
-/** Checks whether a file is valid UTF-8. Any other single-byte text is assumed to be Windows-1252. */
-export class Utf8Check {
-  readonly #decoder = new TextDecoder('utf-8', { fatal: true });
-
-  /**
-   * Checks the next chunk.
-   * @returns whether all bytes so far may be UTF-8.
-   */
-  accepts(chunk?: Buffer): boolean {
-    try {
-      this.#decoder.decode(chunk, { stream: chunk !== undefined });
-      return true;
-    } catch {
-      return false;
-    }
+/** Returns the first chunk of a text, and two chunks from where it leaves ASCII, which may be far into a large file. */
+async function takeSample(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
+  const sample: Buffer[] = [];
+  for await (const chunk of chunks) {
+    const isLast = !sample.every(isAscii);
+    if (isLast || sample.length === 0 || !isAscii(chunk)) sample.push(chunk);
+    if (isLast) break;
   }
-}
-
-/**
- * Matches characters that Western languages do not use, and the garbage that other encodings give when read as
- * Windows-1252.
- */
-const FOREIGN = /[\u0081\u008d\u008f\u0090\u009d]|(?=[¡-ÿ]{5})[¡-¿]{0,3}[À-ÿ][¡-¿]{0,3}[À-ÿ]|\p{Ll}[¹³¼¾¿]\p{Ll}/u;
-
-/**
- * Whether a text that was read as Windows-1252 seems to be in another encoding, such as `Ëàìïà` for the Russian word
- * for lamp.
- */
-export function looksForeign(text: string): boolean {
-  return FOREIGN.test(text);
+  return Buffer.concat(sample);
 }
 
 function startsWith(head: Buffer, bytes: number[]): boolean {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { UserError } from '../../terminal.ts';
-import { describeBinary, encodingOfHead, isArchive, looksForeign, Utf8Check, type Encoding } from './encoding.ts';
+import { describeBinary, detectEncoding, isArchive, type Encoding } from './encoding.ts';
 
 /** A text in UTF-8 that can be read from its beginning as often as needed. */
 export interface Source {
@@ -23,6 +23,8 @@ export interface FileForm {
   snapshot?: true;
   /** Whether a workbook's numbers keep the zeros that their format shows, and a formula needs a stored result. */
   asShown?: true;
+  /** Gets a line for the user if the encoding is only assumed. */
+  warn?: ((line: string) => void) | undefined;
 }
 
 const HEAD_BYTES = 65_536;
@@ -41,7 +43,7 @@ export async function openSource(file: string, form: FileForm): Promise<Source> 
     if (stats.isDirectory()) throw new UserError(`${file} is a directory`);
     const source =
       stats.isFile() && !form.snapshot ? { handle, bytes: stats.size } : await copy(handle.createReadStream());
-    return await (isArchive(await readHead(source)) ? fromWorkbook(source, form) : asUtf8(source, form.encoding));
+    return await (isArchive(await readHead(source)) ? fromWorkbook(source, form) : asUtf8(file, source, form));
   } catch (error) {
     await handle.close().catch(() => undefined);
     throw error instanceof UserError ? error : new UserError(`${file}: ${(error as Error).message}`);
@@ -74,39 +76,25 @@ async function fromWorkbook(source: Source, form: FileForm): Promise<Source> {
   }
 }
 
-async function asUtf8(source: Source, chosen?: Encoding): Promise<Source> {
-  const head = await readHead(source);
-  const binary = describeBinary(head);
+async function asUtf8(file: string, source: Source, form: FileForm): Promise<Source> {
+  const binary = describeBinary(await readHead(source));
   if (binary !== undefined) throw new Error(`this is ${binary}; save it as CSV`);
-  const encoding = chosen ?? encodingOfHead(head) ?? (await encodingOfWhole(source));
+  const encoding = form.encoding ?? (await detectEncoding(readChunks(source)));
   if (encoding === 'utf-8') return source;
-  const text = decode(readChunks(source), encoding);
-  const decoded = await copy(chosen === undefined && encoding === 'windows-1252' ? refuseForeign(text) : text);
+  if (encoding === undefined)
+    form.warn?.(
+      `${file} is read as Windows-1252. If its letters are not those of Western Europe, say --encoding NAME, such as ` +
+        'windows-1250 (Polish, Czech), windows-1251 (Russian), shift_jis (Japanese) or gbk (Chinese).',
+    );
+  const decoded = await copy(decode(readChunks(source), encoding ?? 'windows-1252'));
   await source.handle.close();
   return decoded;
-}
-
-async function encodingOfWhole(source: Source): Promise<Encoding> {
-  const check = new Utf8Check();
-  for await (const chunk of readChunks(source)) if (!check.accepts(chunk)) return 'windows-1252';
-  return check.accepts() ? 'utf-8' : 'windows-1252';
 }
 
 async function* decode(bytes: AsyncIterable<Buffer>, encoding: Encoding): AsyncGenerator<string> {
   const decoder = new TextDecoder(encoding);
   for await (const chunk of bytes) yield decoder.decode(chunk, { stream: true });
   yield decoder.decode();
-}
-
-async function* refuseForeign(text: AsyncIterable<string>): AsyncGenerator<string> {
-  for await (const part of text) {
-    if (looksForeign(part))
-      throw new Error(
-        'its letters are in an encoding that cannot be told; save it as CSV UTF-8, or say --encoding NAME, such as shift_jis (Japanese), ' +
-          'gbk (Chinese), windows-1250 (Polish, Czech), windows-1251 (Russian) or macintosh',
-      );
-    yield part;
-  }
 }
 
 async function copy(content: AsyncIterable<Buffer | string>): Promise<Source> {

@@ -21,7 +21,7 @@ export async function importFile(
   context: CommandContext,
 ): Promise<ImportReport> {
   const creditLimit = limitIn(options);
-  const file = await openOrders(name, options);
+  const file = await openOrders(name, options, (line) => context.err(line));
   const begun = Date.now();
   const stop = context.interrupted();
   stop.addEventListener('abort', () => api.stopRetrying());

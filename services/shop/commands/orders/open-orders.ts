@@ -16,10 +16,14 @@ export interface OrdersFile extends Pick<HistoryFile, 'bytes' | 'from' | 'names'
  * Opens a file of orders, to be read as the options say.
  * @throws UserError if the file is invalid
  */
-export async function openOrders(file: string, options: ImportOptions & OrderLimits): Promise<OrdersFile> {
+export async function openOrders(
+  file: string,
+  options: ImportOptions & OrderLimits,
+  warn: (line: string) => void,
+): Promise<OrdersFile> {
   const { currency, dates, decimal, speed } = options;
   const usesTime = speed !== Infinity;
-  const history = await openHistoryFile(file, { ...options, optional: usesTime ? [] : ['placedAt'] });
+  const history = await openHistoryFile(file, { ...options, warn, optional: usesTime ? [] : ['placedAt'] });
   setFlagsFromString('--heap-growing-percent=20'); // By default V8 lets garbage pile up to several times the live heap.
   const reading = { forms: { dates, decimal }, currency, usesTime, choices: options };
   return { ...history, read: (listeners) => readHistory(history, { ...reading, ...listeners }) };

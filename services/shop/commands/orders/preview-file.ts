@@ -16,13 +16,13 @@ const SHOW_EVERY_MS = 250;
 export async function previewFile(
   file: string,
   options: ImportOptions,
-  { screen, interrupted, env }: CommandContext,
+  { screen, interrupted, env, err }: CommandContext,
 ): Promise<PreviewReport & { complete: boolean }> {
   const stop = interrupted();
   // A dry run has no platform to ask for the largest order total, so `LARGE_AMOUNTS` in the environment decides.
   const largestTotal = env['LARGE_AMOUNTS'] === 'true' ? MAX_AMOUNT : RELEASED_MAX_AMOUNT;
   const creditLimit = limitIn(options) ?? ((currency: string) => ({ amount: largestTotal, currency }));
-  const orders = await openOrders(file, { ...options, largestTotal });
+  const orders = await openOrders(file, { ...options, largestTotal }, err);
   const shown = createProgress(screen);
   const previewer = new Previewer(options.speed, { ...options, creditLimit });
   const notes: Note[] = [];

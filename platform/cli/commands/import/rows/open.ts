@@ -1,4 +1,4 @@
-import { openSource, readHead } from '../../../spreadsheets/file/source.ts';
+import { openSource, readHead, type FileForm } from '../../../spreadsheets/file/source.ts';
 import { UserError } from '../../../terminal.ts';
 import type { ReadingOptions } from '../options.ts';
 import type { ImportRoute } from '../route/route.ts';
@@ -9,11 +9,11 @@ import type { RowFile } from './row.ts';
 export async function withRows<Result>(
   file: string,
   route: ImportRoute,
-  options: ReadingOptions,
+  options: ReadingOptions & Pick<FileForm, 'warn'>,
   work: (rows: RowFile) => Promise<Result>,
 ): Promise<Result> {
-  const { encoding, sheet } = options;
-  const source = await openSource(file, { encoding, sheet, sheetFlag: '--sheet', snapshot: true, asShown: true });
+  const { encoding, sheet, warn } = options;
+  const source = await openSource(file, { encoding, sheet, warn, sheetFlag: '--sheet', snapshot: true, asShown: true });
   try {
     const head = (await readHead(source)).toString().trimStart();
     if (/^\[\s*[{\]]|^\{ *[\r\n]/.test(head))
