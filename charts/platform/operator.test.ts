@@ -148,15 +148,7 @@ describeWith('helm', () => {
     expect(alone({ enabled: true, 'global.company': 'shop' })).toEqual(alone({}));
   });
 
-  test('unknown keys are ignored, as in 0.2.0', () => {
-    const stray = { team: 'shop', 'kafka.topic': 'a', 'image.pullPolicy': 'Always', 'global.networkPolicy.kind': 'a' };
-    expect(alone(stray)).toEqual(alone({}));
-    const withOperator = (values: object) =>
-      podIn(renderManifests([], ...valueArguments({ 'resilience.enabled': true, ...values })));
-    expect(withOperator({ [`${NAME}.team`]: 'shop' })).toEqual(withOperator({}));
-  });
-
-  test('quoted flags and ports, and any interval of Prometheus, work as in 0.2.0', () => {
+  test('quoted flags and ports, and any interval of Prometheus, work', () => {
     const given = (on: unknown, port: unknown) => ({
       'kafka.tls': on,
       rabbitmq: { secret: 'mine', ports: [port] },
@@ -168,6 +160,8 @@ describeWith('helm', () => {
 
   test.each([
     [{ replicas: 'two' }, 'replicas'],
+    [{ team: 'shop' }, 'team'],
+    [{ 'kafka.topic': 'a' }, 'topic'],
     [{ 'global.networkPolicy.apiServerPorts': [] }, 'apiServerPorts'],
     [{ env: [{ name: 'ADMIN_PORT', value: '1' }] }, 'env cannot change ADMIN_PORT'],
     [{ podLabels: { 'app.kubernetes.io/name': 'other' } }, 'podLabels cannot change app.kubernetes.io/name'],

@@ -9,8 +9,8 @@ their orders. \`make e2e\` with \`E2E_KEEP=1\` writes it; [e2e](/e2e/README.md) 
 **No acknowledged order was lost, and none was placed or charged twice.** A fault is listed only if that is true, every
 order has settled, and the [ledger](/packages/ledger/README.md) holds.
 
-**No fault may cancel an order either.** The shop and the hotel run with [the defaults 0.8](/docs/build/defaults.md), and an order that times out fails its test.
-The column *timed out* counts such orders. The line above each table names its release. Tables of 0.7.0 had the former defaults, which cancel an order after 30 s.
+**No fault may cancel an order either.** An order that times out fails its test.
+The column *timed out* counts such orders. The line above each table names its release. In tables of 0.7.0, a step gave up after 30 s.
 `;
 
 const METHOD = `## Method

@@ -172,7 +172,7 @@ export class LeaderElection {
     if (this.#leaderState === leaderState) return;
     this.#leaderState = leaderState;
     this.#options.logger.info(
-      { office: leaderState }, // Release 0.2.0 gave the field this name.
+      { office: leaderState },
       {
         leads: 'this process is now the leader',
         unsure: 'the Lease was not renewed in time, so this process stops reconciling',

@@ -67,18 +67,3 @@ test('what the resource says already is not written again by another operator', 
   await status.write(resource, part(5, 2));
   expect(server.requests).toEqual(['PATCH status']);
 });
-
-test('with the CRD of an earlier release, the status is written without the fields that it lacks', async () => {
-  const accepted: unknown[] = [];
-  server.fault = (request, response) => {
-    void request.toArray().then((parts) => {
-      const body = Buffer.concat(parts).toString();
-      if (body.includes('"topics"')) response.statusCode = 500;
-      else accepted.push(JSON.parse(body).status.signals);
-      response.end(JSON.stringify({ message: '.status.signals[0].topics: field not declared in schema' }));
-    });
-    return true;
-  };
-  await status.write(service, { ...part(5), signals: [{ name: 'lag', value: 5, topics: ['orders'] }] });
-  expect(accepted).toEqual([[{ name: 'lag', value: 5 }]]);
-});

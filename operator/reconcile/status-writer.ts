@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node';
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { Logger } from '@tradewind/chassis/logger.ts';
 import { ApiServerError } from '../kubernetes/api-server-error.ts';
 import type { ApiServer } from '../kubernetes/api-server.ts';
 import {
@@ -22,7 +21,6 @@ export interface StatusPart extends Omit<ResilientServiceStatus, 'conditions'> {
 interface StatusWriterOptions {
   api: ApiServer;
   clock: Clock;
-  logger?: Logger;
   /** Type of the reconciler's condition, such as `Ready`. */
   condition: string;
 }
@@ -43,7 +41,6 @@ const MISSING = 404;
 export class StatusWriter {
   readonly #options: StatusWriterOptions;
   #written: Written | undefined;
-  #hasWarned = false;
   #isBehind = false;
 
   constructor(options: StatusWriterOptions) {
@@ -70,7 +67,7 @@ export class StatusWriter {
     const isWritten = this.#isWritten(status, service);
     this.#isBehind = !isWritten;
     if (isWritten || this.#canWait(status, at)) return;
-    await this.#send(service, status).catch((error: unknown) => this.#sendToOlderDefinition(service, status, error));
+    await this.#send(service, status);
     this.#written = { status, at };
     this.#isBehind = false;
   }
@@ -87,26 +84,6 @@ export class StatusWriter {
       now - at < FIGURES_EVERY_MS &&
       isDeepStrictEqual({ ...before, signals: undefined }, { ...status, signals: undefined })
     );
-  }
-
-  /**
-   * Writes the status without the saved state of consumer groups. Helm does not upgrade CRDs, and the CRD of release
-   * 0.2.0 refuses those fields.
-   */
-  async #sendToOlderDefinition(
-    service: ResilientService,
-    status: ResilientServiceStatus,
-    refusal: unknown,
-  ): Promise<void> {
-    if (!(refusal instanceof ApiServerError && refusal.message.includes('field not declared in schema'))) throw refusal;
-    if (!this.#hasWarned)
-      this.#options.logger?.warn(
-        {},
-        'the CRD is older than the operator, so a restart forgets topics and markers: apply charts/operator/crds',
-      );
-    this.#hasWarned = true;
-    const signals = status.signals?.map((each) => ({ ...each, topics: undefined, tails: undefined }));
-    await this.#send(service, { ...status, signals });
   }
 
   async #send({ metadata: { name, namespace } }: ResilientService, status: ResilientServiceStatus): Promise<void> {

@@ -1,9 +1,6 @@
 import { z } from 'zod';
 
-/**
- * The default of `replaceAfterSeconds`. The operator applies it itself, since Helm does not upgrade CRDs, and an older
- * CRD lacks it.
- */
+/** The default of `replaceAfterSeconds`, which the operator applies itself. */
 export const REPLACE_AFTER_SECONDS = 10;
 
 /** The schema of `spec.health`, which has unresponsive pods replaced. */

@@ -40,23 +40,14 @@ const SHARED_GLOBALS = [
   'volumeMounts',
 ];
 
-/**
- * Returns the schema of the operator's values, with those that it shares taken from the service's. It accepts unknown
- * keys everywhere, since the chart was released without a schema.
- */
+/** Returns the schema of the operator's values, with those that it shares taken from the service's. */
 export function withSharedValues(operator: ValuesSchema, service: ValuesSchema): ValuesSchema {
   const pick = (names: string[], { properties }: Pick<ValuesSchema, 'properties'>) =>
     Object.fromEntries(Object.entries(properties).filter(([name]) => names.includes(name)));
   const global = { type: 'object', properties: pick(SHARED_GLOBALS, service.properties.global as ValuesSchema) };
-  return allowUnknownKeys({
+  return {
     ...operator,
     properties: { ...operator.properties, ...pick(SHARED, service), global },
     definitions: service.definitions,
-  });
-}
-
-function allowUnknownKeys(schema: ValuesSchema): ValuesSchema {
-  return JSON.parse(JSON.stringify(schema), (key, value: unknown) =>
-    key === 'additionalProperties' && value === false ? undefined : value,
-  ) as ValuesSchema;
+  };
 }

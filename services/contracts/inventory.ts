@@ -81,17 +81,17 @@ export const inventory = contract('inventory', {
     QuantityReserved: {
       type: 'tradewind.product.quantity-reserved',
       schema: ofProduct,
-      summary: 'A line of StockReserved, which says the same for the whole order. Only where QUANTITY_EVENTS is on.',
+      summary: 'A line of StockReserved, which says the same for the whole order. Only found in stored data.',
     },
     QuantityReleased: {
       type: 'tradewind.product.quantity-released',
       schema: ofProduct,
-      summary: 'A line of StockReleased, which says the same for the whole order. Only where QUANTITY_EVENTS is on.',
+      summary: 'A line of StockReleased, which says the same for the whole order. Only found in stored data.',
     },
     QuantitySold: {
       type: 'tradewind.product.quantity-sold',
       schema: ofProduct,
-      summary: 'A line of StockSold, which says the same for the whole order. Only where QUANTITY_EVENTS is on.',
+      summary: 'A line of StockSold, which says the same for the whole order. Only found in stored data.',
     },
   },
 });

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { contract } from '@tradewind/messages/contract.ts';
-import { RELEASED_MAX_AMOUNT } from './amounts.ts';
 import { customerId, orderId, productId, quantity, refundId } from './ids.ts';
 import { money } from '@tradewind/messages/money.ts';
 import { versions } from '@tradewind/messages/versions.ts';
@@ -18,7 +17,7 @@ const placedV1 = z
       .min(1)
       .max(15),
   })
-  .refine(({ lines }) => sum(lines) <= RELEASED_MAX_AMOUNT, 'the total is beyond the largest amount');
+  .refine(({ lines }) => sum(lines) <= 9_000_000_000, 'the total is beyond the largest amount');
 
 function sum(lines: { quantity: number; unitPrice: number }[]): number {
   return lines.reduce((total, each) => total + each.quantity * each.unitPrice, 0);

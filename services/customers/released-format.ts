@@ -11,7 +11,7 @@ const cursors = createCursorCodec<string>({
   read: (text) => (text.startsWith(PREFIX) ? id.safeParse(text.slice(PREFIX.length)).data : undefined),
 });
 
-/** Pages through the ids of the customers' streams, with the cursors of the first release. A new service would list a view. */
+/** Pages through the ids of the customers' streams, with cursors of a form that clients may keep. A new service would list a view. */
 export const customerIds = part({
   create: ({ store }) => ({
     async value(cursor: string | undefined, limit: number) {

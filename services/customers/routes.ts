@@ -1,5 +1,4 @@
 import { customerId } from '@tradewind/contracts/ids.ts';
-import { assertAmountAllowed, assertCorrectionsOn, switches, switchProblems } from '@tradewind/contracts/switches.ts';
 import { money, Problem, Refusal, route, textLine, z } from 'tradewind';
 import { accounts, availableCredit, customer, reservedCredit, type Customer } from './domain/customer.ts';
 import { cursor, customerIds } from './released-format.ts';
@@ -29,15 +28,14 @@ export const register = route('POST', '/customers', {
   summary: 'Register a customer with a credit limit.',
   key: 'required',
   conditional: false,
-  uses: [customer, switches],
+  uses: [customer],
   body: z
     .strictObject({
       customerId: customerId.optional().meta({ description: 'Left out, one is made.' }),
       name: textLine(200),
       creditLimit: money,
       revolving: z.boolean().optional().meta({
-        description:
-          'A paid order frees its credit, so that the limit applies only to open orders. Needs `CORRECTIONS=true`.',
+        description: 'A paid order frees its credit, so that the limit applies only to open orders.',
       }),
     })
     .meta({ id: 'NewCustomer' }),
@@ -48,11 +46,8 @@ export const register = route('POST', '/customers', {
       title: 'The customer is registered already',
       help: 'Choose another id, or leave it out and get one.',
     },
-    ...switchProblems,
   },
-  write({ body }, { use, newId }) {
-    assertAmountAllowed(use(switches), { '/body/creditLimit': body.creditLimit });
-    if (body.revolving) assertCorrectionsOn(use(switches), 'Revolving credit');
+  write({ body }, { newId }) {
     return accounts.RegisterCustomer({ ...body, customerId: body.customerId ?? newId() });
   },
   answer: (written) => ({ status: 201, headers: { location: `/customers/${written.id}` }, ...show(written) }),
@@ -78,7 +73,7 @@ export const changeLimit = route('PUT', '/customers/{customerId}/credit-limit', 
   operationId: 'changeCreditLimit',
   summary: 'Set the credit limit; never below what is reserved and used.',
   key: 'none',
-  uses: [customer, switches],
+  uses: [customer],
   params,
   body: z.strictObject({ creditLimit: money }).meta({ id: 'CreditLimitChange' }),
   answers: { 200: found },
@@ -95,8 +90,7 @@ export const changeLimit = route('PUT', '/customers/{customerId}/credit-limit', 
       help: "Send the limit in the customer's currency, which never changes.",
     },
   },
-  write({ params, body }, { use }) {
-    assertAmountAllowed(use(switches), { '/body/creditLimit': body.creditLimit });
+  write({ params, body }) {
     return accounts.ChangeCreditLimit({ ...params, ...body });
   },
   answer: (written) => ({ status: 200, ...show(written) }),

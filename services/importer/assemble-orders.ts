@@ -84,8 +84,6 @@ export type ManyProducts = 'split' | 'skip';
 /** The platform's limits on one order. */
 export interface OrderLimits {
   manyProducts?: ManyProducts | undefined;
-  /** The largest total in minor units, if the platform is assumed not to accept all amounts. */
-  largestTotal?: number | undefined;
 }
 
 /** An order with more products than this is refused as implausible. */
@@ -140,7 +138,7 @@ class OrderAssembler {
   }
 
   /** Returns the batches for this order, with its cancelled or returned lines as a separate order. */
-  batches({ manyProducts, largestTotal = MAX_AMOUNT }: OrderLimits): OrderBatch[] {
+  batches({ manyProducts }: OrderLimits): OrderBatch[] {
     const { rows, line, skipped, leftOut } = this.#batch;
     const [sold, undone] = [this.#orders.get(false), this.#orders.get(true)];
     const orders = [sold, sold && undone ? rename(undone, `${undone.name}.cancelled`) : undone].filter(
@@ -150,7 +148,7 @@ class OrderAssembler {
     if (!this.#isWhole) return [broken];
     if (manyProducts === 'skip' && orders.some(({ lines }) => lines.length > MAX_LINES))
       return [{ ...this.#batch, leftOut: rows - skipped }];
-    const [beyond] = orders.flatMap(splitOrder).flatMap((part) => checkLimits(part, largestTotal) ?? []);
+    const [beyond] = orders.flatMap(splitOrder).flatMap((part) => checkLimits(part) ?? []);
     if (beyond) return [{ ...broken, failures: [...broken.failures, { line, ...beyond }] }];
     const [order, ...more] = orders;
     const rest = { failures: [], rows: 1, skipped: 0, leftOut: 0 };
@@ -237,14 +235,15 @@ function rename(order: PastOrder, name: string): PastOrder {
 }
 
 /** Returns why the platform would refuse a part of an order, if it would. */
-function checkLimits({ name, lines, total: { currency } }: PastOrder, largest: number): Problem | undefined {
+function checkLimits({ name, lines, total: { currency } }: PastOrder): Problem | undefined {
   const many = lines.find(({ quantity }) => !units.safeParse(quantity).success);
   if (many)
     return problem('order <> has more than 10,000 pieces of <>; make several orders of it', name, many.product.name);
-  if (amountOf(lines) <= largest) return undefined;
-  const cure =
-    largest < MAX_AMOUNT ? 'set LARGE_AMOUNTS=true for the platform, and for the dry run' : 'make several orders of it';
-  return problem(`order <> costs more than ${formatGroupedMoney({ amount: largest, currency })}; ${cure}`, name);
+  if (amountOf(lines) <= MAX_AMOUNT) return undefined;
+  return problem(
+    `order <> costs more than ${formatGroupedMoney({ amount: MAX_AMOUNT, currency })}; make several orders of it`,
+    name,
+  );
 }
 
 /** Splits an order into parts that fit the platform's limit on products. The first part keeps the id. */

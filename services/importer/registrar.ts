@@ -1,5 +1,4 @@
-import { apiPath, refusalFrom, Refused, UserError, type OperatorApi } from '@tradewind/cli/index.ts';
-import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
+import { apiPath, refusalFrom, type OperatorApi } from '@tradewind/cli/index.ts';
 import { MAX_STOCK_RECEIPT } from '@tradewind/contracts/ids.ts';
 import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
 import type { Named, PastOrder } from './assemble-orders.ts';
@@ -24,10 +23,6 @@ export interface Account {
 /** The number of customers and products that are cached. An evicted one is looked up again. */
 const CACHE_SIZE = 20_000;
 const LONGEST_NAME = 200;
-const CORRECTIONS_OFF = 'corrections-off';
-
-/** The error for an option whose value the platform refuses, so that the same command would fail again. */
-export class OptionRefused extends UserError {}
 
 /**
  * Registers the customers and products that orders need and the platform does not know. Its idempotency keys are
@@ -39,13 +34,6 @@ export class Registrar {
   readonly #opening: RegistrationDefaults;
   readonly #customers = new LruCache<Promise<Account>>(CACHE_SIZE);
   readonly #products = new LruCache<Promise<void>>(CACHE_SIZE);
-  /** The largest amount that the platform is assumed to accept, in minor units. It is lowered after a refusal. */
-  #largest = MAX_AMOUNT;
-  /**
-   * The registration of the first customer, which runs alone, since its response shows which amounts the platform
-   * accepts.
-   */
-  #first: Promise<unknown> | undefined;
 
   constructor(api: OperatorApi, opening: RegistrationDefaults) {
     this.#api = api;
@@ -54,16 +42,16 @@ export class Registrar {
 
   /** Returns the credit limit for newly registered customers. */
   creditLimit(currency: string): Money {
-    return this.#opening.creditLimit?.(currency) ?? { amount: this.#largest, currency };
+    return this.#opening.creditLimit?.(currency) ?? { amount: MAX_AMOUNT, currency };
   }
 
   /**
    * Resolves once the order's customer and products are registered. A customer gets a separate account for each
    * currency.
-   * @throws Refused; UserError if the platform refuses the options for new customers
+   * @throws Refused
    */
   async ensureRegistered({ customer, lines, total: { currency } }: PastOrder): Promise<Account> {
-    const open = (named: Named) => once(this.#customers, named.id, () => this.#afterFirst(named, currency));
+    const open = (named: Named) => once(this.#customers, named.id, () => this.#customer(named, currency));
     const own = await open(customer);
     await Promise.all(
       lines.map(({ product, unitPrice }) => once(this.#products, product.id, () => this.#product(product, unitPrice))),
@@ -72,32 +60,16 @@ export class Registrar {
     return open({ id: accountId(customer, currency), name: `${customer.name} (${currency})` });
   }
 
-  #afterFirst(customer: Named, currency: string): Promise<Account> {
-    if (this.#first) return this.#first.then(() => this.#customer(customer, currency));
-    const registering = this.#customer(customer, currency);
-    this.#first = registering.catch(() => undefined);
-    return registering;
-  }
-
   async #customer(customer: Named, currency: string): Promise<Account> {
     const { id: customerId, name } = customer;
-    const { revolving, creditLimit: chosen } = this.#opening;
+    const { revolving } = this.#opening;
     const limit = this.creditLimit(currency);
     const wanted = { customerId, name: displayName(name, customerId), creditLimit: limit, revolving };
-    try {
-      const { made, body } = await this.#made('/customers', `import-customer-${customerId}`, wanted);
-      if (made === 'now') this.registered.customers += 1;
-      const path = apiPath`/customers/${customerId}`;
-      const { creditLimit } = (made === 'known' ? await this.#api.request({ method: 'GET', path }) : body) as Account;
-      return { customerId, creditLimit };
-    } catch (error) {
-      if (!(error instanceof Refused)) throw error;
-      if (error.code === CORRECTIONS_OFF) throw new OptionRefused(`--revolving: ${error.message}`);
-      if (error.code !== 'request-invalid' || limit.amount <= RELEASED_MAX_AMOUNT) throw error;
-      if (chosen) throw new OptionRefused(`--credit-limit: ${error.message}`);
-      this.#largest = RELEASED_MAX_AMOUNT;
-      return this.#customer(customer, currency);
-    }
+    const { made, body } = await this.#made('/customers', `import-customer-${customerId}`, wanted);
+    if (made === 'now') this.registered.customers += 1;
+    const path = apiPath`/customers/${customerId}`;
+    const { creditLimit } = (made === 'known' ? await this.#api.request({ method: 'GET', path }) : body) as Account;
+    return { customerId, creditLimit };
   }
 
   /**
@@ -128,8 +100,7 @@ export class Registrar {
     if (reply.status < 300)
       return { made: reply.headers['idempotent-replay'] === undefined ? 'now' : 'before', body: reply.body };
     const refusal = refusalFrom(reply);
-    const exists = reply.status === 409 && refusal.code !== CORRECTIONS_OFF;
-    if (exists || refusal.code === 'idempotency-key-reused') return { made: 'known' };
+    if (reply.status === 409 || refusal.code === 'idempotency-key-reused') return { made: 'known' };
     throw refusal;
   }
 }

@@ -1,7 +1,7 @@
 import { formatCount, formatFields, formatNumber, formatTable, progressBlocks } from '@tradewind/cli/index.ts';
 import { listNames, quote } from '@tradewind/cli/spreadsheets/quote.ts';
-import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
 import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
+import { MAX_AMOUNT } from '@tradewind/messages/money.ts';
 import type { RowError } from './assemble-orders.ts';
 import type { Column } from './columns/fields.ts';
 import { ANY_SHOP, type ShopName } from './columns/shops.ts';
@@ -123,10 +123,10 @@ function describeCancellations(groups: Cancellation[], title: string): Record<st
 }
 
 function describeReason({ reason, creditLimit }: Cancellation): string {
-  const more = creditLimit.amount === RELEASED_MAX_AMOUNT ? 'a platform with LARGE_AMOUNTS=true' : '--credit-limit';
+  const more = creditLimit.amount < MAX_AMOUNT ? ', and --credit-limit gives more' : '';
   const reasons: Record<string, string> = {
     [AS_IN_FILE]: 'as in the file',
-    'credit-rejected': `credit of ${formatGroupedMoney(creditLimit)} ran out; for new customers, --revolving frees the credit of paid orders, and ${more} gives more`,
+    'credit-rejected': `credit of ${formatGroupedMoney(creditLimit)} ran out; for new customers, --revolving frees the credit of paid orders${more}`,
     'stock-rejected': 'stock ran out; --stock gives new products more',
     'payment-declined': 'the payment was declined; --payment-method pays otherwise',
   };

@@ -96,35 +96,6 @@ test('an order is reserved, then sold, in one event each that counts for all its
   );
 });
 
-test('who reads the log by product gets an event for each line', async () => {
-  await platform.stop();
-  platform = new ServiceTestBed(inventory);
-  await platform.start({ settings: { QUANTITY_EVENTS: 'true' } });
-  await shelve({ tea: 5, rum: 5 });
-  await platform.send(stock('ReserveStock', 'one', { tea: 2, rum: 1 }));
-  await platform.waitUntilSettled();
-  await platform.send(stock('ReleaseStock', 'one', { tea: 2, rum: 1 }));
-  await platform.waitUntilSettled();
-  const parts = (await platform.envelopes()).filter(({ type }) => type.includes('.quantity-'));
-  expect(parts.map(({ type, subject, partitionkey, data }) => [type, subject, partitionkey, data])).toEqual(
-    ['reserved', 'released'].flatMap((what) => [
-      [
-        `tradewind.product.quantity-${what}.v1`,
-        'product-tea',
-        'tea',
-        { productId: 'tea', orderId: 'one', quantity: 2 },
-      ],
-      [
-        `tradewind.product.quantity-${what}.v1`,
-        'product-rum',
-        'rum',
-        { productId: 'rum', orderId: 'one', quantity: 1 },
-      ],
-    ]),
-  );
-  expect(new Set(parts.map(({ id }) => id)).size).toBe(4);
-});
-
 test('an order that is short is refused at the first look, though others buy the product meanwhile', async () => {
   await platform.stop();
   platform = new ServiceTestBed(inventory);

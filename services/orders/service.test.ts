@@ -366,22 +366,25 @@ test('a refund that fails permanently parks the saga until an operator resumes i
   await platform.start(make({ settings: { REMINDER_MS: 15_000 } }));
   await place();
   await platform.clock.until(() => asked.includes('o1:take-payment'));
-  expect(await platform.request('POST', '/sagas/o1/resume')).toMatchObject({
+  expect(await platform.request('POST', '/sagas/saga/o1/resume')).toMatchObject({
     status: 409,
-    body: { code: 'saga-not-parked' },
+    body: { code: 'saga-not-failed' },
   });
   await cancel();
   await reached('SagaParked');
   const since = new Date(platform.clock.now()).toISOString().slice(0, 16);
   await platform.clock.sleep(70_000);
-  const parked = await platform.request('GET', '/sagas');
+  const parked = await platform.request('GET', '/sagas/saga?state=compensation-failed');
   expect(parked).toMatchObject({
     status: 200,
     body: {
       sagas: [
-        { orderId: 'o1', step: 'refund-payment', detail: 'account closed', since: expect.stringContaining(since) },
+        {
+          id: 'o1',
+          failure: { step: 'refund-payment', detail: 'account closed' },
+          since: expect.stringContaining(since),
+        },
       ],
-      complete: true,
     },
   });
   // Every step's counter starts at 0, so that Prometheus sees the first event as an increase.
@@ -394,12 +397,14 @@ test('a refund that fails permanently parks the saga until an operator resumes i
     { value: 1, labels: { step: 'refund-payment', waits_for: 'operator' } },
   ]);
   instead.RefundPayment = () => [];
-  expect(await platform.request('POST', '/sagas/o1/resume', { caller: 'customer:ada' })).toMatchObject({ status: 403 });
-  expect(await platform.request('POST', '/sagas/o1/resume')).toMatchObject({ status: 202 });
+  expect(await platform.request('POST', '/sagas/saga/o1/resume', { caller: 'customer:ada' })).toMatchObject({
+    status: 403,
+  });
+  expect(await platform.request('POST', '/sagas/saga/o1/resume')).toMatchObject({ status: 202 });
   await platform.clock.until(() => asked.includes('o1:refund-payment:resumed-1'));
   for (const { topic, envelope } of said) await platform.ports.log.publish(topic, [{ key: 'o1', envelope }]);
   await platform.clock.sleep(1_000);
-  expect((await platform.request('GET', '/sagas')).body).toEqual({ sagas: [], complete: true });
+  expect((await platform.request('GET', '/sagas/saga?state=compensation-failed')).body).toMatchObject({ sagas: [] });
   await say([willing.RefundPayment('o1')], 'o1', topics.payments);
   await ended();
   expect(asked.slice(3)).toEqual([
@@ -412,9 +417,9 @@ test('a refund that fails permanently parks the saga until an operator resumes i
     type: 'SagaResumed',
     data: { orderId: 'o1', step: 'refund-payment', by: 'operator:olga' },
   });
-  expect(await platform.request('POST', '/sagas/nobody/resume')).toMatchObject({
+  expect(await platform.request('POST', '/sagas/saga/nobody/resume')).toMatchObject({
     status: 404,
-    body: { code: 'order-unknown' },
+    body: { code: 'saga-unknown' },
   });
 });
 

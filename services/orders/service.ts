@@ -1,7 +1,8 @@
 import { orders } from '@tradewind/contracts/orders.ts';
+import { removedSettings } from '@tradewind/contracts/removed-settings.ts';
 import { counter, service } from 'tradewind';
 import { cancel, place } from './http/order-routes.ts';
-import { releasedRoutes } from './http/released-routes.ts';
+import { streamRoute } from './http/stream-route.ts';
 import { notifier } from './messaging/notifications.ts';
 import { listRefunds, refund } from './refunds/routes.ts';
 import { refundSaga } from './refunds/saga.ts';
@@ -16,6 +17,6 @@ const counters = [
 /** The service of orders, with the saga that confirms or cancels each, and the saga of a refund. */
 export default service(
   orders,
-  [orderSaga, refundSaga, place, cancel, refund, listRefunds, notifier, releasedRoutes, ...counters],
+  [orderSaga, refundSaga, place, cancel, refund, listRefunds, notifier, streamRoute, removedSettings, ...counters],
   { correlatedBy: 'orderId' },
 );

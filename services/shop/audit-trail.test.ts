@@ -5,7 +5,7 @@ import { shop as system } from './loaded.ts';
 
 let shop: ShopTestBed;
 beforeEach(async () => {
-  shop = await new ShopTestBed(system).open({ CORRECTIONS: 'true' });
+  shop = await new ShopTestBed(system).open();
   await shop.fill();
 });
 afterEach(() => shop.stop());

@@ -4,7 +4,6 @@ import { eventFilters } from './commands/event-filters.ts';
 import { orderHistory } from './commands/order-history.ts';
 import { orders } from './commands/orders/orders.ts';
 import { products } from './commands/products.ts';
-import { orderSagas } from './commands/sagas.ts';
 
 export default extension({
   commands: [orders, customers, products],
@@ -24,5 +23,4 @@ export default extension({
   },
   eventFilters,
   projections: [orderHistory],
-  sagas: orderSagas,
 });

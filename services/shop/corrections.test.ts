@@ -7,8 +7,8 @@ import { shop as system } from './loaded.ts';
 let shop: ShopTestBed;
 afterEach(() => shop.stop());
 
-async function open(customer: object = {}, settings: object = { CORRECTIONS: 'true', LARGE_AMOUNTS: 'true' }) {
-  shop = await new ShopTestBed(system).open({ ...settings });
+async function open(customer: object = {}) {
+  shop = await new ShopTestBed(system).open();
   await shop.fill(customer);
 }
 const read = async (path: string) => (await shop.call(`GET ${path}`)).body;
@@ -24,37 +24,6 @@ async function buy(...order: Parameters<ShopTestBed['place']>) {
   expect(await shop.settle()).toEqual({});
   return read(`/orders/${order[0]}`);
 }
-
-test('by default, what release 0.2.0 cannot read is refused with the name of its setting, and nothing is stored', async () => {
-  await open({}, {});
-  await buy('o1', { tea: 1 });
-  await shop.call('POST /products', { productId: 'villa', name: 'Villa', price: idr(9_000_000_000) });
-  const stored = () => ['customers', 'inventory', 'orders'].flatMap((name) => shop.stored(name));
-  const before = stored();
-  for (const [line, body] of [
-    ['POST /orders/o1/refunds', {}],
-    ['PATCH /products/tea', { name: 'Tea' }],
-    ['POST /products/tea/write-offs', { quantity: 1 }],
-    ['POST /customers', { name: 'Bo', creditLimit: eur(1), revolving: true }],
-  ] as const)
-    expect(await shop.call(line, body)).toMatchObject(refused(409, 'corrections-off', 'CORRECTIONS=true'));
-  const cure = 'at most IDR 90000000.00, unless the platform runs with LARGE_AMOUNTS=true';
-  const large = idr(9_000_000_001);
-  for (const [line, body] of [
-    ['POST /customers', { name: 'Bo', creditLimit: large }],
-    ['PUT /customers/ada/credit-limit', { creditLimit: large }],
-    ['POST /products', { name: 'Palace', price: large }],
-    [
-      'POST /orders',
-      { customerId: 'ada', paymentMethod: 'card', lines: [{ productId: 'villa', quantity: 1, unitPrice: large }] },
-    ],
-  ] as const)
-    expect((await shop.call(line, body)).body.errors).toEqual([
-      { pointer: expect.stringMatching(/amount$/), detail: `must be ${cure}` },
-    ]);
-  expect(await shop.place('o2', { villa: 2 })).toMatchObject(refused(422, 'order-too-large', cure));
-  expect(stored()).toEqual(before);
-});
 
 test('an order of ten trillion rupiah is paid and refunded to the last unit, and a larger one is refused', async () => {
   await open({ creditLimit: idr(MAX_AMOUNT) });

@@ -26,8 +26,6 @@ const releasedRoutes: PublicRoute[] = [
   { method: 'POST', path: '/history/rebuild', service: 'order-history' },
   { method: 'DELETE', path: '/history/rebuild', service: 'order-history' },
   { method: 'DELETE', path: '/history/retired', service: 'order-history' },
-  { method: 'GET', path: '/sagas', service: 'orders' },
-  { method: 'POST', path: '/sagas/{orderId}/resume', service: 'orders' },
   { method: 'GET', path: '/sagas/saga', service: 'orders' },
   { method: 'GET', path: '/sagas/saga/{id}', service: 'orders' },
   { method: 'POST', path: '/sagas/saga/{id}/resume', service: 'orders' },

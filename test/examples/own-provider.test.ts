@@ -8,7 +8,6 @@ import { eur, ShopTestBed, toLines } from '../harness/shop-test-bed.ts';
 const folder = path.join(import.meta.dirname, '../../examples/own-provider');
 const system = await loadSystem(path.join(folder, 'system.ts'));
 const settings = {
-  CORRECTIONS: 'true',
   PAY_URL: 'https://pay.example',
   PAY_SECRET: 's',
   MAIL_URL: 'https://mail.example',

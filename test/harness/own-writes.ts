@@ -1,9 +1,6 @@
 import { expect } from '@jest/globals';
 import type { Order, Reply, RunningPlatform } from './running-platform.ts';
 
-/** The settings with which a platform lets customers choose any order id. */
-export const anyOrderIds = { CUSTOMER_ORDER_IDS: 'any', ORDER_LOCATION: 'plain' } as const;
-
 /** Places and cancels orders, and reads each write back at once: at its `Location`, at `/events`, or by its `ETag`. */
 export async function expectOwnWritesShown(running: RunningPlatform): Promise<void> {
   const { customerId: as, productIds } = await running.createShop({ stock: 100 });
@@ -26,16 +23,4 @@ export async function expectOwnWritesShown(running: RunningPlatform): Promise<vo
     await readBack(reply, 'OrderCancelled');
     cancelled += 1;
   }
-}
-
-/** Asserts that a customer may choose any order id, on a platform that was started with `anyOrderIds`. */
-export async function expectOwnOrderIdAccepted(running: RunningPlatform): Promise<void> {
-  const { customerId: as, productIds } = await running.createShop();
-  const lines = productIds.map((productId) => ({ productId, quantity: 1 }));
-  const body = { orderId: 'cart-42', paymentMethod: 'card-visa', lines };
-  expect(await running.request('POST', '/orders', { as, body })).toMatchObject({
-    status: 202,
-    body: { orderId: 'cart-42' },
-  });
-  running.acknowledged.add(body.orderId);
 }

@@ -32,7 +32,6 @@ import { z } from 'zod';
 import { shop } from '../../services/shop/loaded.ts';
 import { ShopTestBed } from '../harness/shop-test-bed.ts';
 
-const SETTINGS = { CORRECTIONS: 'true' };
 const CRASH = new Error('the recovery has crashed');
 
 /** A system whose databases can be backed up, restored and recovered. */
@@ -41,7 +40,7 @@ class RestoreTestBed extends ShopTestBed {
   withholds: (event: Envelope) => boolean = () => false;
   /** Services that `open` leaves out. */
   down: string[] = [];
-  settings: Record<string, unknown> = SETTINGS;
+  settings: Record<string, unknown> = {};
   readonly #system: System;
   readonly #opened: ServicePorts[] = [];
 
@@ -73,7 +72,7 @@ class RestoreTestBed extends ShopTestBed {
   }
 
   portsOf(declared: DeclaredService): ServicePorts {
-    const ports = this.memory.portsOf(declared, { ...this.runtime, metrics: new Registry() }, { settings: SETTINGS });
+    const ports = this.memory.portsOf(declared, { ...this.runtime, metrics: new Registry() });
     this.#opened.push(ports);
     return ports;
   }
@@ -89,7 +88,7 @@ class RestoreTestBed extends ShopTestBed {
 
   options(more: Partial<RecoveryOptions> = {}): RecoveryOptions {
     const portsOf = (declared: DeclaredService) => this.portsOf(declared);
-    return { system: this.#system, runtime: this.runtime, portsOf, settingsOf: () => SETTINGS, ...more };
+    return { system: this.#system, runtime: this.runtime, portsOf, ...more };
   }
 
   /** Runs a recovery, unblocks each service unless its database is `held` for lost events, and starts all services. */

@@ -14,8 +14,7 @@ UNWRITTEN_RULES = (
     "visible character",
     "An id is a text of",
     "holds the character NUL",
-    # These depend on a setting, on the topic's events, and on another field.
-    "LARGE_AMOUNTS=true",
+    # These depend on the topic's events, and on another field.
     "This topic has no such type",
     "Give either ids or all",
 )

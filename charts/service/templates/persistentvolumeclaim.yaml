@@ -1,7 +1,7 @@
 {{- if include "service.hasStorage" . }}
 {{- $name := printf "%s-state" (include "service.name" .) }}
 {{- $there := lookup "v1" "PersistentVolumeClaim" .Release.Namespace $name | default dict }}
-{{- /* Helm cannot adopt a claim that a user has made, or a hook of an earlier release. Such a claim is used as it is. */}}
+{{- /* Helm cannot adopt a claim that a user or a hook has made. Such a claim is used as it is. */}}
 {{- if or (not $there) (eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $there) .Release.Name) }}
 apiVersion: v1
 kind: PersistentVolumeClaim

@@ -54,7 +54,7 @@ stringData: {{- toYaml $made.data | nindent 2 }}
 
 {{/*
 When a server's certificate expires, in epoch seconds. The time comes from an annotation of the Secret, or is computed for a
-Secret of an earlier release, which lacks it.
+Secret that was stored without it.
 */}}
 {{- define "platform.certificateEnd" -}}
 {{- $scope := index . 0 -}}

@@ -28,7 +28,7 @@ import { Family, type Kin } from './family.ts';
 import { SagaInputs, type Addressed } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { createSender } from './sender.ts';
-import { findTimer, toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
+import { findTimer, type TimerData } from './timer.ts';
 
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
   context: Pick<
@@ -45,9 +45,6 @@ interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'cou
 }
 
 export type { InputOptions };
-
-/** The most timers that are read at a time. Every saga in progress has one. */
-const MAX_TIMERS = 10_000;
 
 /**
  * The sagas of one kind. It turns requests, events and timers into inputs, which `Committer` decides and commits. Each id
@@ -175,14 +172,6 @@ export class Sagas implements Kin {
   /** Returns the input of a saga, at its current version; undefined if there is no such saga. */
   inputOf(saga: SagaState): unknown {
     return this.#commands.inputIn(saga);
-  }
-
-  /** Lists the sagas whose compensation failed, longest waiting first. `complete` is false if there may be more. */
-  async listFailed(): Promise<{ failed: FailedSaga[]; complete: boolean }> {
-    const { context, reminderMs } = this.#options;
-    const timers = await context.store.dueTimers(context.runtime.clock.now() + reminderMs, MAX_TIMERS);
-    const failed = timers.filter((timer) => this.owns(timer)).flatMap((timer) => toFailedSaga(timer) ?? []);
-    return { failed: failed.sort((a, b) => a.since - b.since), complete: timers.length < MAX_TIMERS };
   }
 
   concerns(envelope: Envelope): boolean {

@@ -18,7 +18,7 @@ export interface ProjectionState {
   tables: readonly string[];
   /** The events that had a handler when the tables were last emptied, by their wire types. */
   handled?: readonly string[];
-  /** Whether a build began after events had gone. Release 0.6.0 builds without noting that. */
+  /** Whether a build began after events had gone. A stored state may lack this, or have it for another build. */
   lack?: { build: number; lacksEvents: boolean };
   positions: Position[];
   phase: Phase;

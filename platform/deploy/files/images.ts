@@ -58,7 +58,7 @@ function sharedImageFiles(project: Project, foresee: Foresee): GeneratedFile[] {
     '**/node_modules',
     '**/.*',
     '!.npmrc',
-    // An edited Dockerfile of an earlier release would keep this file in the image, and it may have a token.
+    // An edited Dockerfile that does not name this file would keep it in the image, and it may have a token.
     ...(foresee(dockerfile).includes('.yarnrc.yml') ? ['!.yarnrc.yml'] : []),
     '!.yarn/patches',
     '**/*.test.*',

@@ -85,8 +85,8 @@ export function consoleService({
 }
 
 /**
- * Fetches one gateway's view of the pods that it calls. The result is empty if the gateway does not report it, as in an
- * earlier release.
+ * Fetches one gateway's view of the pods that it calls. The result is empty if the gateway does not
+ * answer.
  */
 async function fetchCalledServices(
   gateway: string,

@@ -9795,7 +9795,6 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
   import { type Kin } from 'tradewind/internal/sagas/runtime/family.ts';
   import { SagaInputs } from 'tradewind/internal/sagas/runtime/inputs.ts';
   import { type TimerSettings } from 'tradewind/internal/sagas/runtime/saga-timers.ts';
-  import { type FailedSaga } from 'tradewind/internal/sagas/runtime/timer.ts';
   interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
     context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'>;
     /**
@@ -9856,11 +9855,6 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
     peek(id: string): VersionedState<SagaState>;
     /** Returns the input of a saga, at its current version; undefined if there is no such saga. */
     inputOf(saga: SagaState): unknown;
-    /** Lists the sagas whose compensation failed, longest waiting first. `complete` is false if there may be more. */
-    listFailed(): Promise<{
-      failed: FailedSaga[];
-      complete: boolean;
-    }>;
     concerns(envelope: Envelope): boolean;
     /** Returns the `Sender` by which these sagas take events in a shared commit, unless an event must wait. */
     toSender(mustWait: (event: Envelope) => boolean): Sender;
@@ -12215,7 +12209,7 @@ declare module 'tradewind/internal/tables/projection/state.ts' {
     tables: readonly string[];
     /** The events that had a handler when the tables were last emptied, by their wire types. */
     handled?: readonly string[];
-    /** Whether a build began after events had gone. Release 0.6.0 builds without noting that. */
+    /** Whether a build began after events had gone. A stored state may lack this, or have it for another build. */
     lack?: {
       build: number;
       lacksEvents: boolean;

@@ -34,7 +34,7 @@ export const customer = aggregate(accounts, 'customer', {
   id: 'customerId',
   initial: { status: 'absent', barred: [] } as Customer,
   snapshots: '1',
-  // Releases up to 0.7.0 had a hand-written handler here. A new aggregate needs no such line.
+  // Stored streams have answers that a hand-written handler gave, without receipts. A new aggregate needs no such line.
   replaces: 'handler',
   // An order must not wait for the key of its customer's name.
   leavesSealed: true,

@@ -1,6 +1,5 @@
 import { cursorProblems } from '@tradewind/chassis/http/cursor.ts';
 import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
-import { switchProblems } from '@tradewind/contracts/switches.ts';
 
 export const problems: ProblemKinds = {
   'product-unknown': { status: 404, title: 'No such product', help: 'Register the product first, or choose another.' },
@@ -14,6 +13,5 @@ export const problems: ProblemKinds = {
     title: 'The write-off is larger than the available stock',
     help: '`detail` says how many units are available. To write off reserved units, cancel their orders first.',
   },
-  ...switchProblems,
   ...cursorProblems,
 };

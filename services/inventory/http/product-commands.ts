@@ -14,8 +14,7 @@ import type { AppendEffects, EventStore, StoredResponse } from '@tradewind/event
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { decodeEvent } from '@tradewind/contracts/codec.ts';
 import { MAX_STOCK_RECEIPT, productId } from '@tradewind/contracts/ids.ts';
-import { assertCorrectionsOn, requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
-import { defineRoute, textLine, z } from 'tradewind';
+import { defineRoute, money, textLine, z } from 'tradewind';
 import { evolveProduct } from '../domain/movements.ts';
 import type { ProductCommand } from '../domain/product.ts';
 import { catalogueChangedMessage } from '../messaging/catalogue-changed.ts';
@@ -29,25 +28,22 @@ interface Parts {
   store: EventStore;
   clock: Clock;
   random: Random;
-  switched: Switches;
 }
 type Answers = IdempotentResponses;
 
-const newProductSchema = ({ switched }: Parts) =>
-  z
-    .strictObject({
-      productId: productId.optional().meta({ description: 'Left out, one is made.' }),
-      name,
-      price: requestMoney(switched),
-    })
-    .meta({ id: 'NewProduct' });
+const newProductSchema = z
+  .strictObject({
+    productId: productId.optional().meta({ description: 'Left out, one is made.' }),
+    name,
+    price: money,
+  })
+  .meta({ id: 'NewProduct' });
 const stockReceiptSchema = z.strictObject({ quantity: z.int().min(1).max(MAX_STOCK_RECEIPT) }).meta({ id: 'Delivery' });
 
-const productChangeSchema = ({ switched }: Parts) =>
-  z
-    .strictObject({ name: name.optional(), price: requestMoney(switched).optional() })
-    .refine((change) => Object.keys(change).length > 0, 'Give a name, a price, or both.')
-    .meta({ id: 'ProductChange', minProperties: 1 });
+const productChangeSchema = z
+  .strictObject({ name: name.optional(), price: money.optional() })
+  .refine((change) => Object.keys(change).length > 0, 'Give a name, a price, or both.')
+  .meta({ id: 'ProductChange', minProperties: 1 });
 const writeOffSchema = stockReceiptSchema
   .extend({ reason: textLine(200).optional().meta({ description: 'Such as `broken` or `stocktaking`.' }) })
   .meta({ id: 'WriteOff' });
@@ -68,7 +64,7 @@ function register(parts: Parts, answers: Answers): Route {
     audience: 'public',
     roles: ['operator'],
     idempotent: true,
-    body: newProductSchema(parts),
+    body: newProductSchema,
     responses: {
       201: { description: 'The product.', schema: productSchema, headers: { location: 'Where the product is.' } },
     },
@@ -129,21 +125,20 @@ function change(parts: Parts, answers: Answers): Route {
     method: 'PATCH',
     path: '/products/{productId}',
     operationId: 'changeProduct',
-    summary: 'Change the name or the price. Orders that were placed keep their prices. Needs `CORRECTIONS=true`.',
+    summary: 'Change the name or the price. Orders that were placed keep their prices.',
     tag: 'Products',
     audience: 'public',
     roles: ['operator'],
     idempotent: true,
     conditional: true,
     params: z.strictObject({ productId }),
-    body: productChangeSchema(parts),
+    body: productChangeSchema,
     responses: { 200: { description: 'The product as it is now.', schema: productSchema } },
-    problems: ['product-unknown', 'corrections-off'],
+    problems: ['product-unknown'],
     handle: (request) => {
       const { productId } = request.params;
       return changeProduct(parts, answers, request, {
         command: { type: 'ChangeProduct', data: { ...request.body, productId } },
-        correction: 'A change of a product',
         status: 200,
         tasks: (lineage) => [catalogueChangedMessage(productId, messageAttributes(parts, lineage))],
       });
@@ -156,7 +151,7 @@ function writeOff(parts: Parts, answers: Answers): Route {
     method: 'POST',
     path: '/products/{productId}/write-offs',
     operationId: 'writeOffStock',
-    summary: 'Take units out of the stock, but none that are reserved. Needs `CORRECTIONS=true`.',
+    summary: 'Take units out of the stock, but none that are reserved.',
     tag: 'Products',
     audience: 'public',
     roles: ['operator'],
@@ -165,12 +160,11 @@ function writeOff(parts: Parts, answers: Answers): Route {
     params: z.strictObject({ productId }),
     body: writeOffSchema,
     responses: { 200: { description: 'The product with its new stock.', schema: productSchema } },
-    problems: ['product-unknown', 'write-off-too-large', 'corrections-off'],
+    problems: ['product-unknown', 'write-off-too-large'],
     handle: (request) => {
       const data = { ...request.params, ...request.body };
       return changeProduct(parts, answers, request, {
         command: { type: 'WriteOffStock', data },
-        correction: 'A write-off',
         status: 200,
       });
     },
@@ -179,11 +173,6 @@ function writeOff(parts: Parts, answers: Answers): Route {
 
 interface ProductChange {
   command: ProductCommand;
-  /**
-   * Set if the change needs `CORRECTIONS=true`: its name in the refusal, such as `A write-off`. A repeated request gets
-   * its stored response even if that setting is off by then.
-   */
-  correction?: string;
   status: number;
   headers?: Record<string, string>;
   tasks?: (lineage: Lineage) => AppendEffects['tasks'];
@@ -192,10 +181,10 @@ interface ProductChange {
 
 /** Commits the events, the messages that follow, and the response under the request's key together. */
 async function changeProduct(
-  { stock, store, clock, switched }: Parts,
+  { stock, store, clock }: Parts,
   answers: Answers,
   request: RouteRequest,
-  { command, correction, status, headers = {}, tasks, remake }: ProductChange,
+  { command, status, headers = {}, tasks, remake }: ProductChange,
 ): Promise<RouteResponse> {
   const { checkVersion } = request;
   const idempotency = requireIdempotencyKey(request);
@@ -206,7 +195,6 @@ async function changeProduct(
     body: toProductBody(after),
   });
   const work = async (keep: (response: RouteResponse) => StoredResponse) => {
-    if (correction !== undefined) assertCorrectionsOn(switched, correction);
     const more = tasks?.(lineage);
     const effects = (after: KeptProduct) => ({ response: keep(answer(after)), ...(more && { tasks: more }) });
     const keeping = { store, keep, problems, requestId: request.requestId, codes: ['write-off-too-large'] };

@@ -135,7 +135,7 @@ test('a restore that leaves the connections open is noticed by the next append',
   expect(await post('/products/tea/stock', { quantity: 1 })).toEqual({ status: 503, code: 'store-behind-log' });
 });
 
-test('a connection that a pooler has reset, and handed to an earlier release, can append', async () => {
+test('a connection that a pooler has reset, and handed to another client, can append', async () => {
   const pooled = new pg.Client({ connectionString: database.url });
   await pooled.connect();
   await pinEventsTable(pooled);

@@ -36,7 +36,7 @@ test.each(cancelReason.options)('a customer whose order was cancelled by %s read
   expect(told.text).not.toContain(reason);
 });
 
-test('a customer is not told that they asked where an earlier release does not say who did', () => {
+test('a customer is not told that they asked where a stored command does not say who did', () => {
   const { text } = renderNotification({ ...about, kind: 'order-cancelled', reason: 'requested-by-customer' }, {});
   expect(text).toMatch(/^Your order o1 was cancelled\./);
 });

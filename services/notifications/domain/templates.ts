@@ -31,7 +31,7 @@ const templates: Record<NotifyCustomer['kind'], (about: NotifyCustomer) => Notif
 
 /**
  * Renders the subject and text that the customer reads.
- * @param by the principal who caused the notification. Earlier releases set the reason `requested-by-customer` even if
+ * @param by the principal who caused the notification. A stored command may have the reason `requested-by-customer` even if
  * shop staff cancelled, so that reason is shown only if `by` is a customer.
  */
 export function renderNotification(about: NotifyCustomer, by: Partial<Principal> = {}): NotificationText {

@@ -22,8 +22,8 @@ export function findActor(event: DomainEvent, envelope: Envelope): Attribution {
 }
 
 /**
- * Guesses the actor of an event that has no principal, exactly as releases up to 0.2.0 did, so that a rebuild gives the
- * same audit entries as those releases stored.
+ * Guesses the actor of a stored event that has no principal. The guess must not change, so that a rebuild gives the
+ * audit entries that were stored with the event.
  */
 function presumeActor(event: DomainEvent, envelope: Envelope): string {
   switch (event.type) {

@@ -6,7 +6,7 @@ const version = z.coerce
   .min(1)
   .max(2 ** 31 - 1);
 
-/** An order's entity tag is its version, then a dot and a digest of 22 characters. Release 0.1.0 gave no digest. */
+/** An order's entity tag is its version, then a dot and a digest of 22 characters. The digest may be left out. */
 const TAG = String.raw`[1-9][0-9]{0,8}(?:\.[A-Za-z0-9_-]{22})?`;
 const entityTag = z
   .string()

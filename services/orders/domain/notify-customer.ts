@@ -32,7 +32,7 @@ export function notifyCustomerMessages(events: (OrderEvent | RefundEvent)[]): No
       }
       case 'OrderCancelled': {
         const { orderId, customerId, reason, detail } = event.data;
-        // The reason is omitted if the shop cancelled: earlier releases would tell the customer "as you asked".
+        // The reason is omitted if the shop cancelled, since the customer has not asked for that.
         const why = detail === BY_THE_SHOP ? {} : { reason };
         return [
           {

@@ -4,7 +4,6 @@ import { fold, Refusal } from '@tradewind/messages/decider.ts';
 import { eventDefinitions, type OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
-import { MAX_AMOUNT } from '@tradewind/messages/money.ts';
 import { deciderOf } from '../../../test/harness/decider-of.ts';
 import { conclude, order as declared, type Order } from './order.ts';
 
@@ -25,7 +24,7 @@ const line = (productId: string, quantity = 1, amount = 500, currency = 'EUR') =
 
 const place = (...lines: ReturnType<typeof line>[]): OrderCommand => ({
   type: 'PlaceOrder',
-  data: { orderId: 'o1', customerId: 'c1', paymentMethod: 'card-visa', lines, largestTotal: MAX_AMOUNT },
+  data: { orderId: 'o1', customerId: 'c1', paymentMethod: 'card-visa', lines },
 });
 
 const after = (...commands: OrderCommand[]): Order =>

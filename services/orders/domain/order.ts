@@ -1,6 +1,7 @@
-import { describeLimit } from '@tradewind/contracts/amounts.ts';
 import { orderId } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
+import { formatMoney } from '@tradewind/messages/format-money.ts';
+import { MAX_AMOUNT } from '@tradewind/messages/money.ts';
 import { aggregate, Refusal, withLocalCommands, z, type DataOf } from 'tradewind';
 import { toReleasedReason, type CancelReason } from './cancel-reason.ts';
 
@@ -10,7 +11,7 @@ const placed = orders.OrderPlaced.definition.schema;
 
 /** The contract, with the commands that only this service's routes send. */
 export const ordering = withLocalCommands(orders, {
-  PlaceOrder: placed.omit({ total: true }).extend({ largestTotal: z.int() }),
+  PlaceOrder: placed.omit({ total: true }),
   CancelOrder: z.object({ orderId, detail: z.string().optional() }),
 });
 
@@ -76,7 +77,7 @@ export function totalOf(lines: Placed['lines']): number {
   return lines.reduce((sum, line) => sum + line.quantity * line.unitPrice.amount, 0);
 }
 
-function toPlaced({ largestTotal, ...data }: DataOf<typeof ordering.PlaceOrder>) {
+function toPlaced(data: DataOf<typeof ordering.PlaceOrder>) {
   const { lines } = data;
   const [first] = lines;
   if (!first || lines.length > MAX_LINES)
@@ -91,8 +92,8 @@ function toPlaced({ largestTotal, ...data }: DataOf<typeof ordering.PlaceOrder>)
       `Product ${first.productId} is sold in ${currency}, ${other.productId} in ${other.unitPrice.currency}.`,
     );
   const amount = totalOf(lines);
-  if (amount > largestTotal)
-    return refuse('order-too-large', `The total must be at most ${describeLimit(largestTotal, currency)}.`);
+  if (amount > MAX_AMOUNT)
+    return refuse('order-too-large', `The total must be at most ${formatMoney({ amount: MAX_AMOUNT, currency })}.`);
   return orders.OrderPlaced({ ...data, total: { amount, currency } });
 }
 

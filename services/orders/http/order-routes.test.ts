@@ -143,37 +143,6 @@ test('a customer may choose an id that nobody guesses, and takes or finds no oth
   });
 });
 
-test('where any id is allowed, a customer may choose cart-42, and OpenAPI names that setting', async () => {
-  await startReplica({ CUSTOMER_ORDER_IDS: 'any' });
-  const placeAs = (caller: string, orderId: string, replica = 1) =>
-    platform.request('POST', '/orders', { caller, key: orderId, body: { ...order(['tea', 1]), orderId }, replica });
-  expect(await placeAs('customer:ada', 'cart-42', 0)).toMatchObject({
-    status: 422,
-    body: { errors: [{ detail: expect.stringContaining('CUSTOMER_ORDER_IDS=any') }] },
-  });
-  expect(await placeAs('customer:ada', 'cart-42')).toMatchObject({
-    status: 202,
-    headers: { location: '/orders/cart-42' },
-  });
-  expect(await placeAs('customer:bob', 'cart-42')).toMatchObject({ status: 409, body: { code: 'order-exists' } });
-  const malformed = await placeAs('customer:ada', 'cart/42');
-  expect([malformed.status, JSON.stringify(malformed.body)]).toEqual([422, expect.not.stringContaining('UUID')]);
-  expect((await platform.request('GET', '/openapi.json')).body).toHaveProperty(
-    'components.schemas.NewOrder.properties.orderId.description',
-    expect.stringMatching(/must be a random UUID.*CUSTOMER_ORDER_IDS=any/),
-  );
-});
-
-test('a versioned Location names the version, and a repeated request gets the Location of its first answer', async () => {
-  await startReplica({ ORDER_LOCATION: 'versioned' });
-  const body = { ...order(['tea', 1]), orderId: 'o1', customerId: 'ada' };
-  const locationOf = async (path: string, request: { key: string; body?: object; replica: number }) =>
-    (await platform.request('POST', path, request)).headers['location'];
-  expect(await locationOf('/orders', { key: 'a', body, replica: 1 })).toBe('/orders/o1?minVersion=1');
-  expect(await locationOf('/orders', { key: 'a', body, replica: 0 })).toBe('/orders/o1?minVersion=1');
-  expect(await locationOf('/orders/o1/cancel', { key: 'b', replica: 1 })).toBe('/orders/o1?minVersion=2');
-});
-
 test("other services read an order's stream after a version from any replica, and people may not", async () => {
   await startReplica();
   const orderId = (await place(order(['tea', 1]))).body.orderId as string;

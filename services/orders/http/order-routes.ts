@@ -1,9 +1,7 @@
 import { customerId, orderId, productId, quantity } from '@tradewind/contracts/ids.ts';
-import { assertAmountAllowed, largestAmount, switches } from '@tradewind/contracts/switches.ts';
 import { money, Problem, Refusal, route, z } from 'tradewind';
 import { BY_THE_SHOP } from '../domain/cancel-reason.ts';
 import { MAX_LINES, order, ordering, type Order } from '../domain/order.ts';
-import { ordersSettings } from '../settings.ts';
 import { prices } from './prices.ts';
 import { refusalsOf } from './problems.ts';
 
@@ -22,7 +20,7 @@ const newOrder = z
   .strictObject({
     orderId: orderId.optional().meta({
       description:
-        "Left out, one is made. An operator's, as of an import, may be any id. A customer's own must be a random UUID (version 4 or 7), unless the platform runs with `CUSTOMER_ORDER_IDS=any`. An id that is taken gives 409 `order-exists`.",
+        "Left out, one is made. An operator's, as of an import, may be any id. A customer's own must be a random UUID (version 4 or 7). An id that is taken gives 409 `order-exists`.",
     }),
     customerId: customerId
       .optional()
@@ -64,7 +62,7 @@ export const place = route('POST', '/orders', {
   shared: true,
   key: 'required',
   conditional: false,
-  uses: [order, prices, switches, ordersSettings],
+  uses: [order, prices],
   body: newOrder,
   answers: { 202: { ...accepted, description: 'Placed; credit, stock and payment are being secured.' } },
   refusals: refusalsOf(
@@ -77,10 +75,8 @@ export const place = route('POST', '/orders', {
   ),
   async write(request, { use, newId }) {
     const { body, caller } = request;
-    const named = Object.fromEntries(body.lines.map((line, at) => [`/body/lines/${at}/unitPrice`, line.unitPrice]));
-    assertAmountAllowed(use(switches), named);
     const isCustomer = caller.roles.includes('customer');
-    if (isCustomer) checkCustomersOrder(body, caller.id, use(ordersSettings).CUSTOMER_ORDER_IDS);
+    if (isCustomer) checkCustomersOrder(body, caller.id);
     const customerId = isCustomer ? caller.id : body.customerId;
     if (customerId === undefined) throw new Refusal('customer-missing', 'Say in `customerId` for which customer.');
     const current = await use(prices).find(
@@ -90,10 +86,9 @@ export const place = route('POST', '/orders', {
     const lines = body.lines.flatMap(({ productId, quantity, unitPrice = current.get(productId) }) =>
       unitPrice ? { productId, quantity, unitPrice } : [],
     );
-    const largestTotal = largestAmount(use(switches));
-    return ordering.PlaceOrder({ ...body, orderId: body.orderId ?? newId(), customerId, lines, largestTotal });
+    return ordering.PlaceOrder({ ...body, orderId: body.orderId ?? newId(), customerId, lines });
   },
-  answer: (written, _, { use }) => ({ status: 202, ...show(written, use(ordersSettings).ORDER_LOCATION) }),
+  answer: (written) => ({ status: 202, ...show(written) }),
 });
 
 export const cancel = route('POST', '/orders/{orderId}/cancel', {
@@ -103,7 +98,7 @@ export const cancel = route('POST', '/orders/{orderId}/cancel', {
   roles: ['customer', 'operator'],
   owner: 'customerId',
   key: 'required',
-  uses: [order, ordersSettings],
+  uses: [order],
   params: z.strictObject({ orderId }),
   answers: {
     200: { ...accepted, description: 'It was cancelled before.' },
@@ -115,21 +110,21 @@ export const cancel = route('POST', '/orders/{orderId}/cancel', {
     if (!(await use(order).load(params.orderId))) throw new Refusal('order-unknown', 'There is no such order.');
     return ordering.CancelOrder(params);
   },
-  answer: (written, _, { use }) => ({
+  answer: (written) => ({
     status: written.events.length > 0 ? 202 : 200,
-    ...show(written, use(ordersSettings).ORDER_LOCATION),
+    ...show(written),
   }),
 });
 
 /** Customers order for themselves, at the current prices, and under ids that nobody else can guess. */
-function checkCustomersOrder(body: z.output<typeof newOrder>, own: string | undefined, ids: 'uuid' | 'any'): void {
+function checkCustomersOrder(body: z.output<typeof newOrder>, own: string | undefined): void {
   if ((body.customerId ?? own) !== own) throw new Problem('forbidden', 'A customer may order for themselves only.');
   const priced = body.lines.findIndex(({ unitPrice }) => unitPrice !== undefined);
   if (priced !== -1) refuseField(`/body/lines/${priced}/unitPrice`, 'Only an operator may name a price; leave it out.');
-  if (ids === 'uuid' && !randomUuid.safeParse(body.orderId).success)
+  if (!randomUuid.safeParse(body.orderId).success)
     refuseField(
       '/body/orderId',
-      "A customer's own order id must be a random UUID (version 4 or 7); leave it out, and one is made. The platform's operator can allow other ids with CUSTOMER_ORDER_IDS=any.",
+      "A customer's own order id must be a random UUID (version 4 or 7); leave it out, and one is made.",
     );
 }
 
@@ -138,8 +133,11 @@ function refuseField(pointer: string, detail: string): never {
 }
 
 /** Makes the answer to a change of an order, with the `Location` at which to read it. */
-function show({ id, version, state }: { id: string; version: number; state: Order }, form: 'plain' | 'versioned') {
+function show({ id, version, state }: { id: string; version: number; state: Order }) {
   if (state.status === 'absent') throw new Error(`order ${id} is absent after its change`);
-  const location = form === 'versioned' ? `/orders/${id}?minVersion=${version}` : `/orders/${id}`;
-  return { version, headers: { location }, body: { orderId: id, status: state.status, version, total: state.total } };
+  return {
+    version,
+    headers: { location: `/orders/${id}` },
+    body: { orderId: id, status: state.status, version, total: state.total },
+  };
 }

@@ -48,7 +48,7 @@ export const problems = {
   'order-too-large': {
     status: 422,
     title: 'The total is larger than an order may be',
-    help: 'Split it into several orders, or run the platform with `LARGE_AMOUNTS=true`.',
+    help: 'Split it into several orders.',
   },
   'order-not-settled': {
     status: 409,
@@ -64,11 +64,6 @@ export const problems = {
     status: 409,
     title: 'The refund has more units than are left of the order',
     help: '`detail` says what is left. Pending refunds count too.',
-  },
-  'saga-not-parked': {
-    status: 409,
-    title: 'The saga of this order does not wait for an operator',
-    help: 'Only a saga whose compensation failed permanently can be resumed; GET /sagas lists them.',
   },
 };
 

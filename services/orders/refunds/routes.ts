@@ -1,7 +1,6 @@
 import { orderId } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { STAFF } from '@tradewind/contracts/staff.ts';
-import { assertCorrectionsOn, switches, switchProblems } from '@tradewind/contracts/switches.ts';
 import { money, part, Refusal, route, textLine, z } from 'tradewind';
 import { MAX_LINES, order, type Order } from '../domain/order.ts';
 import { linesToRefund, refundableLines, refunding, refunds, units } from '../domain/refund.ts';
@@ -64,22 +63,20 @@ const settling = part({
 
 export const refund = route('POST', '/orders/{orderId}/refunds', {
   operationId: 'refundOrder',
-  summary: 'Refund a confirmed order, wholly or some units. Needs `CORRECTIONS=true`.',
+  summary: 'Refund a confirmed order, wholly or some units.',
   key: 'required',
   conditional: false,
-  uses: [order, refunds, settling, switches],
+  uses: [order, refunds, settling],
   params,
   body: newRefundSchema.optional(),
   answers: { 202: { description: 'Accepted; the provider is being asked to pay it.', body: refundSchema } },
   refusals: {
     ...refusalsOf('order-unknown', 'order-not-refundable', 'product-repeated'),
-    ...switchProblems,
     // These two depend on the moment. A stalled attempt under the same key must not pay after its client was refused.
     'order-not-settled': { ...problems['order-not-settled'], kept: true },
     'refund-too-large': { ...problems['refund-too-large'], kept: true },
   },
   async write({ params: { orderId }, body = {}, caller }, { use }) {
-    assertCorrectionsOn(use(switches), 'A refund');
     const { status, customerId, lines: ordered } = checkKnown(orderId, await use(order).load(orderId));
     if (status === 'placed')
       throw new Refusal('order-not-settled', `Order ${orderId} is not confirmed yet: cancel it instead.`);

@@ -2,11 +2,8 @@ import { customers } from '@tradewind/contracts/customers.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { payments } from '@tradewind/contracts/payments.ts';
-import { switches } from '@tradewind/contracts/switches.ts';
-import { part, saga } from 'tradewind';
+import { saga } from 'tradewind';
 import { refundAsSubject } from '../saga/subject.ts';
-
-const dormant = part({ uses: [switches], create: ({ use }) => ({ value: use(switches).CORRECTIONS === 'false' }) });
 
 /**
  * The saga of a refund. Refunded money cannot be charged again, so the saga retries the provider without limit, and has
@@ -16,7 +13,6 @@ export const refundSaga = saga(orders, 'refund', {
   input: orders.RefundRequested.definition.schema,
   id: 'refundId',
   subject: refundAsSubject,
-  dormant,
 })
   .startOn(orders.RefundRequested, (refund) => refund)
   .step(payments.ReturnPayment, {

@@ -10,7 +10,7 @@ import { toReleasedReason } from '../domain/cancel-reason.ts';
 type Terms = DataOf<typeof orders.SagaStarted>;
 type Stored = EventIn<typeof orders>;
 
-/** The steps assumed for a saga that has no stored plan, which is the case if an earlier release started it. */
+/** The steps assumed for a saga that was stored without a plan. */
 const releasedPlan: Plan = {
   steps: [['reserve-credit'], ['reserve-stock'], ['take-payment']],
   afterwards: [['use-credit', 'sell-stock']],
@@ -19,8 +19,8 @@ const releasedPlan: Plan = {
 const releasedPlanJson = JSON.stringify(releasedPlan);
 
 /**
- * The order saga as releases 0.1.0 and 0.2.0 store and send it. Their messages have closed lists of steps, so any other step
- * is stored in the engine's own events, which their readers skip.
+ * The form in which every order's saga is stored and sent. Its published messages have closed lists of steps, so any other
+ * step is stored in the engine's own events.
  */
 export const releasedFormat: SagaFormat<Stored> = {
   write,

@@ -22,7 +22,6 @@ export const orderSaga = saga(orders, 'saga', {
   inputAliases: { total: 'amount' },
   subject: orderAsSubject,
   format: releasedFormat,
-  operatorRoutes: false,
 })
   .startOn(orders.OrderPlaced, ({ lines, ...order }) => ({
     ...order,

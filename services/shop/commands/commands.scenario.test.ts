@@ -22,7 +22,7 @@ let running: RunningPlatform;
 let customerId: string;
 let productIds: string[];
 beforeAll(async () => {
-  running = await RunningPlatform.start(undefined, { env: { CORRECTIONS: 'true' } });
+  running = await RunningPlatform.start();
   ({ customerId, productIds } = await running.createShop({
     products: 2,
     stock: 1_000,
@@ -235,10 +235,7 @@ test('a product is changed and written off, and an order of it is refunded in tw
     code: 2,
     err: expect.stringContaining('Left to refund: 2 of fan'),
   });
-  expect(await tradewind('sagas', 'show', 'o-fans~1')).toMatchObject({
-    code: 2,
-    err: expect.stringContaining('There is no order o-fans~1; --saga refund'),
-  });
+  expect(await json('sagas', 'show', 'o-fans~1')).toMatchObject({ name: 'refund', id: 'o-fans~1' });
   expect(await refund()).toMatchObject({ code: 0 });
   expect((await tradewind('orders', 'refunds', 'o-fans')).out).toMatch(/^left to refund +nothing$/m);
   expect((await tradewind('orders', 'get', 'o-fans')).out).toMatch(/^refunded +JPY 2,400$/m);
@@ -267,21 +264,11 @@ test('a parked saga is listed, shown with its story, and resumed', async () => {
     return order;
   });
   await running.waitForOrder(orderId, ({ saga }) => saga === 'compensation-failed');
-  expect(await json('sagas', 'list')).toMatchObject({
-    counts: { 'compensation-failed': 1 },
-    parked: [{ orderId, step: 'refund-payment' }],
-  });
-  expect(await tradewind('sagas', 'show', orderId)).toEqual(
-    done(
-      expect.stringMatching(
-        /: cancelled, saga compensation-failed\n[^]*OrderPlaced|placed[^]*\n\nParked at refund-payment since /,
-      ),
-    ),
+  expect(await tradewind('orders', 'events', orderId)).toEqual(
+    done(expect.stringMatching(/: cancelled, saga compensation-failed\n[^]*placed/)),
   );
-  expect(await json('sagas', 'show', orderId)).toMatchObject({
-    saga: 'compensation-failed',
-    parked: { step: 'refund-payment' },
-    events: expect.arrayContaining([expect.objectContaining({ event: 'OrderCancelled' })]),
+  expect(await json('orders', 'events', orderId)).toMatchObject({
+    items: expect.arrayContaining([expect.objectContaining({ event: 'OrderCancelled' })]),
   });
   expect(await json('sagas', 'list', '--saga', 'saga', '--state', 'compensation-failed')).toMatchObject([
     {
@@ -290,18 +277,18 @@ test('a parked saga is listed, shown with its story, and resumed', async () => {
       sagas: [{ id: orderId, failure: { step: 'refund-payment' } }],
     },
   ]);
-  expect((await tradewind('sagas', 'show', orderId, '--saga', 'saga')).out).toMatch(
+  expect((await tradewind('sagas', 'show', orderId)).out).toMatch(
     /^trace +[0-9a-f]{32}$[^]*^reserve-stock +done[^]*^refund-payment \(undoes take-payment\) +failed/m,
   );
   const book = await openPostgresChargeStore({ url: provider, connections: 1 });
   await book.allowRefund(paymentKey(orderId)).finally(() => book.close());
-  expect(await tradewind('sagas', 'resume', orderId)).toEqual(done(`The saga of ${orderId} goes on.`));
+  expect(await tradewind('sagas', 'resume', orderId)).toEqual(done(`The saga ${orderId} goes on.`));
   await running.waitForOrder(orderId);
-  expect(await tradewind('sagas', 'list')).toEqual(done(expect.stringContaining('None is parked.')));
+  expect(await json('sagas', 'list', '--state', 'compensation-failed')).toMatchObject([{ sagas: [] }, { sagas: [] }]);
   expect(await tradewind('sagas', 'resume', orderId)).toMatchObject({
     code: 2,
     out: '',
-    err: expect.stringContaining('saga-not-parked'),
+    err: expect.stringContaining('saga-not-failed'),
   });
 });
 
@@ -587,8 +574,8 @@ const wrong: [string, string[], RegExp][] = [
   ['parked records all and some', ['parked', 'redrive', 'orders.saga', 'o-1', '--all'], /an order, or --all/],
   ['a parked record dropped for no reason', ['parked', 'drop', 'orders.saga', '12'], /--reason/],
   ['dead letters of an unknown queue', ['dead-letters', 'redrive', 'nowhere', '--all'], /nowhere/],
-  ['a saga of an unknown order', ['sagas', 'show', 'o-nowhere'], /order-unknown/],
-  ['a saga of an unknown order to resume', ['sagas', 'resume', 'o-nowhere'], /order-unknown/],
+  ['a saga of an unknown order', ['sagas', 'show', 'o-nowhere'], /saga-unknown/],
+  ['a saga of an unknown order to resume', ['sagas', 'resume', 'o-nowhere'], /saga-unknown/],
   ['a topic that there is not', ['events', 'tail', '--topic', 'weather'], /weather/],
   ['a number of lines that is none', ['events', 'tail', '-n', 'all'], /from 0 to/],
   ['a file that is not there', ['orders', 'import', '/nowhere/history.csv'], /no such file: \/nowhere\/history.csv$/],

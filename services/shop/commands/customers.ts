@@ -58,7 +58,7 @@ function register(parent: Command, context: CommandContext): void {
       'the most that the customer may have ordered and not paid back, such as 5000.00',
     )
     .addOption(currencyOption())
-    .option('--revolving', 'a paid order frees its credit; the platform must run with CORRECTIONS=true')
+    .option('--revolving', 'a paid order frees its credit')
     .option('--id <id>', 'id of the customer; default: a generated id')
     .addOption(
       new Option(

@@ -189,8 +189,7 @@ interface ChangeOptions {
 function change(parent: Command, context: CommandContext): void {
   addCommand(parent, 'change <product>', {
     summary: 'change the name or the price',
-    description:
-      'Changes the name or the price of a product. Orders that were placed keep their prices. The platform must run with CORRECTIONS=true.',
+    description: 'Changes the name or the price of a product. Orders that were placed keep their prices.',
     examples: ['products change p-0001 --price 13.90', 'products change p-0001 --name "Storm lantern"'],
     changes: true,
     exits: { 0: 'changed' },
@@ -226,8 +225,7 @@ function change(parent: Command, context: CommandContext): void {
 function writeOff(parent: Command, context: CommandContext): void {
   addCommand(parent, 'write-off <product>', {
     summary: 'take units out of the stock, but none that are reserved',
-    description:
-      'Takes available units out of the stock: they are lost, broken or were never there. The platform must run with CORRECTIONS=true.',
+    description: 'Takes available units out of the stock: they are lost, broken or were never there.',
     examples: ['products write-off p-0001 3 --reason broken'],
     changes: true,
     exits: { 0: 'written off' },

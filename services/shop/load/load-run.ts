@@ -60,7 +60,7 @@ export function createLocalLoad({
 
 /** Returns one path to read from each service that answers reads. */
 function readPaths({ customers: [customer] }: Workload): string[] {
-  const paths = ['/sagas', '/orders?limit=1', '/products?limit=1', '/notifications?limit=1'];
+  const paths = ['/sagas/saga?limit=0', '/orders?limit=1', '/products?limit=1', '/notifications?limit=1'];
   return customer ? [...paths, `/customers/${customer.customerId}`] : paths;
 }
 

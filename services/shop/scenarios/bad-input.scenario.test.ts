@@ -231,8 +231,8 @@ test('an order that makes no sense is refused for what is wrong with it', async 
     ['POST', '/orders/unknown/cancel', {}, 404, 'order-unknown'],
     ['GET', '/orders/unknown', {}, 404, 'order-unknown'],
     ['GET', '/orders/unknown/events', {}, 404, 'order-unknown'],
-    ['POST', '/sagas/unknown/resume', {}, 404, 'order-unknown'],
-    ['POST', `/sagas/${orderId}/resume`, {}, 409, 'saga-not-parked'],
+    ['POST', '/sagas/saga/unknown/resume', {}, 404, 'saga-unknown'],
+    ['POST', `/sagas/saga/${orderId}/resume`, {}, 409, 'saga-not-failed'],
   ]);
 });
 
@@ -492,8 +492,8 @@ test('a customer may do nothing to or learn nothing of others, nor act as an ope
     ['PUT', `/customers/${as}/credit-limit`, { as, body: { creditLimit: eur } }, 403, 'forbidden'],
     ['POST', '/products', { as, body: { name: 'x', price: eur } }, 403, 'forbidden'],
     ['POST', '/products/dear/stock', { as, body: { quantity: 1 } }, 403, 'forbidden'],
-    ['POST', `/sagas/${orderId}/resume`, { as }, 403, 'forbidden'],
-    ['GET', '/sagas', { as }, 403, 'forbidden'],
+    ['POST', `/sagas/saga/${orderId}/resume`, { as }, 403, 'forbidden'],
+    ['GET', '/sagas/saga', { as }, 403, 'forbidden'],
     ['POST', '/history/rebuild', { as }, 403, 'forbidden'],
     ['DELETE', '/history/rebuild', { as }, 403, 'forbidden'],
     ['DELETE', '/history/retired', { as }, 403, 'forbidden'],

@@ -31,7 +31,7 @@ describeWith('chromium', withBrowser);
 
 function withBrowser(): void {
   beforeAll(async () => {
-    running = await RunningPlatform.start(undefined, { env: { CORRECTIONS: 'true' } });
+    running = await RunningPlatform.start();
     browser = await launchBrowser();
     client = new RetryingClient({
       origin: () => running.platform.origin,

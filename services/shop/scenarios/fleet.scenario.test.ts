@@ -182,9 +182,9 @@ test('the gateway keeps idle connections, and services keep keys, for as long as
 });
 
 test("whoever finds a service's own port is nobody there", async () => {
-  const answer = await fetch(`${named('orders').url}/sagas`, { headers: { 'x-caller': 'operator:eve' } });
+  const answer = await fetch(`${named('orders').url}/sagas/saga`, { headers: { 'x-caller': 'operator:eve' } });
   expect([answer.status, await answer.json()]).toEqual([401, expect.objectContaining({ code: 'token-missing' })]);
-  expect((await client.send({ method: 'GET', path: '/sagas' })).status).toBe(200);
+  expect((await client.send({ method: 'GET', path: '/sagas/saga' })).status).toBe(200);
 });
 
 test('a service that is stopped stays away, and drains: it ends by itself', async () => {

@@ -3,12 +3,12 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
 import { withClient } from '../../../test/harness/database.ts';
-import { anyOrderIds, expectOwnOrderIdAccepted, expectOwnWritesShown } from '../../../test/harness/own-writes.ts';
+import { expectOwnWritesShown } from '../../../test/harness/own-writes.ts';
 import { RunningPlatform, type Json, type Order } from '../../../test/harness/running-platform.ts';
 
 let running: RunningPlatform;
 beforeAll(async () => {
-  running = await RunningPlatform.start(undefined, { env: anyOrderIds });
+  running = await RunningPlatform.start();
 });
 afterAll(() => running.stop());
 
@@ -50,8 +50,6 @@ test('an order placed over HTTP is confirmed, sold, paid for and told of once', 
 });
 
 test('the Location of an order shows each write at once', () => expectOwnWritesShown(running));
-
-test('a customer may choose any order id where the platform is started so', () => expectOwnOrderIdAccepted(running));
 
 test('a scrape has no series of its own for a customer or an order', async () => {
   const scrape = async () => (await running.rawRequest('GET', '/metrics', undefined, {})).text;
@@ -280,18 +278,20 @@ test('a refund that is refused parks the saga; once the provider is mended, resu
     await client.query('commit');
     return body;
   });
-  const resume = () => running.request('POST', `/sagas/${orderId}/resume`);
+  const resume = () => running.request('POST', `/sagas/saga/${orderId}/resume`);
   await running.waitForOrder(orderId, ({ saga }) => saga === 'compensation-failed');
-  expect((await running.request<{ sagas: Json[] }>('GET', '/sagas')).body.sagas).toEqual([
-    expect.objectContaining({ orderId, step: 'refund-payment' }),
-  ]);
+  expect((await running.request<{ sagas: Json[] }>('GET', '/sagas/saga?state=compensation-failed')).body.sagas).toEqual(
+    [expect.objectContaining({ id: orderId, failure: expect.objectContaining({ step: 'refund-payment' }) })],
+  );
   expect(await running.platform.checkLedger()).toMatchObject({ holds: true, orders: { parked: 1 } });
-  expect(await running.request('POST', `/sagas/${orderId}/resume`, { as: customerId })).toMatchObject({ status: 403 });
+  expect(await running.request('POST', `/sagas/saga/${orderId}/resume`, { as: customerId })).toMatchObject({
+    status: 403,
+  });
   const book = await openPostgresChargeStore({ url: provider, connections: 1 });
   await book.allowRefund(paymentKey(orderId)).finally(() => book.close());
-  expect(await resume()).toMatchObject({ status: 202, body: { orderId } });
+  expect(await resume()).toMatchObject({ status: 202, body: { id: orderId } });
   expect(await running.waitForOrder(orderId)).toMatchObject({ status: 'cancelled', reason: 'requested-by-customer' });
-  expect(await resume()).toMatchObject({ status: 409, body: { code: 'saga-not-parked' } });
+  expect(await resume()).toMatchObject({ status: 409, body: { code: 'saga-not-failed' } });
   expect(await units(productIds[0]!)).toEqual({ available: 4, reserved: 0, sold: 0 });
   expect(await credit(customerId)).toEqual({ available: 500, reserved: 0, used: 0 });
 });

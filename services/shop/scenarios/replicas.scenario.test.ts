@@ -5,7 +5,7 @@ import { RetryingClient } from '@tradewind/client/client.ts';
 import type { GatewayStatus, ReplicaAction, ReplicaStatus } from '@tradewind/console/status.ts';
 import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { shop } from '../loaded.ts';
-import { anyOrderIds, expectOwnOrderIdAccepted, expectOwnWritesShown } from '../../../test/harness/own-writes.ts';
+import { expectOwnWritesShown } from '../../../test/harness/own-writes.ts';
 import { runTradewind } from '../../../test/harness/run-tradewind.ts';
 import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
@@ -14,7 +14,7 @@ jest.setTimeout(180_000);
 
 let running: RunningPlatform;
 beforeAll(async () => {
-  running = await RunningPlatform.start({ orders: 3, 'order-history': 3, gateway: 2 }, { env: anyOrderIds });
+  running = await RunningPlatform.start({ orders: 3, 'order-history': 3, gateway: 2 });
 });
 afterAll(() => running.stop());
 
@@ -49,8 +49,6 @@ test('the command line tells how each process is, and changes what all replicas 
 
 test('the Location of an order shows each write at once, whichever replicas answer', () =>
   expectOwnWritesShown(running));
-
-test('the replicas of orders get the rule for order ids', () => expectOwnOrderIdAccepted(running));
 
 test('replicas share the requests; one is killed and one hangs, and no request fails', async () => {
   const { customerId, productIds } = await running.createShop({ stock: 10_000 });

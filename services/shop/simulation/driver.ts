@@ -26,7 +26,6 @@ import { drawCatalogue, drawPoisonedOrders, drawSteps, type Catalogue, type Work
  */
 const driver: Driver<WorkloadStep> = {
   kind: 'driver',
-  settings: { CORRECTIONS: 'true', LARGE_AMOUNTS: 'true' },
   plan(seed) {
     const steps = drawSteps(seededRandom(`${seed}:steps`), catalogueOf(seed));
     return { steps, poisonRecords: drawPoisonedOrders(seededRandom(`${seed}:poison-records`), steps) };

@@ -86,7 +86,12 @@ export class SimulatedUsers {
 
   /** Resumes a saga whose compensation failed, as an operator would. */
   async resume(orderId: string): Promise<void> {
-    const reply = await this.#client.send({ method: 'POST', path: `/sagas/${orderId}/resume`, as: OPERATOR, body: {} });
+    const reply = await this.#client.send({
+      method: 'POST',
+      path: `/sagas/saga/${orderId}/resume`,
+      as: OPERATOR,
+      body: {},
+    });
     this.#clients.expectStatus(reply, [202, 409], `resuming ${orderId}`);
   }
 

@@ -191,7 +191,7 @@ function drawQuery(
     { path: '/history/counts', as: 'operator:olga' },
     { path: '/history/rebuild', as: 'operator:olga' },
     { path: `/products/${oneOf(random, products).productId}`, as: customer },
-    { path: '/sagas', as: 'operator:olga' },
+    { path: '/sagas/saga', as: 'operator:olga' },
     { path: `/customers/${oneOf(random, customers).customerId}`, as: 'operator:olga' },
     { path: '/health/ready', as: customer },
     { path: '/openapi.json', as: customer },

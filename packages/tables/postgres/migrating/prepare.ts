@@ -99,7 +99,7 @@ async function migrate(session: MigrationSession, files: Migration[], onBegin: (
   if (plan.pending.length === 0 && !session.hasTenants) return;
   const inventory = await Inventory.open(client, keeping);
   const applied = files.filter((each) => !plan.pending.includes(each));
-  // Each start reads the texts again: after a rollback, 0.5.0 may have run any of them, and recorded no objects.
+  // Each start reads the texts again, since a stored history may have migrations without a record of their objects.
   await inventory.addExisting(applied.flatMap((each) => createdNamesIn(each, schema)));
   const migrator = new Migrator(session, history, new Commits(session, inventory));
   onBegin(migrator);

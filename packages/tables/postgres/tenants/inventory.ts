@@ -92,7 +92,7 @@ export class Inventory {
 
   /**
    * Adds what is in the schema, and what was recorded.
-   * @param created what earlier migrations say that they create, since 0.5.0 has recorded nothing.
+   * @param created what earlier migrations say that they create, since a stored history may lack their objects.
    */
   async addExisting(created: CreatedName[] = []): Promise<void> {
     const { schema, own } = this.#schemas;

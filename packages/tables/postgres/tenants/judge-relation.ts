@@ -39,7 +39,7 @@ function judgeRows(relation: Relation, context: Context): Verdict[] {
   }
 }
 
-/** 0.5.0 has refused these faults within the schema only, and a program that started then must still start. */
+/** With `strict: false`, these faults are refused within the schema only. An object outside may be an application's own. */
 function refusal({ isInSchema }: Relation, text: string): Verdict {
   return { type: isInSchema ? 'refusal' : 'warning', text };
 }

@@ -164,6 +164,18 @@ test('each customer and tenant has their own rows, and a caller without the role
   });
 });
 
+test("a system's own handlers print its sagas, unless a flag asks for the built-in output", async () => {
+  save(
+    'commands.ts',
+    "import { extension } from 'tradewind/cli';",
+    "const list = async (_api, { out }) => out('mine');",
+    "export default extension({ sagas: { route: '/members', list, show: list, resume: list } });",
+  );
+  expect(await run('sagas', 'list')).toMatchObject({ code: 0, out: 'mine\n' });
+  expect((await run('sagas', 'list', '--state', 'all')).out).not.toContain('mine');
+  rmSync(path.join(cwd, 'commands.ts'));
+});
+
 test("a system's own command of the same name is the one that runs", async () => {
   save(
     'commands.ts',

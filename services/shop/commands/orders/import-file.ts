@@ -2,7 +2,6 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { createProgress, UserError, type CommandContext, type OperatorApi } from '@tradewind/cli/index.ts';
 import { ErrorLog } from '@tradewind/importer/error-log.ts';
 import type { Note } from '@tradewind/importer/read-history.ts';
-import { OptionRefused } from '@tradewind/importer/registrar.ts';
 import { Replay } from '@tradewind/importer/replay.ts';
 import { formatNote, progressLine, readingLine, type ImportReport } from '@tradewind/importer/report.ts';
 import { limitIn, type ImportOptions } from './import-options.ts';
@@ -43,7 +42,6 @@ export async function importFile(
   try {
     const orders = await file.read({ stop, noted, surveyed: (bytes) => (surveyed = bytes) });
     await replay.run(orders).catch((error: unknown) => {
-      if (error instanceof OptionRefused) throw error;
       // After an interrupt during an outage there is no error to report: the next import repeats the last request.
       if (!stop.aborted) throw new UserError(`${errorMessage(error)}; run it again to go on`);
     });

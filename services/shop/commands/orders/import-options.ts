@@ -140,12 +140,9 @@ export function addReplayOptions(command: Command): Command {
     )
     .option(
       '--credit-limit <amount>',
-      'credit limit of the customers that the import registers (default: the largest that the platform takes; it takes more with LARGE_AMOUNTS=true)',
+      'credit limit of the customers that the import registers (default: the largest that the platform takes)',
     )
-    .option(
-      '--revolving',
-      'a paid order frees the credit of customers that are registered; the platform needs CORRECTIONS=true',
-    )
+    .option('--revolving', 'a paid order frees the credit of customers that are registered')
     .addOption(
       new Option('--stock <units>', 'initial stock of the products that the import registers')
         .argParser(wholeNumberParser(0, 1_000_000_000))

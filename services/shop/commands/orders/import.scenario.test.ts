@@ -17,7 +17,7 @@ jest.setTimeout(120_000);
 let running: RunningPlatform;
 let folder: string;
 beforeAll(async () => {
-  running = await RunningPlatform.start(undefined, { env: { CORRECTIONS: 'true' } });
+  running = await RunningPlatform.start();
   folder = mkdtempSync(path.join(tmpdir(), 'tradewind-import-'));
 });
 afterAll(async () => {

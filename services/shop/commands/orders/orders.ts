@@ -1,5 +1,6 @@
 import { addCommandGroup, type Command, type CommandContext } from '@tradewind/cli/index.ts';
 import { cancel } from './cancel.ts';
+import { events } from './events.ts';
 import { get } from './get.ts';
 import { importOrders } from './import.ts';
 import { list } from './list.ts';
@@ -17,5 +18,6 @@ export function orders(program: Command, context: CommandContext): void {
       'orders import history.csv --speed max',
     ],
   });
-  for (const register of [place, get, watch, cancel, refund, refunds, list, importOrders]) register(parent, context);
+  for (const register of [place, get, events, watch, cancel, refund, refunds, list, importOrders])
+    register(parent, context);
 }

@@ -141,8 +141,8 @@ test.each<Kind>([
   ],
   [
     'credit that runs out though no flag limits it',
-    lines(',currency', '1,ada,crane,1,50000000,IDR', '2,ada,crane,1,50000000,IDR'),
-    [[], 1, 'credit of IDR 90,000,000.00 ran out', 'LARGE_AMOUNTS=true'],
+    lines(',currency', '1,ada,crane,1,6000000000000,IDR', '2,ada,crane,1,6000000000000,IDR'),
+    [[], 1, 'credit of IDR 10,000,000,000,000.00 ran out', '--revolving'],
   ],
   [
     'stock that runs out',
@@ -151,8 +151,8 @@ test.each<Kind>([
   ],
   [
     'an order beyond a limit',
-    lines(',currency', '1,ada,crane,2,50000000,IDR', '2,bo,nail,6000,1,IDR', '2,bo,nail,6000,1,IDR'),
-    [[], 1, 'order 1 costs more than IDR 90,000,000.00; set LARGE_AMOUNTS=true', 'more than 10,000 pieces of nail'],
+    lines(',currency', '1,ada,crane,2,6000000000000,IDR', '2,bo,nail,6000,1,IDR', '2,bo,nail,6000,1,IDR'),
+    [[], 1, 'order 1 costs more than IDR 10,000,000,000,000.00; make several', 'more than 10,000 pieces of nail'],
   ],
   [
     "a shop's discount of a line",

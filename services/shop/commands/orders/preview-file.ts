@@ -1,5 +1,4 @@
 import { createProgress, type CommandContext } from '@tradewind/cli/index.ts';
-import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
 import { MAX_AMOUNT } from '@tradewind/messages/money.ts';
 import { Previewer } from '@tradewind/importer/preview.ts';
 import type { Note } from '@tradewind/importer/read-history.ts';
@@ -16,13 +15,11 @@ const SHOW_EVERY_MS = 250;
 export async function previewFile(
   file: string,
   options: ImportOptions,
-  { screen, interrupted, env, err }: CommandContext,
+  { screen, interrupted, err }: CommandContext,
 ): Promise<PreviewReport & { complete: boolean }> {
   const stop = interrupted();
-  // A dry run has no platform to ask for the largest order total, so `LARGE_AMOUNTS` in the environment decides.
-  const largestTotal = env['LARGE_AMOUNTS'] === 'true' ? MAX_AMOUNT : RELEASED_MAX_AMOUNT;
-  const creditLimit = limitIn(options) ?? ((currency: string) => ({ amount: largestTotal, currency }));
-  const orders = await openOrders(file, { ...options, largestTotal }, err);
+  const creditLimit = limitIn(options) ?? ((currency: string) => ({ amount: MAX_AMOUNT, currency }));
+  const orders = await openOrders(file, options, err);
   const shown = createProgress(screen);
   const previewer = new Previewer(options.speed, { ...options, creditLimit });
   const notes: Note[] = [];

@@ -57,7 +57,7 @@ export function refund(parent: Command, context: CommandContext): void {
     summary: 'refund a confirmed order, wholly or some units',
     description:
       'Pays back units of a confirmed order at the prices that it has paid, and waits for the provider. ' +
-      'The credit is free again, and the units can be sold again. The platform must run with CORRECTIONS=true.',
+      'The credit is free again, and the units can be sold again.',
     examples: ['orders refund 7f3a', 'orders refund 7f3a --line p-0001:1 --no-restock --reason broken'],
     changes: true,
     exits: {

@@ -45,7 +45,7 @@ export const reservationsMatch = audit({
           const [has, due] = [describe(level), describe(folded)];
           if (has !== due) breaches.add(name, `kept is ${has}, but the events say ${due}`, difference(level, folded));
         }
-        // A store of an earlier release has no levels until this version first starts on it, which is no breach.
+        // A store that has not been migrated yet has no levels, which is no breach.
         if (judged > 0)
           for (const [name] of told.entries()) if (!kept.get(name)) breaches.add(name, 'nothing is kept of it');
         const says = 'each product has the units, name and price that its events give';

@@ -16,7 +16,7 @@ const BOOK = `
   select order_id, amount::float8 as amount, currency, charges, refunds, floor(extract(epoch from at) * 1000)::float8 as at
   from entries where charges > 0`;
 const PART_REFUNDS = 'select key, amount::float8 as amount, at::float8 as at from part_refunds where true';
-/** The query for whether the table of partial refunds exists, which a provider of release 0.2.0 lacks. */
+/** The query for whether the table of partial refunds exists, which a provider's data may lack until it is migrated. */
 const HAS_PART_REFUNDS = "select to_regclass('part_refunds') is not null as exists";
 const POSITIONS = `select partition, next::float8 as next from live.positions where topic = '${topics.orders}'`;
 const ORDERS = `

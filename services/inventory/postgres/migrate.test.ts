@@ -1,4 +1,9 @@
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { migrate as runMigrations } from '@tradewind/chassis/postgres/migrate.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { migrate as migrateStore } from '@tradewind/event-store/postgres/migrate.ts';
@@ -15,7 +20,7 @@ import { migrate } from './migrate.ts';
 const lineage = { correlationid: 'order', causationid: 'cause' };
 const price = { amount: 250, currency: 'EUR' };
 let database: { url: string; drop(): Promise<void> };
-/** A connection that acts as the previous release: it has no name, and appends product events for each order. */
+/** A connection without a name, which stores the events by product that old data has. */
 let former: pg.Client;
 let store: EventStore & Outbox;
 
@@ -35,15 +40,6 @@ async function unitsOf(productId: string): Promise<unknown> {
   return found?.state.status === 'registered'
     ? [found.version, found.state.available, found.state.reserved, found.state.sold]
     : undefined;
-}
-
-/** Returns what the previous release loads for a product that it has not cached. */
-async function loadedByFormer(stream: string): Promise<unknown> {
-  const { rows } = await former.query(
-    `select version, state from snapshots where stream = $1 and schema = 'product.1'`,
-    [stream],
-  );
-  return rows[0];
 }
 
 beforeAll(async () => {
@@ -78,88 +74,46 @@ test('the units of products are what their events and snapshots say', async () =
   expect(await findProducts(store, ['tea'])).toMatchObject([{ state: { name: 'Té "verde"', price } }]);
 });
 
-test('what one version takes, the other one does not have', async () => {
-  await append('product-tea', ['product.quantity-reserved', { productId: 'tea', orderId: 'c', quantity: 2 }]);
-  expect(await unitsOf('tea')).toEqual([7, 10, 5, 5]);
-  await expect(
-    append('product-tea', ['product.quantity-reserved', { productId: 'tea', orderId: 'd', quantity: 11 }]),
-  ).rejects.toMatchObject({ code: '40001' });
-
+test('an order is one event, also while a client without a name is connected', async () => {
+  const data = { orderId: 'e', lines: [{ productId: 'tea', quantity: 4 }] };
   const stock = new Stock(store, { clock, random });
-  const lines = [
-    { productId: 'tea', quantity: 4 },
-    { productId: 'rum', quantity: 1 },
-    { productId: 'tea', quantity: 2 },
-  ];
-  await stock.handle({ type: 'ReserveStock', data: { orderId: 'e', lines } }, lineage, {
-    consumer: 'c',
-    messageId: 'm',
-  });
-  expect(await unitsOf('tea')).toEqual([8, 4, 11, 5]);
-  const [tea] = await store.load([{ stream: 'product-tea' }]);
-  expect(tea?.events.slice(-2)).toMatchObject([
-    { type: 'tradewind.product.quantity-reserved.v1', data: { productId: 'tea', orderId: 'e', quantity: 4 } },
-    { type: 'tradewind.product.quantity-reserved.v1', data: { productId: 'tea', orderId: 'e', quantity: 2 } },
+  await stock.handle({ type: 'ReserveStock', data }, lineage, { consumer: 'c', messageId: 'm' });
+  expect(await unitsOf('tea')).toEqual([7, 8, 7, 5]);
+  expect(await store.load([{ stream: 'product-tea' }, { stream: 'reservation-e' }])).toMatchObject([
+    { version: 6 },
+    { version: 1 },
   ]);
-  expect(await loadedByFormer('product-tea')).toEqual({
-    version: 9,
-    state: { status: 'registered', name: 'Té "verde"', price, received: 20, reserved: 11, sold: 5 },
-  });
 });
 
-test('once the version before is gone, an order is one event; should it come back, it finds what there is', async () => {
-  await former.end();
-  const stock = new Stock(store, { clock, random });
-  const lines = [{ productId: 'tea', quantity: 4 }];
-  await stock.handle({ type: 'ReserveStock', data: { orderId: 'f', lines } }, lineage, {
-    consumer: 'c',
-    messageId: 'n',
-  });
-  expect(await store.load([{ stream: 'product-tea' }])).toMatchObject([{ version: 9 }]);
-  former = new pg.Client({ connectionString: database.url });
-  await former.connect();
-  expect(await loadedByFormer('product-tea')).toMatchObject({
-    version: 9,
-    state: { received: 20, reserved: 15, sold: 5 },
-  });
-});
-
-test('the relay is told whether to make the parts of an event, also of one that has no outbox row', async () => {
-  await store.acquireLease('log', 'relay', 60_000);
-  const stock = new Stock(store, { clock, random });
-  const data = { orderId: 'g', lines: [{ productId: 'rum', quantity: 1 }] };
-  await stock.handle({ type: 'ReserveStock', data }, lineage, { consumer: 'c', messageId: 'q' });
-  await former.end();
-  await waitUntil('its connection is gone', async () => {
-    const orderId = random.id();
-    await stock.handle({ type: 'ReserveStock', data: { ...data, orderId } }, lineage, {
+test('a process goes on loading and appending while the triggers and the view are dropped', async () => {
+  await using undo = new AsyncDisposableStack();
+  const { url, drop } = await testDatabase();
+  undo.defer(drop);
+  const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-'));
+  undo.defer(() => rmSync(folder, { recursive: true }));
+  const filter = (file: string) => !/^00[4-9]_/.test(path.basename(file));
+  cpSync(new URL('migrations', import.meta.url), folder, { recursive: true, filter });
+  await migrateStore(url);
+  await runMigrations({ url, folder: pathToFileURL(folder), table: 'inventory_migrations' });
+  const running = await openPostgresEventStore({ url, topic: 't', name: 'inventory', clock });
+  undo.defer(() => running.close());
+  const stock = new Stock(running, { clock, random });
+  const release = async (orderId: string) => {
+    await stock.handle({ type: 'ReleaseStock', data: { orderId, lines: [] } }, lineage, {
       consumer: 'c',
       messageId: orderId,
     });
-    const last = (await store.scan('log', 0, 1_000)).at(-1);
-    return last?.lane === 'log' && last.parts === 'made';
-  });
-  former = new pg.Client({ connectionString: database.url });
-  await former.connect();
-  const rows = await store.scan('log', 0, 1_000);
-  expect(rows.find(({ envelope }) => envelope.subject === 'reservation-g')).toMatchObject({ parts: 'stored' });
+    return (await running.load([{ stream: `reservation-${orderId}`, snapshotSchema: 'any' }]))[0]?.version;
+  };
+  const versions = [await release('first')];
+  let isMigrated = false;
+  const migrating = migrate(url).finally(() => (isMigrated = true));
+  while (!isMigrated) versions.push(...(await Promise.all([1, 2, 3, 4].map(() => release(random.id())))));
+  await migrating;
+  expect(new Set([...versions, await release('last')])).toEqual(new Set([1]));
 });
 
-test('units that a refund returns get no event by product, whichever client without a name is connected', async () => {
-  const stock = new Stock(store, { clock, random });
-  const data = { orderId: 'f', lines: [{ productId: 'tea', quantity: 4 }] };
-  await stock.handle({ type: 'SellStock', data }, lineage, { consumer: 'c', messageId: 'o' });
-  const [before] = await store.load([{ stream: 'product-tea' }]);
-  await stock.handle({ type: 'ReturnStock', data: { ...data, refundId: 'f~1' } }, lineage, {
-    consumer: 'c',
-    messageId: 'p',
-  });
-  const [after] = await store.load([{ stream: 'product-tea' }]);
-  expect(after?.events.slice(before?.events.length)).toEqual([]);
-  expect(await unitsOf('tea')).toEqual([11, 4, 11, 5]);
-});
-
-test('a store is taken over while the version before appends to it', async () => {
+test('a store is migrated while another process appends to it', async () => {
   const { url, drop } = await testDatabase();
   await migrateStore(url);
   const busy = new pg.Client({ connectionString: url });
