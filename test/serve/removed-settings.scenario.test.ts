@@ -7,7 +7,7 @@ import { testDatabase, withClient } from '../harness/database.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-'));
-const [CLI, POD] = ['services/shop/cli.ts', 'platform/deploy/pod/main.ts'];
+const [CLI, POD] = ['platform/cli/tradewind', 'platform/deploy/pod/main.ts'];
 const rooms = [path.join(root, 'examples/hotel/rooms.ts'), 'rooms'];
 let database: Awaited<ReturnType<typeof testDatabase>>;
 

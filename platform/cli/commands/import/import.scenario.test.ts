@@ -171,8 +171,8 @@ test("a system's own handlers print its sagas, unless a flag asks for the built-
     "const list = async (_api, { out }) => out('mine');",
     "export default extension({ sagas: { route: '/members', list, show: list, resume: list } });",
   );
-  expect(await run('sagas', 'list')).toMatchObject({ code: 0, out: 'mine\n' });
-  expect((await run('sagas', 'list', '--state', 'all')).out).not.toContain('mine');
+  expect(await run('sagas list')).toMatchObject({ code: 0, out: 'mine\n' });
+  expect((await run('sagas list --state all')).out).not.toContain('mine');
   rmSync(path.join(cwd, 'commands.ts'));
 });
 
