@@ -115,5 +115,6 @@ test('the reference has each option of a system', () => {
     ?.match(/^\|[^|]+/gm)
     ?.join();
   expect(options).toContain('platformRole');
-  expect(options.filter((option) => !named?.includes(`\`${option}\``))).toEqual([]);
+  const deprecated = source.match(/(?<=@deprecated .*\n +)\w+/g);
+  expect(options.filter((option) => !named?.includes(`\`${option}\``))).toEqual(deprecated);
 });

@@ -19,7 +19,7 @@ beforeEach(async () => {
     ['tea', { amount: 250, currency: 'EUR' }],
     ['mug', { amount: 1200, currency: 'EUR' }],
     ['gum', { amount: 5, currency: 'USD' }],
-    ['yacht', { amount: 9_000_000_000, currency: 'EUR' }],
+    ['yacht', { amount: 10 ** 15, currency: 'EUR' }],
   ]);
   asked = [];
   inventory = 'up';
