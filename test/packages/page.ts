@@ -12,7 +12,7 @@ export type Instruction =
 
 /** Reads the fenced blocks: `ts` and `diff` whose first line names a file, and `console`. */
 export function instructionsIn(page: string): Instruction[] {
-  const blocks = readFileSync(path.join(ROOT, page), 'utf8').matchAll(/^```(\w+)\n(.*?)^```$/gms);
+  const blocks = readFileSync(path.resolve(ROOT, page), 'utf8').matchAll(/^```(\w+)\n(.*?)^```$/gms);
   return [...blocks].flatMap(([, language, text = '']): Instruction[] => {
     if (language === 'console') return text.split(/^\$ /m).slice(1).map(toRun);
     const [first = '', ...lines] = text.split('\n');

@@ -1,0 +1,73 @@
+import path from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import ts from 'typescript';
+import { InstallFolder } from '../../test/packages/install-folder.ts';
+import { BLOCKS, exampleIn, installBlocks } from '../../test/packages/blocks.ts';
+import { documentedCode, isAnnounced, readReleased, released } from './release.ts';
+
+/** What the READMEs of the packed packages name without showing an import. */
+const NAMED_WITHOUT_PATH = {
+  '@tradewind/event-store/postgres/store.js': ['openPostgresEventStore'],
+  '@tradewind/log/kafka/log.js': ['openKafkaLog'],
+  '@tradewind/log/postgres/log.js': ['openPostgresLog'],
+  '@tradewind/resilience/bulkhead.js': ['Bulkhead'],
+  '@tradewind/resilience/errors.js': ['retryAfterMs'],
+  '@tradewind/resilience/postgres/rate-limiter.js': ['openPostgresRateLimit'],
+  '@tradewind/resilience/rate-limiter.js': ['RateLimiter'],
+  '@tradewind/tasks/postgres/tasks.js': ['openPostgresTasks'],
+  '@tradewind/tasks/rabbitmq/tasks.js': ['openRabbitTasks'],
+};
+const OPTIONS = '--strict --skipLibCheck --module nodenext --target es2024 --types node'.split(' ');
+
+const [project, withBlocks] = [new InstallFolder().useSharedInstall(), new InstallFolder()];
+afterAll(() => Promise.all([project.remove(), withBlocks.remove()]));
+
+/** Returns the documented exports of each path of `tradewind` that the docs show. A type has the word `type` before it. */
+function readDocumentedExports(): Record<string, string[]> {
+  const types = path.join(released.root, 'platform/library/generated/types.d.ts');
+  const checker = ts.createProgram([types], { noLib: true, noResolve: true, types: [] }).getTypeChecker();
+  const paths = new Set(documentedCode.match(/(?<=[`'])tradewind[\w./-]*(?=[`'])/g));
+  const rows = readReleased('platform/library/README.md').split('\n');
+  const modules = checker.getAmbientModules().map((module) => [module.name.slice(1, -1), module] as const);
+  const entries = modules
+    .filter(([name]) => paths.has(name))
+    .map(([name, module]) => {
+      const shown = new Set((rows.find((row) => row.startsWith(`| \`${name}\``)) ?? documentedCode).match(/\w+/g));
+      const named = checker.getExportsOfModule(module).filter((each) => shown.has(each.name));
+      return [name, named.map((each) => toImported(each, checker))] as const;
+    });
+  return Object.fromEntries(entries);
+}
+
+function toImported(symbol: ts.Symbol, checker: ts.TypeChecker): string {
+  const isTypeOnly = symbol.declarations?.some(ts.isTypeOnlyImportOrExportDeclaration);
+  const { flags } = symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+  return `${isTypeOnly || !(flags & ts.SymbolFlags.Value) ? 'type ' : ''}${symbol.name}`;
+}
+
+/** Writes a module that imports each name, unless the changelog has the name or its path. */
+function toImports(modules: Record<string, string[]>): string {
+  return Object.entries(modules)
+    .flatMap(([from, names]) => names.map((name) => ({ from, name })))
+    .filter(({ from, name }) => !isAnnounced(`${from} ${name.replace('type ', '')}`))
+    .map(({ from, name }, index) => `import { ${name} as imported${index} } from '${from}';\n`)
+    .join('');
+}
+
+test('each documented name of tradewind has a type, and loads', () => {
+  const documented = readDocumentedExports();
+  expect(Object.keys(documented)).toHaveLength(25);
+  project.write('imports.ts', toImports(documented));
+  project.write('pages.ts', toImports({ 'tradewind/console': 'call Failure pages Panel Table usePolled'.split(' ') }));
+  expect(project.typeErrors(...OPTIONS, 'imports.ts', 'pages.ts')).toEqual([]);
+  project.runSync(process.execPath, '--import', 'tradewind/jest-preset', 'imports.ts');
+});
+
+test('the examples of the packed packages fit their types and run, and the adapters that they name load', () => {
+  installBlocks(withBlocks);
+  withBlocks.write('adapters.ts', toImports(NAMED_WITHOUT_PATH));
+  for (const name of BLOCKS) withBlocks.write(`${name}.ts`, exampleIn(name, released.root));
+  const files = ['adapters', ...BLOCKS].map((name) => `${name}.ts`);
+  expect(withBlocks.typeErrors(...OPTIONS, ...files)).toEqual([]);
+  for (const file of files) withBlocks.runSync(process.execPath, file);
+});
