@@ -245,7 +245,8 @@ test('each seed plays its own mix of visits and faults', () => {
   expect(new Set(names)).toEqual(new Set([1, 2, 3]));
   const crashes = plans.map(({ faults }) => faults.filter(({ kind }) => kind === 'crash').length);
   expect([Math.min(...crashes), Math.max(...crashes) > 10]).toEqual([0, true]);
-  expect(plans.flatMap(({ faults }) => faults).filter(({ kind }) => kind === 'away')).toEqual([]);
+  const absences = plans.map(({ faults }) => faults.filter(({ kind }) => kind === 'away').length);
+  expect(new Set(absences)).toEqual(new Set([0, 1]));
 });
 
 test('a workload chooses its first day, and its checks read the clock', async () => {

@@ -192,9 +192,9 @@ test.each<['Send' | 'Recall', () => string]>([
   expect(gaps().map((ms) => ms >= 30_000 && ms < 31_500)).toEqual([true, true]);
 });
 
-test('RetryAfter needs no option, and one without a readable wait is an ordinary failure', async () => {
+test('RetryAfter uses up no attempt, and one without a readable wait is an ordinary failure', async () => {
   const fails = (nth: number) => new RetryAfter(nth === 1 ? '5s' : null);
-  const replica = await bed.start(mailer({ fails }, '1d'));
+  const replica = await bed.start(mailer({ fails, retries: { attempts: 8 } }, '1d'));
   await send(replica, 'a');
   await bed.clock.until(async () => (await deadLetters(replica)).length > 0, 120_000);
   expect([calls.length, Math.round(gaps()[0]! / 1_000)]).toEqual([9, 5]);

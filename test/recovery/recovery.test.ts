@@ -30,6 +30,7 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { shop } from '../../services/shop/loaded.ts';
+import { withCopies } from '../harness/receipts.ts';
 import { ShopTestBed } from '../harness/shop-test-bed.ts';
 
 const CRASH = new Error('the recovery has crashed');
@@ -543,7 +544,10 @@ describe('a declared system', () => {
   const levelsOf = (name: string) =>
     [...bed.memory.of(name).store.levels]
       .filter(([level]) => level.startsWith('receipt:'))
-      .map(([level, { data }]) => [level, withoutCiphertexts(data)]);
+      .map(([level, { data }]) => [
+        level,
+        withoutCiphertexts(withCopies(data, level.slice('receipt:'.length), bed.stored(name))),
+      ]);
 
   test('receipts come back, so that a compensation still undoes its step, and a retry books once', async () => {
     await open('1h');

@@ -40,6 +40,7 @@ const visiting = saga(visits, 'visit', { input: admission, id: 'visitId' })
 export const POISON = 'Poison';
 
 const greet = worker(visits.Greet, {
+  retries: { attempts: 8 },
   run(data) {
     if (data.name.includes(POISON)) throw new Error(`${data.name} cannot be greeted`);
     return visits.Greeted(data);

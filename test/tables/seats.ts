@@ -43,6 +43,7 @@ export function seating({ listsBell, deadline, timeout = '2s', afterTake, onRing
     transaction: seats,
     uses: listsBell ? [bell] : [],
     deadline,
+    retries: { attempts: 8 },
     async run(data, { db, use }) {
       await db.query('insert into seats values ($1, $2)', [data.seat, data.jobId]);
       await afterTake?.(data.jobId, () => use(bell).ring());

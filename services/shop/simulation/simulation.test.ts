@@ -36,7 +36,7 @@ test.each([...FIXED, ...daily])('seed %i breaks nothing', async (seed) => {
 test.each([
   [7, { 'database-restored': 1 }],
   [22, { 'partitions-raised': 1 }],
-  [26, { 'database-restored': 1, 'log-lost': 1 }],
+  [36, { 'database-restored': 1, 'log-lost': 1 }],
 ])('seed %i breaks nothing when data goes back and an operator recovers it', async (seed, faults) => {
   const result = await runSimulation(restoresScenario(simulated).createPlan(seed));
   expect(result).toMatchObject({ breaches: [], faults });

@@ -12,6 +12,7 @@ import { withWorkload } from '@tradewind/simulation/system/load.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { aggregate, contract, id, post, saga, service, system, worker, workload, z } from 'tradewind';
+import { withCopies } from '../../harness/receipts.ts';
 import { MovesBed, type Release } from './bed.ts';
 import {
   byAggregate,
@@ -306,7 +307,7 @@ test('a recovery rebuilds the inbox rows of a part that replaces a handler, and 
     const [implied] = hooks.flatMap(({ recovery }) => recovery?.implied?.(event, { commandId }) ?? []);
     expect(implied?.inbox).toContainEqual({ consumer: 'stock.hold', messageId: commandId });
     expect(implied?.levels?.[0]?.data?.(undefined)).toEqual(
-      bed.memory.of('stock').store.levels.get(`receipt:${commandId}`)?.data,
+      withCopies(bed.memory.of('stock').store.levels.get(`receipt:${commandId}`)?.data, commandId, bed.stored('stock')),
     );
   }
   for (const orderId of ['o1', 'o2']) await bed.cancel(orderId);

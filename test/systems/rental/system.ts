@@ -3,7 +3,7 @@ import { aggregate, contract, id, invariant, port, post, saga, service, system, 
 
 const rental = z.object({ rentalId: id, failing: z.enum(['none', 'charge', 'void']) });
 const charge = rental.extend({ chargeId: z.string() });
-const byHand = z.object({ rentalId: id, call: z.enum(['charge', 'void']) });
+const byHand = z.object({ rentalId: id, call: z.enum(['charge', 'void', 'writeOff']) });
 
 const cars = contract('cars', {
   commands: { Hold: rental, Free: rental, Return: rental },
@@ -14,11 +14,15 @@ const rentals = contract('rentals', {
   events: { Charged: charge, Voided: rental, Billed: charge, DoneByHand: byHand, Confirmed: rental, Dropped: rental },
 });
 
-/** The keys under which a provider has made each call, such as `void r1`. A call that was made by hand no longer fails. */
+/**
+ * The keys under which a provider has made each call, such as `void r1`. A call that was made by hand no
+ * longer fails, and neither does a call for a rental that was written off.
+ */
 function pretendProvider(keys: Map<string, Set<string>>) {
   return {
     async make(call: string, key: string, isFailing = false) {
-      if (isFailing && !keys.has(call)) throw new Error('the provider answered 400');
+      if (isFailing && !keys.has(call) && !keys.has(call.replace(/^\w+/, 'writeOff')))
+        throw new Error('the provider answered 400');
       keys.set(call, (keys.get(call) ?? new Set<string>()).add(key));
     },
     async count() {
