@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
-import { createEmitter, emit, OWN_IMPORT, resolveImport, ROOT } from './emitter.ts';
+import { createEmitter, OWN_IMPORT, resolveImport, ROOT } from './emitter.ts';
 import { withLightSchemas } from './light-schemas.ts';
 import {
   fileOf,
@@ -11,6 +11,7 @@ import {
   toPackageFields,
   toSourceImports,
 } from './public-modules.ts';
+import { findReachableTypes } from './reachable-types.ts';
 
 // Writes all that follows from the list of public modules, which platform/library/README.md explains. With `--check`, it
 // only says what is stale.
@@ -21,7 +22,7 @@ const toJson = (value: object) => `${JSON.stringify(value, null, 2)}\n`;
 const withFields = (file: string, fields: object) => toJson({ ...(JSON.parse(read(file)) as object), ...fields });
 
 /**
- * Builds one ambient module for each public module, and for each module that a declaration imports. The latter gets a
+ * Builds one ambient module for each public module, and for each module that a public type refers to. The latter gets a
  * name under `tradewind/internal/`, which no program can load.
  */
 function describeTypes(): string {
@@ -29,15 +30,11 @@ function describeTypes(): string {
   const names = new Map(sources.map(([name]) => [fileOf(name), name]));
   const nameOf = (file: string) =>
     names.get(file) ?? `tradewind/internal/${path.relative(ROOT, file).replace(/^packages\//, '')}`;
-  const files = new Set(names.keys());
-  const program = createEmitter([...files]);
+  const roots = [...names.keys()];
   const modules: string[] = [];
-  for (const file of files) {
-    const body = emit(program, file, 'declaration')
-      .replaceAll(OWN_IMPORT, (specifier) => {
-        files.add(resolveImport(specifier, file));
-        return nameOf(resolveImport(specifier, file));
-      })
+  for (const [file, declarations] of findReachableTypes(createEmitter(roots), roots)) {
+    const body = declarations
+      .replaceAll(OWN_IMPORT, (specifier) => nameOf(resolveImport(specifier, file)))
       .replaceAll(/^(export )?declare /gm, '$1')
       .replaceAll(/^(?: {4})*(?=.)/gm, (indent) => ' '.repeat(2 + indent.length / 2));
     modules.push(`declare module '${nameOf(file)}' {\n${body}}\n`);

@@ -170,13 +170,11 @@ function nameOf(path: PersonalField['path']): string {
  * @param tenant scopes the people in the data, so that one id in two tenants has two keys.
  * @param hasTenants whether data without a tenant is that of a first tenant, beside others.
  */
-// eslint-disable-next-line max-params -- Released callers pass the tenant alone.
 export function replacePersonal<Data>(
   fields: readonly PersonalField[],
   data: Data,
   replace: Replace,
-  tenant?: string,
-  hasTenants = false,
+  { tenant, hasTenants = false }: { tenant?: string | undefined; hasTenants?: boolean } = {},
 ): Data {
   const scoped: Replace = (found) => replace({ ...found, subject: scopeSubject(found, tenant, hasTenants) });
   return fields.reduce((each, field) => replaceField(field, each, scoped) as Data, data);

@@ -24,8 +24,6 @@ import { replaceSealed } from './sealed-values.ts';
 import { isSealing } from './settings.ts';
 import { systemKeysOf, type SystemKeys } from './system-keys.ts';
 
-export { personalSettings } from './settings.ts';
-
 /** The ports that may store personal data, and the key store. */
 interface Ports {
   store?: EventStore | undefined;
@@ -158,7 +156,7 @@ function createPersonal(
       const tenant = currentTenant();
       const parsed = rows.map((row): unknown => JSON.parse(row));
       const after = await sealer[verb]((replace) =>
-        parsed.map((row) => replacePersonal(fields, row, replace, tenant, messages.hasTenants)),
+        parsed.map((row) => replacePersonal(fields, row, replace, { tenant, hasTenants: messages.hasTenants })),
       );
       return after.map((row) => JSON.stringify(row));
     },

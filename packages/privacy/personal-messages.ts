@@ -70,7 +70,7 @@ export class PersonalMessages {
     if (!fields && !type?.startsWith(ENGINE)) return message;
     const own = fields ?? this.#inputs.find(({ prefix }) => subject?.startsWith(prefix))?.byType.get(type);
     const after = own
-      ? replacePersonal(own, data, replace, tenant, this.hasTenants)
+      ? replacePersonal(own, data, replace, { tenant, hasTenants: this.hasTenants })
       : this.replaceEmbedded(data, replace, subject, tenant);
     return after === data ? message : { ...message, data: after };
   }

@@ -27,7 +27,7 @@ export interface Terminal {
   interrupted(): AbortSignal;
 }
 
-/** The system that applies when no other is named: for `start`, for platforms of earlier releases, and in a cluster. */
+/** The system that applies when no other is named: for `start`, for a platform that names no file, and in a cluster. */
 export interface DefaultSystem {
   name: string;
   file: string;

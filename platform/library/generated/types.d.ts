@@ -698,17 +698,9 @@ declare module 'tradewind/internal/chassis/clock.ts' {
     /** Whether a poll may find something. */
     isAwake(): boolean;
   }
-  /** Returns the clock for a poll or a heartbeat, whose timers may be late for as long as the system has nothing to do. */
-  export function pollingClock(clock: Clock): Clock;
-  /**
-   * Returns a part of this process. Where nothing rests, it is always awake.
-   * @param name Default: the service whose clock this is
-   */
-  export function restingPart(clock: Clock, kind: PartKind, name?: string): RestingPart;
 }
 
 declare module 'tradewind/internal/chassis/connections.ts' {
-  import { type Registry } from 'prom-client';
   /** The connection counts of one client of a server. */
   export interface ConnectionCounts {
     busy: number;
@@ -720,8 +712,6 @@ declare module 'tradewind/internal/chassis/connections.ts' {
   }
   /** Registers a client whose connections are to be shown in the metrics. */
   export type WatchConnections = (server: 'postgres' | 'kafka' | 'rabbitmq', read: () => ConnectionCounts) => void;
-  /** Registers metrics for the connections of a service's clients, summed by server. */
-  export function watchConnections(registry: Registry): WatchConnections;
 }
 
 declare module 'tradewind/internal/chassis/hints/outlet.ts' {
@@ -742,132 +732,25 @@ declare module 'tradewind/internal/chassis/hints/outlet.ts' {
 
 declare module 'tradewind/internal/chassis/http/express/serve-in-memory.ts' {
   import type { IncomingMessage } from 'node:http';
-  import type { RequestHandler } from 'express';
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
-  import type { RawRequest, RawResponse } from 'tradewind/internal/chassis/http/raw.ts';
-  import type { Caller, RouteRequest } from 'tradewind/internal/chassis/http/route.ts';
+  import type { Caller } from 'tradewind/internal/chassis/http/route.ts';
   /**
    * Returns the caller of a request that a service's Express router handles. Token and role have been checked by then.
    */
   export function callerOf(request: IncomingMessage): Caller;
-  /**
-   * Runs an Express router on requests that have no socket. Each gets a connection in memory to a server that listens
-   * nowhere, so that middleware finds the real request and response of Node.js.
-   * @returns a function that throws Problem `route-unknown` · `deadline-exceeded`, or what the router throws
-   */
-  export function serveInMemory(path: string, router: RequestHandler, clock: Clock): (raw: RawRequest, admitted: Pick<RouteRequest, 'caller' | 'deadline'>) => Promise<RawResponse>;
 }
 
 declare module 'tradewind/internal/chassis/http/fields.ts' {
   import { z } from 'zod';
-  /**
-   * Requires a string to have a visible character. The OpenAPI document omits this pattern, because not every language
-   * supports it.
-   */
-  export function visible(text: z.ZodString): z.ZodString;
   /** The schema of a single line of text. */
   export function textLine(maxLength: number): z.ZodString;
-  /** The schema of the display name of a person or a thing. */
-  export const name: z.ZodString;
-  /** The schema of a pagination cursor. */
-  export const cursor: z.ZodString;
-}
-
-declare module 'tradewind/internal/chassis/http/openapi/document.ts' {
-  /** The parts of OpenAPI 3.1 that the platform writes and reads. */
-  export interface OpenApiDocument {
-    openapi: '3.1.0';
-    info: OpenApiInfo;
-    tags?: {
-      name: string;
-    }[];
-    paths: Record<string, Record<string, Operation>>;
-    components: {
-      schemas: Record<string, JsonSchema>;
-      securitySchemes: Record<string, object>;
-    };
-    /** The gateway's routes whose services have not sent it their document, as while they are down. */
-    'x-undescribed-routes'?: {
-      method: string;
-      path: string;
-      idempotent: boolean;
-    }[];
-  }
-  export interface OpenApiInfo {
-    title: string;
-    version: string;
-    description?: string;
-  }
-  export interface Operation {
-    operationId: string;
-    summary: string;
-    tags: string[];
-    /** Who the operation is for. The gateway offers only public operations. */
-    'x-audience': 'public' | 'internal';
-    /** The field that names the aggregate or saga. The order of requests matters only if they agree in this field. */
-    'x-id-field'?: string;
-    /** Set if a request without that field gets a fixed id or that of its caller, and no generated one. */
-    'x-implies-id'?: boolean;
-    security: Record<string, string[]>[];
-    parameters: Parameter[];
-    requestBody?: {
-      description?: string;
-      required: boolean;
-      content: Record<string, MediaTypeObject>;
-    };
-    responses: Record<string, ResponseObject>;
-  }
-  export interface Parameter {
-    name: string;
-    in: 'path' | 'query' | 'header';
-    required: boolean;
-    description?: string;
-    schema: JsonSchema;
-  }
-  export interface MediaTypeObject {
-    schema: JsonSchema;
-    examples?: Record<string, {
-      summary?: string;
-      value: unknown;
-    }>;
-  }
-  export interface ResponseObject {
-    description: string;
-    headers?: Record<string, {
-      description: string;
-      schema: JsonSchema;
-    }>;
-    content?: Record<string, MediaTypeObject>;
-  }
-  /** A schema in JSON Schema 2020-12. */
-  export type JsonSchema = Record<string, unknown>;
 }
 
 declare module 'tradewind/internal/chassis/http/preconditions.ts' {
-  import type { RawRequest, RawResponse } from 'tradewind/internal/chassis/http/raw.ts';
   /**
    * Checks the request's `If-Match` and `If-None-Match` against a resource's current version.
    * @throws Problem `precondition-failed`
    */
   export type VersionCheck = (version: number) => void;
-  /**
-   * Adds an entity tag to the response and evaluates the conditions of a GET (RFC 9110, section 13). The tag is a digest
-   * of the body, so that different bodies have different tags. If the route gives the version of the state in `etag`, the
-   * tag starts with it: `"7"` becomes `"7.GmXh…"`.
-   * @throws Problem `precondition-failed`
-   */
-  export function applyPreconditions({ method, headers }: RawRequest, response: RawResponse): RawResponse;
-  /**
-   * Reads the preconditions of a write. They are not applied to a missing resource (version 0), for which the route
-   * returns its own error, usually a 404.
-   * @throws Problem `precondition-failed` if `If-Match` has entity tags, and the route cannot check them
-   */
-  export function readVersionCheck({ method, conditional }: {
-    method: string;
-    conditional?: boolean;
-  }, headers: Record<string, string>): {
-    checkVersion?: VersionCheck;
-  };
 }
 
 declare module 'tradewind/internal/chassis/http/problem.ts' {
@@ -904,8 +787,6 @@ declare module 'tradewind/internal/chassis/http/problem.ts' {
       cause?: unknown;
     });
   }
-  /** Problems that any route can return. */
-  export const generalProblems: ProblemKinds;
 }
 
 declare module 'tradewind/internal/chassis/http/raw.ts' {
@@ -1160,15 +1041,6 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
 }
 
 declare module 'tradewind/internal/chassis/http/router.ts' {
-  import type { RawResponse } from 'tradewind/internal/chassis/http/raw.ts';
-  /**
-   * An operation by method and path template, as in OpenAPI: `/orders/{orderId}`. A last parameter with a plus is a tail,
-   * which stands for one or more segments: `/reports/{path+}`.
-   */
-  export interface RoutePattern {
-    method: string;
-    path: string;
-  }
   export type RouteMatch<T> = {
     type: 'found';
     entry: T;
@@ -1181,67 +1053,18 @@ declare module 'tradewind/internal/chassis/http/router.ts' {
   } | {
     type: 'none';
   };
-  /**
-   * Finds the operation of a request. Paths match exactly: no trailing slash, no empty or dot segment, no encoded
-   * literal; a parameter is percent-decoded and has no slash. So gateway and services always read a path in the same way.
-   * If several templates match, the most literal one wins, whatever the method (OpenAPI 3.1, path templating).
-   * Templates with a tail come last, the longest first. HEAD counts as GET.
-   * @returns a function of method and path, without the query string
-   */
-  export function createRouter<T extends RoutePattern>(entries: readonly T[]): (method: string, path: string) => RouteMatch<T>;
-  export function hasTail({ path }: Pick<RoutePattern, 'path'>): boolean;
-  /** Splits a request target into its path and its query string, without the question mark. */
-  export function splitTarget(target: string): {
-    path: string;
-    query: string;
-  };
-  /**
-   * Answers a request that has no route: OPTIONS with the methods of the resource, any other with a problem.
-   * @throws Problem `route-unknown` · `method-not-allowed`
-   */
-  export function answerUnrouted<T>(match: Exclude<RouteMatch<T>, {
-    type: 'found';
-  }>, method: string): Promise<RawResponse>;
 }
 
 declare module 'tradewind/internal/chassis/http/trace-context.ts' {
-  import type { Random } from 'tradewind/internal/chassis/random.ts';
-  /** The trace flag that marks a random trace id (Trace Context level 2). It is passed on along with the trace id. */
-  export const RANDOM_TRACE_ID = 2;
   export interface TraceContext {
     requestId: string;
     traceparent: string;
     /** The W3C `tracestate`, present only if the request's own `traceparent` is valid. */
     tracestate?: string;
   }
-  /** Reads a request's id, generating one if it has none, and its W3C trace context, unless that is malformed. */
-  export function readTraceContext(headers: Record<string, string>, random: Random): Omit<TraceContext, 'traceparent'> & Partial<TraceContext>;
-  /**
-   * Normalises a `traceparent`; undefined if it is malformed. As the specification demands, unknown flags are cleared,
-   * and a later version becomes 00, with its sampled flag only.
-   */
-  export function parseTraceparent(header?: string): string | undefined;
-  /** Reads the sampled flag of a `traceparent`, whatever other flags are set; undefined if the text has no flags. */
-  export function isSampled(traceparent?: string): boolean | undefined;
-  /**
-   * Creates an unsampled `traceparent` for a request that has none while tracing is off. It still correlates log lines.
-   */
-  export function newTraceparent(random: Random): string;
 }
 
 declare module 'tradewind/internal/chassis/jose/issuer.ts' {
-  import { type JSONWebKeySet } from 'jose';
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
-  /** Issuer and audience of the tokens. */
-  export interface IssuerIdentity {
-    issuer: string;
-    audience: string;
-    clock: Clock;
-  }
-  export interface LocalIssuerOptions extends IssuerIdentity {
-    /** The folder that holds the key pair. Only its owner can read it. */
-    folder: string;
-  }
   /** Whom a token is for. `actor` names the person when several people share one operator account. */
   export type TokenSubject = {
     tenant?: string | undefined;
@@ -1254,28 +1077,6 @@ declare module 'tradewind/internal/chassis/jose/issuer.ts' {
   } | {
     listener: string;
   });
-  /** Issues tokens for local use; in production an identity provider does. */
-  export interface LocalIssuer {
-    /** Public keys that verify the tokens. */
-    jwks: JSONWebKeySet;
-    /**
-     * Issues a signed token.
-     * @param ttlMs how long the token is valid; default one hour.
-     */
-    issue(subject: TokenSubject, ttlMs?: number): Promise<string>;
-  }
-  /**
-   * Opens the issuer whose key pair is in `folder`, and creates the key pair if there is none. Several processes may
-   * start at once. Tokens of the key in `issuer-key.previous.json` stay valid.
-   * @throws CodedError `issuer-key-unreadable`
-   */
-  export function openLocalIssuer({ folder, ...identity }: LocalIssuerOptions): Promise<LocalIssuer>;
-  /**
-   * Creates an issuer from a private key that is stored elsewhere.
-   * @param pem Ed25519 keys in PKCS #8, one after the other. The first signs; during a rotation, the others are published too.
-   * @throws CodedError `issuer-key-unreadable`
-   */
-  export function createIssuerFromPem(pem: string, identity: IssuerIdentity): Promise<LocalIssuer>;
 }
 
 declare module 'tradewind/internal/chassis/keyed-queue.ts' {
@@ -1300,8 +1101,6 @@ declare module 'tradewind/internal/chassis/logger.ts' {
 
 declare module 'tradewind/internal/chassis/postgres/client.ts' {
   import pg from 'pg';
-  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
-  import { type Primary } from 'tradewind/internal/chassis/postgres/primary.ts';
   import { type SessionSettings } from 'tradewind/internal/chassis/postgres/standard.ts';
   export type { SessionSettings };
   export interface PostgresClientOptions {
@@ -1334,22 +1133,10 @@ declare module 'tradewind/internal/chassis/postgres/client.ts' {
     /** Cuts the connection without a word to the server. Statements in flight fail with `reason`. */
     abort(reason: Error): void;
   }
-  /**
-   * Asks the server at a single-host URL whether it is a primary, on a new connection.
-   * @returns undefined for a standby
-   */
-  export function askHost(url: string): Promise<Primary | undefined>;
-  /**
-   * Applies settings to the rest of a session. They override those of the URL's `options`, the user and the database.
-   * They are not startup parameters, because a pooler such as PgBouncer would refuse or drop those.
-   */
-  export function applySessionSettings(connection: Connection, settings: SessionSettings): Promise<void>;
 }
 
 declare module 'tradewind/internal/chassis/postgres/connection.ts' {
   import type pg from 'pg';
-  /** The driver's message for a statement that got no answer in time. */
-  export const TIMED_OUT = "Query read timeout";
   /** Runs statements, one after another, in one session. */
   export interface Connection {
     /**
@@ -1358,14 +1145,6 @@ declare module 'tradewind/internal/chassis/postgres/connection.ts' {
      */
     query<Row extends pg.QueryResultRow>(statement: string | pg.QueryConfig | pg.QueryArrayConfig): Promise<pg.QueryResult<Row>>;
   }
-  /**
-   * Limits the time of each statement, in place of the driver's `query_timeout` and promises. For both, the driver assigns
-   * a closure to a property of the query. V8 allocates such a closure in the old generation, from where it keeps all
-   * values and rows alive until the next full collection.
-   * @param client has no `query_timeout`; close it after a timeout, since its statement may still run.
-   * @param timeoutMs 0 for no limit
-   */
-  export function withQueryTimeout(client: pg.ClientBase, timeoutMs: number): Connection;
 }
 
 declare module 'tradewind/internal/chassis/postgres/migration-watch.ts' {
@@ -1387,7 +1166,7 @@ declare module 'tradewind/internal/chassis/postgres/migration-watch.ts' {
 
 declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
   import type { WatchConnections } from 'tradewind/internal/chassis/connections.ts';
-  import { PostgresClient, type PostgresClientOptions, type SessionSettings } from 'tradewind/internal/chassis/postgres/client.ts';
+  import { type PostgresClientOptions, type SessionSettings } from 'tradewind/internal/chassis/postgres/client.ts';
   import { type Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
   import type { MigrationWatch } from 'tradewind/internal/chassis/postgres/migration-watch.ts';
   import type { Precondition } from 'tradewind/internal/chassis/postgres/shared/preface.ts';
@@ -1412,116 +1191,23 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
     /** On a shared pool, the conditions of each transaction. A pooler may change the server behind a connection. */
     preconditions?: Precondition[] | undefined;
   }
-  /** The connections behind a `PostgresPool`, which describes these methods. */
-  export interface Connections<Note> {
-    readonly settingsStatement: string;
-    /** Returns a number that grows with each new connection. */
-    countOpened(): number;
-    withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
-    ping(): Promise<void>;
-    renew(): void;
-    close(): Promise<void>;
-  }
-  interface OwnConnectionsOptions<Note> extends Omit<PostgresPoolOptions<Note>, 'onConnect'> {
-    onConnect?(connection: Connection, client: PostgresClient): Promise<Note>;
-  }
   /** The SQLSTATEs of conflicts between writers: serialization failure, deadlock and unique violation. */
   export const CONFLICTS: readonly ["40001", "40P01", "23505"];
-  /**
-   * Connections to one database. A connection is replaced if it breaks, or if the server reports an unexpected error on
-   * it: after a failover, it may still lead to the old primary. `Failover` finds a former primary that reports no error.
-   */
-  export class OwnConnections<Note> implements Connections<Note> {
-    #private;
-    readonly settingsStatement: string;
-    constructor({ connections, settings, isStandard, idleTimeoutMs, expectedErrors, watch, onConnect, ...options }: OwnConnectionsOptions<Note>);
-    countOpened(): number;
-    withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
-    ping(): Promise<void>;
-    /**
-     * Pings each idle connection. If one does not answer in time, all are replaced, since they have taken the
-     * same way.
-     */
-    probeIdle(withinMs: number): Promise<void>;
-    renew(): void;
-    close(): Promise<void>;
-  }
   export {};
 }
 
-declare module 'tradewind/internal/chassis/postgres/primary.ts' {
-  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
-  /** A server that is no standby. */
-  export interface Primary {
-    /** When the server was started. It identifies the server process. */
-    startedAt: string;
-    /** PostgreSQL's timeline, which each promotion raises; 0 if the server does not report it. */
-    timeline: number;
-    readOnly: boolean;
-  }
-  /** A primary, and the URL with one host that leads to it. */
-  export type LocatedPrimary = Primary & {
-    url: string;
-  };
-  /**
-   * Asks the server at a single-host URL whether it is a primary.
-   * @returns undefined for a standby
-   */
-  export type AskHost = (url: string) => Promise<Primary | undefined>;
-  /**
-   * Asks a server for its start time and timeline.
-   * @returns undefined if the connection leads to a standby
-   */
-  export function readPrimary(connection: Connection): Promise<Primary | undefined>;
-  /**
-   * Asks all hosts at once, so that a silent host delays no other. Of several primaries it takes the one that was promoted
-   * last, then one that takes writes, then the first in the list.
-   * @param minTimeline a primary on a lower timeline is known to have been replaced.
-   * @throws Error that says what each host answered. It has a `code` if all hosts failed with that code.
-   */
-  export function findPrimary(urls: string[], ask: AskHost, minTimeline?: number): Promise<LocatedPrimary>;
-}
-
 declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
-  import type { SessionSettings } from 'tradewind/internal/chassis/postgres/client.ts';
   /** An SQL condition without which a transaction must not run. `reason` is a sentence that no other condition has. */
   export interface Precondition {
     holds: string;
     reason: string;
   }
-  /** Thrown for a statement that did not run, because a precondition does not hold. */
-  export class PreconditionFailed extends Error {
-    readonly name = "PreconditionFailed";
-  }
-  /** Builds the statement that applies settings to its transaction, and fails unless the preconditions hold. */
-  export function toPrefaceText(settings: SessionSettings, preconditions: Precondition[]): string;
-  /** Builds the expression in a preface. */
-  export function toPrefaceExpression(settings: SessionSettings, preconditions: Precondition[]): string;
-  /** Returns `PreconditionFailed` for the error of a preface's check, and any other error as it is. */
-  export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
 }
 
 declare module 'tradewind/internal/chassis/postgres/standard.ts' {
   import type pg from 'pg';
-  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
   /** PostgreSQL settings by name. */
   export type SessionSettings = Record<string, string>;
-  /** The server ends a session whose client holds locks and is silent for this long. The manual promises this time. */
-  export const SILENCE_LIMIT_MS = 8000;
-  /**
-   * The settings that the platform's SQL relies on, whatever the server, the database or the role have as defaults.
-   * Statements have their time limits in the client. `default_transaction_read_only` is left alone, since that is how a
-   * server says that it must take no writes.
-   */
-  export const STATEMENT_SETTINGS: SessionSettings;
-  /** The settings of a connection as a whole. With them, the server notices within 25 s that a client's machine is gone. */
-  export const CONNECTION_SETTINGS: SessionSettings;
-  /** Applies the platform's settings, and then these, to the rest of a session. A setting that the server lacks is left out. */
-  export function applyStandardSettings(connection: Connection, own?: SessionSettings): Promise<void>;
-  /** Returns all settings of a session of the platform's, with these above the standard ones. */
-  export function withStandardSettings(own: SessionSettings): SessionSettings;
-  /** The driver's own parsers. Those of `pg.types` are global, so an application in this process may have changed them. */
-  export const standardTypes: pg.CustomTypesConfig;
 }
 
 declare module 'tradewind/internal/chassis/random.ts' {
@@ -1591,10 +1277,6 @@ declare module 'tradewind/internal/chassis/service.ts' {
   export interface Stoppable {
     stop(): Promise<void>;
   }
-  /** Implements `unreadyReasons` for a service that cannot take requests without its database. */
-  export function storeUnreadyReasons(store: {
-    ping(): Promise<void>;
-  }): Promise<string[]>;
 }
 
 declare module 'tradewind/internal/chassis/share.ts' {
@@ -1639,19 +1321,6 @@ declare module 'tradewind/internal/chassis/tracer.ts' {
     /** Whether a span under this parent may be recorded, so that a caller can skip expensive preparation. */
     mayRecord(parent: string | undefined): boolean;
   }
-  /**
-   * Ends a span when `work` is done, with the error if it fails.
-   * @param describe returns the span's attributes for the result.
-   */
-  export function endWith<Result>(span: Pick<Span, 'end'>, work: () => Promise<Result>, describe?: (result: Result) => SpanEnd): Promise<Result>;
-  /** A span that is not recorded. Its children attach to its parent. */
-  export class UnrecordedSpan implements Span {
-    readonly traceparent: string | undefined;
-    constructor(traceparent: string | undefined);
-    end(): void;
-  }
-  /** A tracer that records nothing. */
-  export const noTracer: Tracer;
 }
 
 declare module 'tradewind/internal/chassis/wakeup.ts' {
@@ -1671,15 +1340,9 @@ declare module 'tradewind/internal/chassis/wakeup.ts' {
     /** The time between two slow looks, if that is not the usual one. */
     readonly slowLookMs?: number;
   }
-  /** Creates a `Wakeup` that works within one process. */
-  export function localWakeup(): Wakeup;
 }
 
 declare module 'tradewind/internal/declaration/access.ts' {
-  import type { TopicSpec } from 'tradewind/log/port.ts';
-  import type { Topology } from 'tradewind/tasks/port.ts';
-  import type { Port } from 'tradewind/internal/declaration/part.ts';
-  import { type DeclaredService, type ServiceNeeds } from 'tradewind/internal/declaration/service.ts';
   /**
    * The databases, topics, queues and services that a service may access. Its credentials, permissions and process
    * settings are derived from this.
@@ -1702,97 +1365,12 @@ declare module 'tradewind/internal/declaration/access.ts' {
     /** The services that this service calls over HTTP. */
     calls: string[];
   }
-  export function accessOf(declared: DeclaredService): ServiceAccess;
-  /** Returns the name of the database of a service, or of a port that has its own. */
-  export function databaseName(name: string): string;
-  /** Returns the environment variable with the URL of a port's database. */
-  export function databaseVariable(port: Port): string;
-  /** Whether a saga of the service sends a command to that same service. */
-  export function takesOwnSteps({ name, needs }: DeclaredService): boolean;
-  /** Whether a service has steps that could share a commit: a saga sends it a command, or reads one of its events. */
-  export function canShareCommits(declared: DeclaredService): boolean;
-  export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean;
-  /**
-   * Returns the topics that a service writes or reads.
-   * @param partitions the number of partitions for topics that do not exist yet.
-   */
-  export function topicsOf(declared: DeclaredService, partitions?: number): TopicSpec[];
-  /** Returns the exchanges that a service uses, and the queues of its commands. */
-  export function taskTopologyOf({ needs }: DeclaredService): Topology;
-  /**
-   * Returns the durable queues of a service: one for each command that it gets through the shared command exchange, and
-   * those that its parts declare in `queues`.
-   */
-  export function queuesOf({ handles, queues }: ServiceNeeds): ServiceNeeds['queues'];
 }
 
 declare module 'tradewind/internal/declaration/commands/engine-events.ts' {
-  import { z } from 'zod';
-  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
-  /** A message embedded in another message, in the version in which it was written. */
-  export const wireMessage: z.ZodObject<{
-    type: z.ZodString;
-    data: z.ZodUnknown;
-  }, z.core.$strip>;
-  /** The event by which the runtime answers a command that produced no event. Its `causationid` is the command's id. */
-  export const CommandAnswered: import("tradewind/internal/messages/contract.ts").EventType<"CommandAnswered", {
-    outcome: "done";
-  } | {
-    outcome: "accepted";
-  } | {
-    outcome: "rejected";
-    detail: string;
-  } | {
-    outcome: "events";
-    events: {
-      type: string;
-      data: unknown;
-    }[];
-  }, "engine"> & {
-    readonly definition: {
-      schema: z.ZodDiscriminatedUnion<[z.ZodObject<{
-        outcome: z.ZodLiteral<"done">;
-      }, z.core.$strip>, z.ZodObject<{
-        outcome: z.ZodLiteral<"accepted">;
-      }, z.core.$strip>, z.ZodObject<{
-        outcome: z.ZodLiteral<"rejected">;
-        detail: z.ZodString;
-      }, z.core.$strip>, z.ZodObject<{
-        outcome: z.ZodLiteral<"events">;
-        events: z.ZodArray<z.ZodObject<{
-          type: z.ZodString;
-          data: z.ZodUnknown;
-        }, z.core.$strip>>;
-      }, z.core.$strip>], "outcome">;
-    };
-  };
-  /** The reason for which a recovery cancels a saga whose events were lost. */
-  export const SAGA_LOST = "saga-lost";
-  /** Turns any text into the detail of a rejection: shortened, and without characters that a store refuses. */
-  export function toDetail(text: string): string;
-  /** The extension attribute of a command whose schema has conversions, if its sender has run them. */
-  export interface ConvertedAttribute {
-    converted?: boolean;
-  }
   /** The extension attribute of an answer that its saga has taken in the answer's own commit. */
   export interface TakenAttribute {
     taken?: boolean;
-  }
-  /** The extension attribute of the answer to a compensation. By it, a recovery finds the receipt without knowing the saga. */
-  export interface UndidAttribute {
-    /** The id of the command that was to be undone. */
-    undid?: string;
-  }
-  /** Extension attributes by which a compensation names the command that it undoes. */
-  export interface UndoAttributes {
-    /** The id of the command to undo. */
-    undoes?: string;
-    /** The wire type of the command to undo, without its version. */
-    undoestype?: string;
-    /** Wire types of the events that mean the original command had no effect, without versions, separated by spaces. */
-    undoesunless?: string;
-    /** Set if an operator has ended the original command's step by hand: what the operator says of its effect. */
-    undoeseffect?: Withdrawal['effect'];
   }
 }
 
@@ -1856,7 +1434,6 @@ declare module 'tradewind/internal/declaration/commands/execution.ts' {
 }
 
 declare module 'tradewind/internal/declaration/commands/handling.ts' {
-  import type { CommandType, Contract } from 'tradewind/internal/messages/contract.ts';
   /** Says which part handles a command. Receipts and records store it, so that a move of the command shows. */
   export interface Handling {
     /** `aggregate NAME`, `worker`, `program` or `handler`. All workers of a service count as one part, and so do its handlers. */
@@ -1864,61 +1441,17 @@ declare module 'tradewind/internal/declaration/commands/handling.ts' {
     /** The part that had the command before, and whose steps this one can undo. */
     replaces?: string | undefined;
   }
-  /** The fields of a `Part` that show which commands it handles, and how. */
-  interface HandlingPart {
-    readonly handling?: Handling;
-    readonly uses?: readonly {
-      kind: string;
-    }[];
-    needs?(contract: Contract): {
-      handles?: readonly CommandType[];
-    };
-  }
-  export const BY_HANDLER: Handling;
-  /**
-   * Validates the option `replaces` of a part.
-   * @param allowed the parts whose steps a part of this kind can undo.
-   */
-  export function toHandling(subject: string, part: string, replaces: unknown, allowed: string[]): Handling;
-  /** Whether each of two parts can undo a step that the other has done. */
-  export function canUndoFor(one: Handling, other: Handling): boolean;
-  export function replacesHandler(handling: Handling | undefined): boolean;
-  /** Returns the handling of each command of a service by its wire type. A hand-written executor has none. */
-  export function handlingsOf({ contract, parts, }: {
-    contract: Contract;
-    parts: readonly HandlingPart[];
-  }): Map<string, Handling>;
   export {};
 }
 
 declare module 'tradewind/internal/declaration/commands/own-events.ts' {
   import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
-  import { type KnownMessage } from 'tradewind/messages/codec.ts';
   import type { Contract, EventType, Named } from 'tradewind/internal/messages/contract.ts';
   import type { Lineage, NewEvent } from 'tradewind/internal/messages/envelope.ts';
   /** The result of a user's decision function: one event, several, or none. */
   export type Decided<Event> = Event | readonly Event[] | undefined;
   /** The names of the events in a function's return type. */
   export type NamesIn<Result> = Result extends readonly (infer Event)[] ? NamesIn<Event> : Result extends Named ? Result['type'] : never;
-  /**
-   * Validates the events that the user's code returned against the contract, since readers trust stored events.
-   * @param sources the messages that the code got, besides the commands of the contract.
-   * @returns the events as a store gives them back: as JSON, without fields that their schemas do not know
-   * @throws CodedError `message-type-unknown` · `message-invalid`
-   */
-  export function checkEvents(contract: Contract, decided: Decided<Named>, sources?: readonly KnownMessage[]): Named[];
-  /**
-   * Validates the data that the user's code has made for a message, and returns it as it is stored or sent.
-   * @throws as `parseMadeData` and `asStored`
-   */
-  export function checkMadeData({ type, definition }: KnownMessage, data: unknown, sources: readonly KnownMessage[]): unknown;
-  /**
-   * Copies a message's data as JSON. A field of `z.unknown()` lets anything pass, and must not look different before it
-   * is stored and after.
-   * @throws CodedError `message-invalid` for a Set or a Map, whose items JSON would drop
-   */
-  export function asStored(message: string, data: unknown): unknown;
-  export function eventTypeOf({ service, events }: Contract, event: Named): EventType;
   /** Builds the envelopes for the events of one decision, which all have the same partition key and cause. */
   export class EventWriter {
     #private;
@@ -1933,21 +1466,6 @@ declare module 'tradewind/internal/declaration/commands/own-events.ts' {
 }
 
 declare module 'tradewind/internal/declaration/commands/stream-id.ts' {
-  /**
-   * Maximum size of an id. Ids become part of the names of streams, commands and receipts, which brokers and stores
-   * limit.
-   */
-  export const MAX_ID_BYTES = 128;
-  export const ID_RULE = "An id is a text of 1 to 128 bytes without slashes and control characters.";
-  export function isStreamId(id: unknown): id is string;
-  /** Returns the scoped id of a tenant's thing; undefined if `id` is no id. The tenant's name counts towards the size. */
-  export function toStreamId(tenant: string | undefined, id: unknown): string | undefined;
-  /**
-   * Reads and validates the stream id in a field of a message.
-   * @returns the id, scoped by the tenant.
-   * @throws Refusal `id-invalid`
-   */
-  export function readStreamId(data: unknown, field: string, tenant?: string): string;
   /** The names of the fields of `Data` that hold a string. One may be optional, since a route makes an id that is left out. */
   export type TextField<Data> = {
     [Field in keyof Data & string]: NonNullable<Data[Field]> extends string ? Field : never;
@@ -1999,12 +1517,6 @@ declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
     };
   };
   export type Withdrawal = DataOf<typeof CommandWithdrawn>;
-  export type Cancelled = NonNullable<Withdrawal['cancelled']>;
-  /**
-   * Returns the notice about a command of a cancelled saga. Release 0.7.0 would undo a begun command without finishing it
-   * first, so for a command with a compensation it is given an id that no command has.
-   */
-  export function toCancelledNotice(commandType: string, cancelled: Cancelled): Withdrawal;
 }
 
 declare module 'tradewind/internal/declaration/express/router.ts' {
@@ -2056,15 +1568,6 @@ declare module 'tradewind/internal/declaration/handled-events.ts' {
   export type FieldsOf<Data, Value> = {
     [F in keyof Data & string]: Data[F] extends Value ? F : never;
   }[keyof Data & string];
-  /**
-   * Pairs each handler of `on` with the event that it names.
-   * @param subject the declaring part, for error messages, such as `the view status`.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function handledEvents<Handle>(subject: string, from: readonly Contract[], on: Record<string, Handle>): {
-    event: EventType;
-    handle: Handle;
-  }[];
   export {};
 }
 
@@ -2104,62 +1607,6 @@ declare module 'tradewind/internal/declaration/objective.ts' {
 }
 
 declare module 'tradewind/internal/declaration/outline-types.ts' {
-  /**
-   * A JSON description of a system for the console: its services, who sends and reads which messages, and its sagas and
-   * views. A browser can import this file.
-   */
-  export interface Outline {
-    name: string;
-    description?: string;
-    hasTenants?: true;
-    /** The tenant that is meant where none is named. */
-    firstTenant?: string;
-    routes: {
-      method: string;
-      path: string;
-      service: string;
-    }[];
-    services: ServiceOutline[];
-    links: Link[];
-    sagas: SagaOutline[];
-    views: ViewOutline[];
-    /** An outline of release 0.3.0 lacks the schedules and reactions. */
-    schedules?: ScheduleOutline[];
-    reactions?: ReactionOutline[];
-  }
-  export interface ServiceOutline {
-    name: string;
-    /** The service's topic; absent if it publishes no events. */
-    topic?: string;
-    parts: {
-      kind: string;
-      name: string;
-    }[];
-    commands: MessageOutline[];
-    events: MessageOutline[];
-    queues: string[];
-    groups: {
-      name: string;
-      parks: boolean;
-    }[];
-  }
-  export interface MessageOutline {
-    /** The message's name in its contract, such as `Held`. */
-    name: string;
-    /** The wire type without its version: `tradewind.rooms.held`. */
-    type: string;
-  }
-  /** The messages of one kind that go from one service to another, or to itself. */
-  export interface Link {
-    kind: 'commands' | 'events' | 'calls';
-    from: string;
-    to: string;
-    messages: string[];
-    /** Wire types of the events that show this traffic in the log: the events themselves, or the answers to the commands. */
-    countedBy: string[];
-    /** The queues in which the link's commands wait. */
-    queues: string[];
-  }
   export type PartOutline = SagaOutline | ViewOutline | ScheduleOutline | ReactionOutline;
   export interface ScheduleOutline {
     kind: 'schedule';
@@ -2270,7 +1717,6 @@ declare module 'tradewind/internal/declaration/part.ts' {
   import type { Log } from 'tradewind/log/port.ts';
   import type { CommandType, Contract, EventType } from 'tradewind/internal/messages/contract.ts';
   import type { Duration } from 'tradewind/internal/messages/duration.ts';
-  import type { KnownOptions } from 'tradewind/internal/messages/options.ts';
   import type { PersonalField } from 'tradewind/internal/messages/personal.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
   import type { Personal } from 'tradewind/internal/privacy/personal-data.ts';
@@ -2348,8 +1794,6 @@ declare module 'tradewind/internal/declaration/part.ts' {
     /** Questions of the service's contract that the part answers. */
     answers?: readonly QuestionType[];
   }
-  /** The needs, which hand-written parts take as options. */
-  export const NEEDS: KnownOptions<Needs>;
   /**
    * A piece of a service: an aggregate, a saga, a view, some routes, or anything written by hand on the ports.
    * `Value` is what other parts get from `context.use`. `Emits` names the events of the contract that it can publish.
@@ -2640,25 +2084,12 @@ declare module 'tradewind/internal/declaration/parts/aggregate.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>, Id extends IdField<C> = IdField<C>>(contract: C, name: string, definition: AggregateDefinition<C, State, D, Id>): Aggregate<Emitted<D>, C, State, keyof D & string>;
-  export function isAggregate(part: {
-    kind: string;
-  }): part is Aggregate;
   export {};
 }
 
 declare module 'tradewind/internal/declaration/parts/counter.ts' {
   import { type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
   import type { Part } from 'tradewind/internal/declaration/part.ts';
-  export interface CounterDefinition {
-    name: string;
-    event: EventType;
-    help: string;
-    /** The label, and each value that it can have. */
-    label: {
-      name: string;
-      values: string[];
-    } | undefined;
-  }
   /**
    * Declares a counter for Prometheus, of the events of one type that its service commits.
    * @param options `by` names a field of the event that is a `z.enum`, which becomes a label.
@@ -2684,13 +2115,7 @@ declare module 'tradewind/internal/declaration/parts/custom.ts' {
 declare module 'tradewind/internal/declaration/parts/handler.ts' {
   import type { CommandType } from 'tradewind/internal/messages/contract.ts';
   import type { Envelope, Lineage } from 'tradewind/internal/messages/envelope.ts';
-  import type { Consumer, Delivery } from 'tradewind/tasks/port.ts';
-  import type { ConvertedAttribute } from 'tradewind/internal/declaration/commands/engine-events.ts';
-  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
   import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
-  export const commandSettings: import("tradewind/internal/declaration/part.ts").Settings<{
-    PREFETCH: import("zod").ZodDefault<import("zod").ZodCoercedNumber<unknown>>;
-  }>;
   /** The metadata of a command that its handler gets besides the data. */
   export interface CommandContext {
     /** The correlation and causation ids for the events that the command produces. */
@@ -2717,15 +2142,6 @@ declare module 'tradewind/internal/declaration/parts/handler.ts' {
     uses?: readonly Part[];
     create(context: PartContext): Handle<Command>;
   }): Part<undefined>;
-  /** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
-  export function consumeCommands<Command extends CommandType>(context: PartContext, commands: readonly Command[], handle: Handle<Command>, withdrawals?: {
-    record?(withdrawal: Withdrawal): Promise<void>;
-    covers?(delivery: Delivery): Promise<boolean>;
-  }): Promise<Consumer[]>;
-  /** Creates the function that validates a delivered command, and converts its values unless the sender has. */
-  export function commandDecoder<Command extends CommandType>(commands: readonly Command[]): (envelope: Envelope & ConvertedAttribute) => ReturnType<Command>;
-  /** Returns the lineage of the events that a command produces. */
-  export function lineageOf({ id, correlationid, traceparent, tenant }: Envelope): Lineage;
 }
 
 declare module 'tradewind/internal/declaration/parts/port.ts' {
@@ -2735,9 +2151,6 @@ declare module 'tradewind/internal/declaration/parts/port.ts' {
    * adapter.
    */
   export function port<Adapter>(name: string, definition: PortDefinition<Adapter>): Port<Adapter>;
-  export function isPort(part: {
-    kind: string;
-  }): part is Port;
 }
 
 declare module 'tradewind/internal/declaration/parts/settings.ts' {
@@ -2745,16 +2158,12 @@ declare module 'tradewind/internal/declaration/parts/settings.ts' {
   import type { Settings } from 'tradewind/internal/declaration/part.ts';
   /** Declares environment variables of a service. `context.use(it)` gives their values. */
   export function settings<Shape extends z.ZodRawShape>(shape: Shape): Settings<Shape>;
-  export function isSettings(part: {
-    kind: string;
-  }): part is Settings;
 }
 
 declare module 'tradewind/internal/declaration/parts/worker.ts' {
   import type { CommandType, DataOf, Named } from 'tradewind/internal/messages/contract.ts';
   import { type Duration } from 'tradewind/internal/messages/duration.ts';
   import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
-  import type { RetryPolicy } from 'tradewind/tasks/port.ts';
   import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
   import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
   import { type Limits } from 'tradewind/internal/declaration/workers/limits.ts';
@@ -2801,16 +2210,6 @@ declare module 'tradewind/internal/declaration/parts/worker.ts' {
       db: NoInfer<Db>;
     }): Result;
   }
-  /** A worker with its checked options. */
-  export interface DeclaredWorker<Command extends CommandType, Db, StandIn> {
-    name: string;
-    storedAs: string;
-    command: Command;
-    definition: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>;
-    deadlineMs: number | undefined;
-    keyIn: ((data: DataOf<Command>) => string) | undefined;
-    retry: RetryPolicy | undefined;
-  }
   /**
    * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
    * `COMMAND:SAGA-ID`.
@@ -2819,8 +2218,6 @@ declare module 'tradewind/internal/declaration/parts/worker.ts' {
 }
 
 declare module 'tradewind/internal/declaration/programs/program.ts' {
-  import type { KnownOptions } from 'tradewind/internal/messages/options.ts';
-  import { z } from 'zod';
   /** How a program is run. Paths and commands count from the folder of the system's file. */
   export interface ProgramOptions {
     /** The shell command by which `tradewind start` runs the program. It must listen on the port in `PORT`. */
@@ -2842,25 +2239,6 @@ declare module 'tradewind/internal/declaration/programs/program.ts' {
     /** The caller's variable with the secret that it shares with this program alone. */
     secretVariable: string;
   }
-  export const PROGRAM_OPTIONS: KnownOptions<ProgramOptions>;
-  /** @throws CodedError `declaration-invalid` */
-  export function toProgram(name: string, caller: string, { start, build, image, health }: ProgramOptions): Program;
-  /** Lists the programs of a system's remote services and upstreams. */
-  export function programsOf(system: {
-    services: readonly {
-      remote?: {
-        program: Program;
-      };
-    }[];
-    upstreams?: readonly {
-      program: Program;
-    }[];
-  }): Program[];
-  /** Returns the schemas of the variables that a program's caller needs. An upstream can do without a secret. */
-  export function programSettings({ name, caller, urlVariable, secretVariable }: Program): {
-    [urlVariable]: z.ZodString;
-    [secretVariable]: z.ZodString | z.ZodOptional<z.ZodString>;
-  };
 }
 
 declare module 'tradewind/internal/declaration/programs/remote.ts' {
@@ -2884,7 +2262,6 @@ declare module 'tradewind/internal/declaration/programs/remote.ts' {
 
 declare module 'tradewind/internal/declaration/programs/upstream.ts' {
   import { type Duration } from 'tradewind/internal/messages/duration.ts';
-  import type { z } from 'zod';
   import { type Program, type ProgramOptions } from 'tradewind/internal/declaration/programs/program.ts';
   interface UpstreamOptions extends ProgramOptions {
     /** The roles of which a caller needs one. With an empty list, everybody may call. */
@@ -2920,16 +2297,11 @@ declare module 'tradewind/internal/declaration/programs/upstream.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function upstream(name: string, options: UpstreamOptions): Upstream;
-  /** Returns the schemas of the gateway's variables for the upstreams of a system or a manifest. */
-  export function upstreamSettings({ upstreams }: {
-    upstreams?: readonly Upstream[];
-  }): z.ZodRawShape;
   export {};
 }
 
 declare module 'tradewind/internal/declaration/public-route.ts' {
   import { type Route } from 'tradewind/internal/chassis/http/route.ts';
-  import type { Service } from 'tradewind/internal/chassis/service.ts';
   /** A public operation and the service that handles it. */
   export interface PublicRoute {
     method: Route['method'];
@@ -2955,14 +2327,6 @@ declare module 'tradewind/internal/declaration/public-route.ts' {
     /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
     live?: string;
   }
-  /** @throws CodedError `declaration-invalid` for a header that the gateway must not forward */
-  export function toPublicRoute({ service, route }: {
-    service: string;
-    route: Route;
-  }): PublicRoute;
-  /** The path at which a service lists its public routes, for a gateway whose manifest does not have the service. */
-  export const ANNOUNCEMENT_PATH = "/.well-known/tradewind/routes";
-  export function announceRoutes({ name: service, routes }: Pick<Service, 'name' | 'routes'>): Route;
 }
 
 declare module 'tradewind/internal/declaration/questions/answer.ts' {
@@ -3121,7 +2485,6 @@ declare module 'tradewind/internal/declaration/recovery.ts' {
 
 declare module 'tradewind/internal/declaration/retention/expires-with.ts' {
   import type { EventType } from 'tradewind/internal/messages/contract.ts';
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   /** The sagas or aggregates whose ids are the keys of a view or an invariant, each as `SERVICE.NAME`. */
   export type ExpiresWith = `${string}.${string}` | readonly `${string}.${string}`[];
   /** A kind of saga or aggregate, by the name in its streams. */
@@ -3143,26 +2506,10 @@ declare module 'tradewind/internal/declaration/retention/expires-with.ts' {
   }
   /** Returns those of a service's streams that have expired. */
   export type FindTombstones = (service: string, streams: string[]) => Promise<string[]>;
-  /** @throws CodedError `declaration-invalid` */
-  export function readExpiresWith(subject: string, option: unknown, key?: unknown): Folds['expiresWith'];
-  export function expiringOf(folds: Pick<Folds, 'expiresWith'> | undefined): Exclude<Folds['expiresWith'], 'never'>;
-  /** Returns the services whose topics a fold needs: for its events, and for the notices that end its rows. */
-  export function servicesReadBy(folds: Folds | undefined): string[];
-  /** Returns the scoped ids of one kind that a notice declares expired. */
-  export function idsExpiredBy(envelope: Envelope, { service, name }: Expiring): string[];
-  /** Returns the scoped ids under which one of these kinds has expired. */
-  export function findExpiredIds(find: FindTombstones, kinds: readonly Expiring[], ids: readonly string[]): Promise<Set<string>>;
 }
 
 declare module 'tradewind/internal/declaration/retention/history.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { FindTombstones, Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  /**
-   * Under this partition, the log of a service with retention has the stored events that a topic has dropped. Their offsets are
-   * their positions in the store.
-   */
-  export const HISTORY_PARTITION = -1;
   /** What a service with retention can ask the services whose events it folds. */
   export interface Expiries {
     findTombstones: FindTombstones;
@@ -3171,11 +2518,6 @@ declare module 'tradewind/internal/declaration/retention/history.ts' {
     /** Whether a service may have deleted events that a fold's keys outlive, although its `expiresWith` names other kinds. */
     hasOutlived?(service: string, folds: Folds): Promise<boolean>;
   }
-  export function toHistoryRecord(topic: string, { position, event }: {
-    position: number;
-    event: Envelope;
-  }): LogRecord;
-  export function isHistory({ partition }: Pick<LogRecord, 'partition'>): boolean;
 }
 
 declare module 'tradewind/internal/declaration/routes/endpoint.ts' {
@@ -3215,8 +2557,6 @@ declare module 'tradewind/internal/declaration/routes/endpoint.ts' {
 }
 
 declare module 'tradewind/internal/declaration/routes/error-shape.ts' {
-  import type { JsonSchema } from 'tradewind/internal/chassis/http/openapi/document.ts';
-  import type { ProblemDetails } from 'tradewind/internal/chassis/http/problem.ts';
   /**
    * The body of a system's errors, as JSON with placeholders such as `{detail}`. It is data, since the gateway loads no code of
    * the system.
@@ -3224,12 +2564,6 @@ declare module 'tradewind/internal/declaration/routes/error-shape.ts' {
   export type ErrorShape = string | number | boolean | null | readonly ErrorShape[] | {
     readonly [field: string]: ErrorShape;
   };
-  /** @throws CodedError `declaration-invalid` unless the shape is JSON whose placeholders exist */
-  export function checkErrorShape(system: string, shape: ErrorShape | undefined): void;
-  /** Fills a shape in. A placeholder that is a whole text keeps the type of its value. */
-  export function toErrorBody(shape: ErrorShape, problem: ProblemDetails): unknown;
-  /** Returns the JSON Schema of the bodies that `toErrorBody` makes. */
-  export function describeErrorShape(shape: ErrorShape): JsonSchema;
 }
 
 declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
@@ -3416,17 +2750,6 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     }): Read | Promise<Read>;
   }
   type WrittenBy<Write> = Write extends object ? Written : undefined;
-  /** A route of `route(…)`, with its options checked. */
-  export interface OwnRoute extends OwnRouteDefinition<OwnRequest, Usable, Answers, object | undefined> {
-    method: Method;
-    path: string;
-    operationId: string;
-    roles: NonNullable<RouteOptions['roles']>;
-    uses: readonly Usable[];
-    params?: z.ZodObject | undefined;
-    query?: z.ZodObject | undefined;
-    body?: z.ZodType | undefined;
-  }
   export {};
 }
 
@@ -3434,7 +2757,7 @@ declare module 'tradewind/internal/declaration/routes/own-route.ts' {
   import { z } from 'zod';
   import type { Part } from 'tradewind/internal/declaration/part.ts';
   import type { OwnOffering } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import type { Answers, Method, OwnRequest, OwnRoute, OwnRouteDefinition, ParamsIn, Reply, Usable, WriteTo } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  import type { Answers, Method, OwnRequest, OwnRouteDefinition, ParamsIn, Reply, Usable, WriteTo } from 'tradewind/internal/declaration/routes/own-route-types.ts';
   type Empty = z.ZodObject<Record<never, never>>;
   type PathParams<Path, Given> = Record<Exclude<ParamsIn<Path>, keyof Given>, string> & Given;
   type OutputOf<Schema extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Schema['shape'] extends never ? unknown : z.output<Schema>;
@@ -3459,25 +2782,16 @@ declare module 'tradewind/internal/declaration/routes/own-route.ts' {
     body: z.input<Body>;
     answers: Given;
   }>;
-  export function isSharedIn({ shared }: {
-    shared?: OwnRoute['shared'] | undefined;
-  }, used: Usable): boolean;
   export {};
 }
 
 declare module 'tradewind/internal/declaration/routes/pending-read.ts' {
-  /** The header by which the gateway offers to wait for the writes that a read's `after` names. Its value is a `ReadWait`. */
-  export const READ_WAIT = "x-read-wait";
   /**
    * What a service does if its view lacks a write. It waits `briefly` and then answers 202, or it answers 202 at once for a
    * wait `at-gateway`, or it answers `view-behind` because the wait is `over`.
    */
   export const READ_WAITS: readonly ["briefly", "at-gateway", "over"];
   export type ReadWait = (typeof READ_WAITS)[number];
-  /** The header of the 202 by which a service asks for the same read later. Its value is the channel on which the write is hinted. */
-  export const READ_PENDING = "x-read-pending";
-  /** The header of that 202 which says how much longer the read may wait, in milliseconds. */
-  export const READ_PATIENCE = "x-read-patience";
 }
 
 declare module 'tradewind/internal/declaration/routes/post.ts' {
@@ -3517,28 +2831,6 @@ declare module 'tradewind/internal/declaration/routes/route.ts' {
   } & Pick<FieldOptions<never, never, Shows>, 'shows'>): RouteTo<Emits> & Offering<'GET', Path, Target, Target extends {
     kind: 'query';
   } ? (string extends Owner ? never : Owner) : never, Chosen<string, never, Shows>>;
-  /**
-   * Checks the options of a `get` or a `post`, and lets its target make the part.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function declareRoute(verb: 'get' | 'post', path: string, options: RouteOptions & FieldOptions, toPart: (route: RouteSpec) => Part): Part;
-  /** Makes the id of a user's operation, such as `getRoomsByRoomId`. The runtime's own routes keep their released ids, which have a slash. */
-  export function operationIdOf(method: string, path: string): string;
-  /** Refuses options that a kind of route could not keep. */
-  export function refuseFieldOptions(route: RouteSpec, options: (keyof FieldOptions)[], reason: string): void;
-  /**
-   * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
-   * @param reach what a customer reaches, such as `every row of the view status`.
-   */
-  export function warnOfSharedData({ path, roles, owner, shared, allow }: RouteSpec, reach: string, method?: string): string[];
-  /** Describes a route that reaches the data of one tenant only, in a system that has tenants. */
-  export function toTenantedSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
-  export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
-  /**
-   * Refuses an `owner` that names no field of what the route shows.
-   * @param what has these fields, such as `the view status`.
-   */
-  export function checkOwner({ path, owner }: RouteSpec, fields: readonly string[], what: string): void;
 }
 
 declare module 'tradewind/internal/declaration/routes/served.ts' {
@@ -3663,7 +2955,7 @@ declare module 'tradewind/internal/declaration/runtime/left-out.ts' {
 }
 
 declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
-  import type { Log, LogRecord } from 'tradewind/log/port.ts';
+  import type { LogRecord } from 'tradewind/log/port.ts';
   /** How far the data of a source has followed the log. */
   export interface Head {
     /** Names the copy of the data that is read. Offsets of different copies cannot be compared. */
@@ -3680,13 +2972,6 @@ declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
     /** Returns the names, as `dependOn` gets them, of what these records have changed; undefined if that is not known. */
     namesIn(records: LogRecord[], head: Head): Promise<string[] | undefined>;
   }
-  export function toOffsets(positions: {
-    topic: string;
-    partition: number;
-    next: number;
-  }[]): Head['offsets'];
-  /** Creates the source of a service's aggregates and sagas. Each of their commits reaches the service's topic. */
-  export function streamsOf(log: Pick<Log, 'ends'>, topic: string): ChangeSource;
 }
 
 declare module 'tradewind/internal/declaration/runtime/saga-directory.ts' {
@@ -3727,7 +3012,6 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   import type { KeyStore } from 'tradewind/internal/privacy/keys/port.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { PartContext, Port } from 'tradewind/internal/declaration/part.ts';
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
   import type { Closures } from 'tradewind/internal/declaration/tenants/closures.ts';
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
@@ -3775,14 +3059,12 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   }
   /** Values of a service's settings, by the names of their variables. */
   export type SettingValues = Record<string, unknown>;
-  /** Returns the values of the settings that have a default. */
-  export function defaultsOf({ settings }: DeclaredService): SettingValues;
 }
 
 declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' {
   import type { KeyedQueue } from 'tradewind/internal/chassis/keyed-queue.ts';
   import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
-  import type { AppendEffects, OutgoingTask } from 'tradewind/event-store/port.ts';
+  import type { OutgoingTask } from 'tradewind/event-store/port.ts';
   import type { NewEvent } from 'tradewind/internal/messages/envelope.ts';
   /** What one saga, aggregate or worker would commit by itself. */
   export interface Step extends PlannedAppend {
@@ -3825,8 +3107,6 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' 
     toAppends(): PlannedAppend[];
     release(): void;
   }
-  /** Joins the changes that two steps make to timers. The later change of a timer counts. */
-  export function joinTimers(first: AppendEffects['timers'], next: AppendEffects['timers']): AppendEffects['timers'];
 }
 
 declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts' {
@@ -3875,11 +3155,6 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
      */
     commit(first: Step, draft?: Draft): Promise<void>;
   }
-  /** Commits a step the quick way, if its service has one. A step with a transaction of the user's commits alone. */
-  export function commitStep({ sharedCommits }: {
-    sharedCommits?: SharedCommits | undefined;
-  }, step: Step): Promise<void>;
-  export function commitAlone({ store, writes, effects, committed }: Step): Promise<void>;
   export {};
 }
 
@@ -3960,16 +3235,6 @@ declare module 'tradewind/internal/declaration/service.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function service<C extends Contract, Parts extends readonly Part[] | []>(contract: C, listed: Parts & AllEventsSent<C, Parts[number]>, options?: ServiceOptions): DeclaredService & Endpoints<Parts[number], EventIn<C>>;
-  /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
-  export function warningsIn(declared: Pick<DeclaredService, 'parts' | 'warnings'> & {
-    contract?: Contract;
-  }): string[];
-  /** Whether a command is sent through the shared command exchange, to a queue named after the command. */
-  export function hasOwnQueue({ exchange }: {
-    exchange: {
-      name: string;
-    };
-  }): boolean;
   export {};
 }
 
@@ -4026,12 +3291,6 @@ declare module 'tradewind/internal/declaration/sources/source.ts' {
   export function source<C extends Contract, Item, Result extends Decided<WebhookMessage<C, NoInfer<Key>>>, Key extends string = 'the field that the option key names'>(contract: C, name: string, definition: SourceDefinition<Item, Key, Result>): Part<undefined, NamesIn<Result> & keyof C['events']> & {
     source: Source;
   };
-  /** Lists the sources of a service. */
-  export function sourcesOf({ parts }: {
-    parts: readonly (Part & {
-      source?: Source;
-    })[];
-  }): Source[];
 }
 
 declare module 'tradewind/internal/declaration/stand-in.ts' {
@@ -4084,48 +3343,14 @@ declare module 'tradewind/internal/declaration/state/fold.ts' {
       now: number;
     }): boolean;
   }
-  /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */
-  export function foldOf(rules: AggregateRules): {
-    initial: unknown;
-    evolve: (state: unknown, { type, data }: Named) => unknown;
-  };
-  /** Runs `evolve` before events are stored. An event on which it throws would make its stream impossible to load. */
-  export function checkFoldable<State>(fold: () => State): State;
 }
 
 declare module 'tradewind/internal/declaration/stored-names.ts' {
-  import { z } from 'zod';
   /** The option by which an aggregate, saga, view or port keeps its data under a new name. */
   export interface Renamable {
     /** The name that it had when its data was first stored. The data stays under that name, so keep this for good. */
     readonly formerly?: string;
   }
-  /** Settings of every service that has an event store or a view. */
-  export const orphansConfig: {
-    ON_ORPHANED_DATA: z.ZodDefault<z.ZodEnum<{
-      refuse: "refuse";
-      serve: "serve";
-    }>>;
-  };
-  /**
-   * Validates the option `formerly` of a part.
-   * @returns the name under which the part stores its data
-   */
-  export function toStoredName(kind: string, name: string, { formerly }: Renamable): string;
-  /** Returns the name under which a part stores its data. */
-  export function storedNameOf({ name, storedAs }: {
-    name?: string;
-    storedAs?: string;
-  }): string;
-  /**
-   * Validates the option `abandoned` of a service or a system.
-   * @param inUse the names under which it stores data.
-   */
-  export function checkAbandoned(owner: string, abandoned: readonly string[] | undefined, inUse: string[]): void;
-  /** Returns the code by which a service gives up the data of a part or a message. */
-  export function abandonPart(name: string): string;
-  /** Returns the code by which a system gives up the data of a service. */
-  export function abandonService(name: string): string;
 }
 
 declare module 'tradewind/internal/declaration/system.ts' {
@@ -4225,11 +3450,6 @@ declare module 'tradewind/internal/declaration/system.ts' {
   }
   /** Declares a system: a list of services. */
   export function system(name: string, definition: SystemDefinition): SystemDeclaration;
-  /**
-   * Checks that services fit together. `manifestOf` checks their routes.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function assembleSystem(declaration: Omit<System, 'services'> & SystemDeclaration, services: readonly DeclaredService[]): System;
 }
 
 declare module 'tradewind/internal/declaration/tenants/closures.ts' {
@@ -4252,7 +3472,6 @@ declare module 'tradewind/internal/declaration/tenants/closures.ts' {
     resume(tenant: string): Promise<void>;
     close(): Promise<void>;
   }
-  export function isDeletion({ state }: Pick<Closure, 'state'>): boolean;
 }
 
 declare module 'tradewind/internal/declaration/tenants/tenants.ts' {
@@ -4263,26 +3482,10 @@ declare module 'tradewind/internal/declaration/tenants/tenants.ts' {
   export type Tenants = true | {
     readonly first: string;
   };
-  /** Returns a tenant as ids and messages name it. */
-  export function toStoredTenant(tenants: Tenants | undefined, tenant: string | undefined): string | undefined;
-  /** Returns the tenant that owns the data without a tenant, if there is one. */
-  export function firstOf(tenants: Tenants | undefined): string | undefined;
-  /** @throws CodedError `declaration-invalid` */
-  export function checkTenants(owner: string, tenants: Tenants | undefined): void;
-  /**
-   * Checks that each service declares the tenants of its system. A pod loads its own service only, so it must know them.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function checkSameTenants(system: HasTenants, services: readonly HasTenants[]): void;
-  interface HasTenants {
-    readonly name: string;
-    readonly tenants?: Tenants | undefined;
-  }
   export {};
 }
 
 declare module 'tradewind/internal/declaration/unique/rule.ts' {
-  import { Refusal } from 'tradewind/internal/messages/decider.ts';
   type Scalar = string | number | bigint | boolean | Date | null | undefined;
   /** Computes a unique value. A list is one value that consists of several, such as a row and a seat. */
   type Compute<State> = (state: State) => Scalar | readonly Scalar[];
@@ -4296,38 +3499,6 @@ declare module 'tradewind/internal/declaration/unique/rule.ts' {
   }
   /** The option `unique`. */
   export type Unique<State> = Record<string, Compute<State> | UniqueEntry<State>>;
-  /** What the unique values of an aggregate depend on. */
-  export interface UniqueRules {
-    name: string;
-    storedAs?: string;
-    evolve: Record<string, unknown>;
-    snapshots?: string;
-    unique?: Unique<unknown>;
-  }
-  /** A text for each key of each field of `unique` that has a value: see keys.ts. */
-  export type ByField = Record<string, string>;
-  /** Refuses a command that would give its aggregate the value of another one. It names neither the value nor its owner. */
-  export class ValueTaken extends Refusal {
-    readonly field: string;
-    constructor(aggregate: string, field: string);
-  }
-  /** @throws CodedError `declaration-invalid` */
-  export function checkUnique(rules: UniqueRules): void;
-  /** Lists the entries of `unique`, each with the keys under which its value is reserved. */
-  export function entriesOf({ unique }: UniqueRules): (UniqueEntry<unknown> & {
-    field: string;
-    keys: string[];
-  })[];
-  /** Describes the option `unique` as data. Default options are left out, since stored rule ids are hashes of this. */
-  export function describeUnique(rules: UniqueRules): unknown[];
-  /** Returns a name for the code that computes the values. A release with another name computes them all again. */
-  export function ruleIdOf(rules: UniqueRules): string;
-  /** Computes the unique values of a state, each as a text. @throws Error if a function throws, or returns an object */
-  export function valuesOf(rules: UniqueRules, state: unknown): ByField;
-  /** Works like `valuesOf`, but leaves out the fields whose functions fail. */
-  export function computableValuesOf(rules: UniqueRules, state: unknown): ByField;
-  /** Returns the text under which a value is reserved; undefined if it counts as no value. */
-  export function toText(value: unknown): string | undefined;
   export {};
 }
 
@@ -4430,18 +3601,11 @@ declare module 'tradewind/internal/declaration/workers/limits.ts' {
     limits: AllBounds;
     key: string;
   }) => () => void;
-  /**
-   * Checks declared limits.
-   * @returns the function that finds the key in a command's data, if the limits have keys.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function checkLimits<Data>(limits: Limits<Data>, worker: string): ((command: Data) => string) | undefined;
   export {};
 }
 
 declare module 'tradewind/internal/declaration/workers/retries.ts' {
   import { type Duration } from 'tradewind/internal/messages/duration.ts';
-  export const LONGEST_WAIT_MS = 86400000;
   /** The retries of a worker as they are declared. */
   export interface Retries {
     /** How many calls may fail until the command is a dead letter. Default 8. */
@@ -4461,13 +3625,6 @@ declare module 'tradewind/internal/declaration/workers/retries.ts' {
      */
     constructor(wait: string | null | undefined, options?: ErrorOptions);
   }
-  /** @throws CodedError `declaration-invalid` */
-  export function toRetryPolicy({ attempts, wait, maxWait }: Retries, worker: string): {
-    attempts: number;
-    delayMs: number;
-    maxDelayMs: number;
-    factor: number;
-  };
 }
 
 declare module 'tradewind/internal/declaration/workers/transactional.ts' {
@@ -4601,12 +3758,9 @@ declare module 'tradewind/internal/declaration/workload.ts' {
 }
 
 declare module 'tradewind/internal/engine/manifest.ts' {
-  import type { Route } from 'tradewind/internal/chassis/http/route.ts';
-  import type { Service } from 'tradewind/internal/chassis/service.ts';
   import { type ServiceAccess } from 'tradewind/internal/declaration/access.ts';
   import { type Program } from 'tradewind/internal/declaration/programs/program.ts';
   import { type PublicRoute } from 'tradewind/internal/declaration/public-route.ts';
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
   import { type Source } from 'tradewind/internal/declaration/sources/source.ts';
   import type { System } from 'tradewind/internal/declaration/system.ts';
   /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
@@ -4634,18 +3788,6 @@ declare module 'tradewind/internal/engine/manifest.ts' {
     sources?: Source[];
   }
   export type { PublicRoute };
-  /**
-   * Builds a system's manifest.
-   * @throws CodedError `declaration-invalid` for routes that cannot all be served
-   */
-  export function manifestOf(system: System): Manifest;
-  /**
-   * Creates a service on simulated ports without starting it, to list its routes and problems, hand-written ones
-   * included.
-   */
-  export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'>;
-  /** Lists the public routes that the user has declared or written. */
-  export function listOwnRoutes(declared: DeclaredService): Route[];
 }
 
 declare module 'tradewind/internal/event-store/continuity/port.ts' {
@@ -4693,8 +3835,6 @@ declare module 'tradewind/internal/event-store/continuity/port.ts' {
 }
 
 declare module 'tradewind/internal/event-store/horizon.ts' {
-  import { TypedLevels } from 'tradewind/internal/event-store/levels/typed.ts';
-  import type { EventStore } from 'tradewind/event-store/port.ts';
   /** How far retention has come in a service. It is stored before anything is deleted. */
   export interface Horizon {
     /** Events and receipts from before this time, in epoch milliseconds, may be gone. */
@@ -4709,294 +3849,20 @@ declare module 'tradewind/internal/event-store/horizon.ts' {
       to: number;
     } | undefined;
   }
-  export const horizonLevel: TypedLevels<Horizon>;
-  /** Returns the refusal of anything that names a saga or an aggregate which has expired. */
-  export function refuseExpired(): never;
-  /** Returns the time from which an empty partition would have its events, or Infinity unless our retention has emptied it. */
-  export function findEmptiedUntil(store: Pick<EventStore, 'findLevels'>, { partition, first }: {
-    partition: number;
-    first: number;
-  }): Promise<number>;
 }
 
 declare module 'tradewind/internal/event-store/joint-append.ts' {
-  import { type AppendEffects, type EventStore, type LevelChange, type StreamWrite } from 'tradewind/event-store/port.ts';
+  import { type AppendEffects, type EventStore, type StreamWrite } from 'tradewind/event-store/port.ts';
   /** An append that has not been made yet. */
   export interface PlannedAppend {
     store: Pick<EventStore, 'append'>;
     writes: StreamWrite[];
     effects: AppendEffects;
   }
-  /** Returns an append that changes these levels too. */
-  export function withLevels(append: PlannedAppend, levels: LevelChange[] | undefined): PlannedAppend;
-  /**
-   * Makes appends to different stores of one database in one commit: all or none. Each passes its own store's wrappers,
-   * which seal, attribute and check it, and the adapters meet behind those.
-   * @returns false if nothing was written, since one of the appends was refused
-   * @throws CodedError `store-unavailable` if the outcome is unknown
-   */
-  export function appendTogether(appends: PlannedAppend[]): Promise<boolean>;
-}
-
-declare module 'tradewind/internal/event-store/levels/kinds.ts' {
-  /** Describes one kind of the levels in which Tradewind keeps its own data. Such a level has JSON, and no amounts. */
-  export interface LevelKind {
-    /** The level's name. One that ends with a colon is followed by a key, such as a command's id. */
-    name: string;
-    /** The type of the data. The code that owns the kind gives it to `TypedLevels`. */
-    schema: string;
-    /** Where the level names the tenant or tenants that it is about. */
-    tenant: 'none' | 'in-key' | 'in-data';
-    /**
-     * How long the level is needed: for good, as long as its command can come again, as long as its stream exists, or while
-     * the processes run that wrote it.
-     */
-    lives: 'for-good' | 'with-command' | 'with-stream' | 'with-processes';
-    /** Set if a service writes the level merely by starting. A move does not count such a level as data. */
-    isWrittenAtStart?: true;
-    /** Set if the data embeds messages in clear, whose personal values the store must seal. */
-    needsSealing?: true;
-  }
-  /** All kinds of Tradewind's own levels. A level with any other name belongs to a hand-written part. */
-  export const LEVEL_KINDS: {
-    readonly receipt: {
-      readonly name: "receipt:";
-      readonly schema: "Receipt";
-      readonly tenant: "in-key";
-      readonly lives: "with-command";
-      readonly needsSealing: true;
-    };
-    readonly failure: {
-      readonly name: "failure:";
-      readonly schema: "Failure";
-      readonly tenant: "in-key";
-      readonly lives: "with-command";
-    };
-    readonly archivedLetter: {
-      readonly name: "archived-letter:";
-      readonly schema: "ArchivedLetter";
-      readonly tenant: "in-data";
-      readonly lives: "for-good";
-    };
-    readonly supersededLetter: {
-      readonly name: "superseded-letter:";
-      readonly schema: "ArchivedLetter";
-      readonly tenant: "in-data";
-      readonly lives: "with-command";
-    };
-    readonly uniqueHolding: {
-      readonly name: "unique:of:";
-      readonly schema: "Holding";
-      readonly tenant: "in-key";
-      readonly lives: "with-stream";
-    };
-    readonly uniqueReservation: {
-      readonly name: "unique:value:";
-      readonly schema: "Reservation";
-      readonly tenant: "in-data";
-      readonly lives: "with-stream";
-    };
-    readonly uniqueKey: {
-      readonly name: "store:unique:key";
-      readonly schema: "KeyName";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-      readonly isWrittenAtStart: true;
-    };
-    readonly uniqueProgress: {
-      readonly name: "store:unique:";
-      readonly schema: "Progress";
-      readonly tenant: "in-data";
-      readonly lives: "for-good";
-      readonly isWrittenAtStart: true;
-    };
-    readonly workerState: {
-      readonly name: "limits:state:";
-      readonly schema: "WorkerState";
-      readonly tenant: "in-data";
-      readonly lives: "for-good";
-    };
-    readonly workerShares: {
-      readonly name: "limits:";
-      readonly schema: "Share[]";
-      readonly tenant: "in-data";
-      readonly lives: "with-processes";
-    };
-    readonly slowCalls: {
-      readonly name: "slow-calls";
-      readonly schema: "SlowCalls";
-      readonly tenant: "in-data";
-      readonly lives: "with-processes";
-    };
-    readonly roster: {
-      readonly name: "sagas:roster";
-      readonly schema: "Roster";
-      readonly tenant: "none";
-      readonly lives: "with-processes";
-      readonly isWrittenAtStart: true;
-    };
-    readonly sagaTimeouts: {
-      readonly name: "sagas:timeouts:";
-      readonly schema: "Timeouts";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-    };
-    readonly tenantsDeleted: {
-      readonly name: "store:deleted:tenants";
-      readonly schema: "object";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-    };
-    readonly owner: {
-      readonly name: "store:owner";
-      readonly schema: "Owner";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-      readonly isWrittenAtStart: true;
-    };
-    readonly history: {
-      readonly name: "store:declaration";
-      readonly schema: "History";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-      readonly isWrittenAtStart: true;
-    };
-    readonly checkpoint: {
-      readonly name: "log:checkpoint";
-      readonly schema: "Checkpoint";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-      readonly isWrittenAtStart: true;
-    };
-    readonly sourcePosition: {
-      readonly name: "source:position:";
-      readonly schema: "SourcePosition";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-      readonly isWrittenAtStart: true;
-    };
-    readonly horizon: {
-      readonly name: "store:deleted:expiry";
-      readonly schema: "Horizon";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-    };
-    readonly retentionProgress: {
-      readonly name: "retention:progress";
-      readonly schema: "RetentionProgress";
-      readonly tenant: "in-data";
-      readonly lives: "for-good";
-    };
-    readonly retentionPeriod: {
-      readonly name: "retention:period";
-      readonly schema: "Duration";
-      readonly tenant: "none";
-      readonly lives: "with-processes";
-      readonly isWrittenAtStart: true;
-    };
-    readonly retentionGrace: {
-      readonly name: "retention:grace";
-      readonly schema: "Grace";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-      readonly isWrittenAtStart: true;
-    };
-    readonly retentionProcess: {
-      readonly name: "retention:process:";
-      readonly schema: "RunningProcess";
-      readonly tenant: "none";
-      readonly lives: "with-processes";
-      readonly isWrittenAtStart: true;
-    };
-    readonly retentionLease: {
-      readonly name: "retention:lease";
-      readonly schema: "Lease";
-      readonly tenant: "none";
-      readonly lives: "with-processes";
-      readonly isWrittenAtStart: true;
-    };
-    readonly refill: {
-      readonly name: "tradewind:refill";
-      readonly schema: "RefillMark";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-    };
-    readonly refills: {
-      readonly name: "recovery:refills";
-      readonly schema: "Refills";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-    };
-    readonly recovery: {
-      readonly name: "recovery:mark";
-      readonly schema: "Mark";
-      readonly tenant: "in-data";
-      readonly lives: "for-good";
-    };
-    readonly lostReceipts: {
-      readonly name: "recovery:receipts";
-      readonly schema: "LostReceipts";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-    };
-    readonly replacement: {
-      readonly name: "recovery:replacement";
-      readonly schema: "Replacement";
-      readonly tenant: "none";
-      readonly lives: "for-good";
-    };
-  };
-  /** Returns the kind of a level; undefined if the level belongs to a hand-written part. */
-  export function kindOfLevel(level: string): LevelKind | undefined;
-  /** Returns the SQL condition that selects the rows of `levels` with the chosen kinds. */
-  export function sqlOfKinds(isChosen: (kind: LevelKind) => boolean | undefined): string;
-}
-
-declare module 'tradewind/internal/event-store/levels/typed.ts' {
-  import type { EventStore, LevelChange } from 'tradewind/event-store/port.ts';
-  import { LEVEL_KINDS } from 'tradewind/internal/event-store/levels/kinds.ts';
-  /** A level's data as it was read. The revision of an absent level is 0. */
-  export interface Stored<Data> {
-    revision: number;
-    data: Data;
-  }
-  type Reader = Pick<EventStore, 'findLevels'>;
-  /**
-   * Reads and writes the levels of one kind. A kind with a single level takes no key. The data is not parsed, so the fields
-   * that a newer release has written pass through an older process.
-   */
-  export class TypedLevels<Data> {
-    #private;
-    readonly absent: Stored<Data>;
-    /** @param initial the data of a level that has never been written. */
-    constructor(kind: keyof typeof LEVEL_KINDS, initial: Data);
-    nameOf(key?: string): string;
-    /** Returns a level's data from a source other than the store. @param dataOf finds the data by the level's name. */
-    pick(dataOf: (name: string) => unknown, key?: string): Data;
-    read(store: Reader, key?: string): Promise<Stored<Data>>;
-    /** Reads several levels with one request, in the order of their keys. */
-    readAll(store: Reader, keys: string[]): Promise<Stored<Data>[]>;
-    list(store: Pick<EventStore, 'listLevels'>, afterKey: string, limit: number): Promise<{
-      key: string;
-      data: NonNullable<Data>;
-    }[]>;
-    /** Returns the change for an append, which conflicts unless the level still has the revision that was read. */
-    toChange(revision: number, data: Data, key?: string): LevelChange & {
-      expected: number;
-      data: Data;
-    };
-    /** @throws CodedError `stream-conflict` if the level has changed since it had this revision */
-    write(store: Pick<EventStore, 'append'>, revision: number, data: Data, key?: string): Promise<void>;
-    /** Replaces a level's data, whatever it was. */
-    replace(store: Pick<EventStore, 'findLevels' | 'append'>, data: Data, key?: string): Promise<void>;
-  }
-  export {};
 }
 
 declare module 'tradewind/internal/event-store/memory/continuity.ts' {
-  import type { Continuity, DatabaseIdentity } from 'tradewind/internal/event-store/continuity/port.ts';
-  import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
-  import { type EventStore } from 'tradewind/event-store/port.ts';
+  import type { DatabaseIdentity } from 'tradewind/internal/event-store/continuity/port.ts';
   /** The identity of a database in memory. A test or the simulation says when it is restarted or replaced. */
   export class MemoryIdentity {
     #private;
@@ -5004,7 +3870,6 @@ declare module 'tradewind/internal/event-store/memory/continuity.ts' {
     restart(): void;
     replace(): void;
   }
-  export function memoryContinuity(store: EventStore & Outbox, identity: MemoryIdentity): Continuity;
 }
 
 declare module 'tradewind/internal/event-store/memory/durable.ts' {
@@ -5063,11 +3928,6 @@ declare module 'tradewind/internal/event-store/outbox.ts' {
    * other.
    */
   export type OutboxLane = 'log' | 'tasks';
-  /**
-   * Returns the `Wakeup` channel that tells a lane's relay of new rows.
-   * @param name of the store.
-   */
-  export function outboxChannel(name: string, lane: OutboxLane): string;
   /**
    * Some events are also published split into parts, such as one event for each product. `made`: the relay derives the
    * parts when it publishes. `stored`: the store has them as events already. If unset, the service decides.
@@ -5138,74 +3998,6 @@ declare module 'tradewind/internal/event-store/outbox.ts' {
   }
 }
 
-declare module 'tradewind/internal/event-store/relay/lease.ts' {
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
-  import type { Outbox, OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
-  interface LaneLeaseOptions {
-    outbox: Pick<Outbox, 'acquireLease' | 'leaseLeftMs' | 'releaseLease'>;
-    lane: OutboxLane;
-    holder: string;
-    ttlMs: number;
-    clock: Clock;
-    /** Makes a round trip to the broker, by which a standby learns whether the broker has stalled. */
-    probe?: (() => Promise<unknown>) | undefined;
-    /** Called when this relay acquires the lease in a new epoch. */
-    onTakeover(): void;
-  }
-  /** A relay's lease on one lane of the outbox. */
-  export class LaneLease {
-    #private;
-    constructor(options: LaneLeaseOptions);
-    /** The epoch of this relay's lease; undefined once it knows that it does not hold it. */
-    get epoch(): number | undefined;
-    get isValid(): boolean;
-    /** Acquires the lease, or renews it after a third of its time. @returns whether this relay leads */
-    hold(): Promise<boolean>;
-    get ttlMs(): number;
-    /**
-     * Renews the lease while a slow broker accepts a page of rows. Otherwise the lease would pass to another relay during
-     * each publish, and relays would send the same page in turns without ever deleting it. A relay whose publish hangs
-     * still loses the lease.
-     */
-    holdDuring(publish: () => Promise<unknown>): Promise<void>;
-    /**
-     * Renews the lease at half of its time during a wait, which a rest may make long.
-     * @param endWait is called when the renewals end, so that the relay's next pass deals with one that has failed.
-     */
-    holdThrough(wait: Promise<void>, endWait: () => void): Promise<void>;
-    /**
-     * Releases the lease of a relay that reaches its database but not its broker. Otherwise it would renew the lease
-     * between its attempts, and keep out a relay that could publish.
-     * @returns whether the lease was released
-     */
-    releaseIfCutOff(): Promise<boolean>;
-    /** Gives up the lease after the store has refused this epoch. */
-    lose(epoch: number): void;
-    release(): Promise<void>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/event-store/relay/metrics.ts' {
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
-  import { type Registry } from 'prom-client';
-  import type { OutboxLane, Outbox } from 'tradewind/internal/event-store/outbox.ts';
-  /** The callbacks through which a relay's workers update its metrics. */
-  export interface RelayCounts {
-    published(lane: OutboxLane, rows: number): void;
-    failed(lane: OutboxLane): void;
-    /** Counts that this relay has become the lane's leader. */
-    tookOver(lane: OutboxLane): void;
-  }
-  /** Registers the metrics of a relay. @param leads whether this relay leads a lane at the moment */
-  export function relayMetrics({ metrics, clock, outbox, leads, }: {
-    metrics: Registry;
-    clock: Clock;
-    outbox: Outbox;
-    leads(lane: OutboxLane): boolean;
-  }): RelayCounts;
-}
-
 declare module 'tradewind/internal/event-store/relay/pace.ts' {
   export interface PaceSettings {
     /** Least time between two passes under load, unless more than a page waits: rows that come in between are published together. */
@@ -5213,37 +4005,9 @@ declare module 'tradewind/internal/event-store/relay/pace.ts' {
     /** The limit to which the time between passes may grow while passes are slow. */
     maxPaceMs: number;
   }
-  /**
-   * Decides when the relay's next pass over a lane of the outbox begins. A pass costs database, broker and consumers
-   * about the same for one row as for twenty. When those are short of CPU, passes take longer, and the relay makes fewer
-   * and larger ones. A lane without load does not wait, since no other row would come to share the pass.
-   */
-  export class Pace {
-    #private;
-    constructor(settings: PaceSettings);
-    /**
-     * Updates the averages. Times are capped at `maxPaceMs`, so that an outage or an idle period does not distort them.
-     */
-    recordPass({ beganAt, endedAt, rows }: {
-      beganAt: number;
-      endedAt: number;
-      rows: number;
-    }): void;
-    /**
-     * Returns the milliseconds until the next pass may begin. Intervals are `paceMs` times a power of two, so that the
-     * passes of a process's lanes coincide: messages published together are handled together, and share a commit.
-     */
-    delayAt(now: number): number;
-  }
 }
 
 declare module 'tradewind/internal/event-store/relay/passes.ts' {
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
-  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
-  import type { Outbox, OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
-  import type { LaneLease } from 'tradewind/internal/event-store/relay/lease.ts';
-  import type { RelayCounts } from 'tradewind/internal/event-store/relay/metrics.ts';
-  import { type PublishRows } from 'tradewind/internal/event-store/relay/publish.ts';
   export interface PassSettings {
     /** The most rows in one scan and one publish. */
     batch: number;
@@ -5252,47 +4016,11 @@ declare module 'tradewind/internal/event-store/relay/passes.ts' {
     /** How often the whole outbox is scanned. */
     fullScanMs: number;
   }
-  export interface PassOptions {
-    name: string;
-    lane: OutboxLane;
-    outbox: Outbox;
-    send: PublishRows;
-    counts: RelayCounts;
-    clock: Clock;
-    logger: Logger;
-    settings: PassSettings;
-    /** Once this signal aborts, a pass ends after its current page of rows. */
-    stopping: AbortSignal;
-  }
-  /** Makes passes over one lane of an outbox: scan, publish, delete. It reads the outbox each time, so a restart loses nothing. */
-  export class OutboxPasses {
-    #private;
-    constructor(options: PassOptions, lease: LaneLease);
-    /** The number of rows that were published and are not deleted yet. */
-    get undeleted(): number;
-    /** Makes the next pass begin at the start of the outbox. */
-    rewind(): void;
-    /**
-     * Publishes the waiting rows, page by page. Up to the high-water mark no new row can appear, so the next page is read
-     * while one is published. Beyond the mark, the pass ends after one page, and the next pass begins at the cursor
-     * again: a row that was committed meanwhile may have to be published before the following page. The same applies
-     * after rows that cannot be published.
-     * @returns whether more rows may wait already.
-     */
-    run(): Promise<boolean>;
-    /** Deletes the published rows. If that fails, the next scan finds them, and they are published again. */
-    deletePublished(): Promise<void>;
-  }
 }
 
 declare module 'tradewind/internal/event-store/relay/publish.ts' {
-  import type { Tracer } from 'tradewind/internal/chassis/tracer.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { Log } from 'tradewind/log/port.ts';
-  import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { OutboxRow } from 'tradewind/internal/event-store/outbox.ts';
-  /** Publishes rows in order; resolves once the broker has stored all. */
-  export type PublishRows = (rows: OutboxRow[]) => Promise<void>;
   /**
    * Derives further events from a stored event, to be published right after it. If the stored event is published again,
    * so are the derived ones, with the same ids.
@@ -5301,14 +4029,6 @@ declare module 'tradewind/internal/event-store/relay/publish.ts' {
   type LogRow = Extract<OutboxRow, {
     lane: 'log';
   }>;
-  /** Publishes to the log, consecutive rows of one topic in one call. */
-  export function publishToLog(log: Pick<Log, 'publish'>, partsOf?: PartsOf): PublishRows;
-  /** Publishes to the work queues. */
-  export function publishToTasks(tasks: Pick<Tasks, 'publish'>): PublishRows;
-  /** Records a span for each trace whose messages are published together. @param system the broker's adapter */
-  export function tracePublishing(publish: PublishRows, tracer: Tracer, system: string): PublishRows;
-  /** Whether a publish was refused for good, rather than failed by an outage. */
-  export function isRefused(error: unknown): boolean;
   export {};
 }
 
@@ -5316,7 +4036,6 @@ declare module 'tradewind/internal/event-store/relay/relay.ts' {
   import type { Clock } from 'tradewind/internal/chassis/clock.ts';
   import type { Logger } from 'tradewind/internal/chassis/logger.ts';
   import type { Random } from 'tradewind/internal/chassis/random.ts';
-  import type { Stoppable } from 'tradewind/internal/chassis/service.ts';
   import { type Tracer } from 'tradewind/internal/chassis/tracer.ts';
   import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
   import type { Log } from 'tradewind/log/port.ts';
@@ -5346,51 +4065,16 @@ declare module 'tradewind/internal/event-store/relay/relay.ts' {
     holdsLog?: boolean | undefined;
     settings?: Partial<RelaySettings>;
   }
-  /**
-   * Publishes outbox rows, then removes them: each at least once, the rows of a key in their order. The log and the work
-   * queues have a worker each, so that an outage of one broker does not stop the other. Of several relays on one database,
-   * one leads each lane at a time.
-   */
-  export function startRelay(options: RelayOptions): Stoppable;
-  /**
-   * Creates a relay that can be started more than once. Each start has fresh state, but the same metrics and the same
-   * name as lease holder.
-   */
-  export function createRelay({ log, tasks, settings, partsOf, probeLog, tracer, ...options }: RelayOptions): {
-    start(outbox: Outbox): Stoppable;
-  };
 }
 
 declare module 'tradewind/internal/event-store/relay/worker.ts' {
-  import type { Random } from 'tradewind/internal/chassis/random.ts';
-  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
-  import { type OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
   import { type PaceSettings } from 'tradewind/internal/event-store/relay/pace.ts';
-  import { type PassOptions, type PassSettings } from 'tradewind/internal/event-store/relay/passes.ts';
+  import { type PassSettings } from 'tradewind/internal/event-store/relay/passes.ts';
   export interface RelaySettings extends PaceSettings, PassSettings {
     /** How long a lease lasts unless it is renewed. */
     ttlMs: number;
     /** How often the outbox is polled if no wakeup comes. */
     pollMs: number;
-  }
-  interface RelayWorkerOptions extends Omit<PassOptions, 'stopping'> {
-    holder: string;
-    probe?: (() => Promise<unknown>) | undefined;
-    wakeup: Wakeup;
-    random: Random;
-    settings: RelaySettings;
-  }
-  /**
-   * Decides when the relay makes its next pass over one lane of the outbox: only while it holds the lease, on a wakeup or
-   * a poll, and with backoff after a failure.
-   */
-  export class RelayWorker {
-    #private;
-    constructor(options: RelayWorkerOptions);
-    get lane(): OutboxLane;
-    get leads(): boolean;
-    start(): void;
-    stop(): Promise<void>;
   }
   export {};
 }
@@ -5514,10 +4198,6 @@ declare module 'tradewind/internal/ledger/audit.ts' {
 
 declare module 'tradewind/internal/ledger/breaches.ts' {
   import type { StateTable } from 'tradewind/internal/ledger/tables.ts';
-  /** The most breaches that can be acknowledged at one time. */
-  export const MAX_ACKNOWLEDGED = 50000;
-  /** The number of breaches of an invariant that a result names. */
-  export const NAMED = 10;
   export interface Breach {
     subject: string;
     detail: string;
@@ -5640,17 +4320,12 @@ declare module 'tradewind/internal/ledger/check-result.ts' {
       acknowledged?: number;
     };
   }
-  /** Returns the exit code: 0 if all invariants hold, 1 for a breach, 3 if something is still in flight. */
-  export function exitCode({ holds, inFlight }: CheckResult): 0 | 1 | 3;
 }
 
 declare module 'tradewind/internal/ledger/expiry.ts' {
   import type { FindTombstones } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import type { System } from 'tradewind/internal/declaration/system.ts';
   import type { Log } from 'tradewind/log/port.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { LedgerSources } from 'tradewind/internal/ledger/sources.ts';
-  import type { KeptTable, StateTable } from 'tradewind/internal/ledger/tables.ts';
   /** Lets a check tell expired data from lost data, also while the job of retention runs. */
   export interface LedgerExpiry {
     /** Whether anything may have expired by the end of this check. */
@@ -5662,10 +4337,6 @@ declare module 'tradewind/internal/ledger/expiry.ts' {
     /** Reads `HISTORY_PARTITION`. */
     history: Pick<Log, 'read'>;
   }
-  /** @returns undefined for a system without retention */
-  export function openExpiry({ retention, services }: System, sources: LedgerSources, now: number): Promise<LedgerExpiry | undefined>;
-  /** Looks up the keys of a table that seem wrong, in batches, and notes in `into` those that have expired. */
-  export function noteExpired<State>(table: KeptTable<State>, seemsWrong: (state: State) => boolean, find: (keys: string[]) => Promise<Iterable<string>>, into: StateTable<true>): Promise<void>;
 }
 
 declare module 'tradewind/internal/ledger/invariant.ts' {
@@ -5725,8 +4396,6 @@ declare module 'tradewind/internal/ledger/saga-progress.ts' {
    * A saga's progress. `waiting` means that it waits for a time or an external event, so that nothing of it is in flight.
    */
   export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
-  /** Combines the progress of two sagas. `waiting` wins, since the pair will not settle soon even if the other ends. */
-  export function slower(a: SagaProgress | undefined, b: SagaProgress | undefined): SagaProgress;
 }
 
 declare module 'tradewind/internal/ledger/sources.ts' {
@@ -5864,51 +4533,12 @@ declare module 'tradewind/internal/ledger/tables.ts' {
     /** Whether the next check must judge the key again, even if it has not changed: it is in flight, or a breach. */
     open: boolean;
   }
-  /** The storage for states that do not fit into memory. */
-  export interface Spill {
-    createTable(): SpilledTable;
-  }
-  /** Keeps the states of one table outside of memory, as JSON text. */
-  export interface SpilledTable {
-    get(key: string): string | undefined;
-    /** Stores states. A key that exists already keeps its position in `entries`. */
-    put(entries: [key: string, json: string][]): void;
-    entries(): Iterable<[key: string, json: string]>;
-    clear(): void;
-  }
-  /** The storage in which a check leaves its kept tables for the next one. */
-  export interface StateFile {
-    /** Returns what the last check gave to `commit`, if there was one. */
-    checkpoint(): string | undefined;
-    /** Deletes everything at once. It must be called before any table is opened. */
-    reset(): void;
-    openTable(name: string): SavedTable;
-    /** Saves all changes or none. */
-    commit(checkpoint: string): void;
-  }
-  /** A table of a state file. `put` makes keys due. */
-  export interface SavedTable extends SpilledTable {
-    /** Lists the entries that are due. `record` replaces the verdict that the entry had. */
-    due(): Iterable<{
-      key: string;
-      json: string;
-      record(verdict: Verdict): void;
-    }>;
-    sums(): Counts;
-  }
 }
 
 declare module 'tradewind/internal/log/group/store.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
   export interface TopicPartition {
     topic: string;
     partition: number;
-  }
-  /** A member of a group and the topics it reads. Member ids are never reused. */
-  export interface Membership {
-    group: string;
-    member: string;
-    topics: string[];
   }
   /** A partition as its group sees it. */
   export interface PartitionHolder extends TopicPartition {
@@ -5917,51 +4547,6 @@ declare module 'tradewind/internal/log/group/store.ts' {
     /** A fencing token that grows with each new holder. */
     epoch: number;
   }
-  export interface GroupView {
-    members: {
-      member: string;
-      topics: string[];
-    }[];
-    claims: PartitionHolder[];
-  }
-  /** A member's right to read a partition for its group. It ends when a new holder raises the epoch. */
-  export interface Lease extends TopicPartition {
-    group: string;
-    member: string;
-    epoch: number;
-  }
-  /** A new lease, and the group's position: the next offset to read. */
-  export interface AcquiredLease {
-    lease: Lease;
-    position: number;
-  }
-  export interface PartitionRead extends TopicPartition {
-    from: number;
-    limit: number;
-  }
-  /** The records of one fetch. `more` says that there may be more to read at once. */
-  export interface FetchResult {
-    records: LogRecord[];
-    more: boolean;
-  }
-  /** Storage of consumer groups. Every call may reject with `log-unavailable`. */
-  export interface GroupStore {
-    /** Gives the group a position in each partition where it has none. @throws CodedError `topic-unknown` */
-    join(membership: Membership, from: 'beginning' | 'end'): Promise<void>;
-    /** Extends the member's life and its leases by `ttlMs`. @returns the whole group, with all its topics. */
-    heartbeat(membership: Membership, ttlMs: number): Promise<GroupView>;
-    /** Leases the partitions that are free, or the member's own already. */
-    acquire(membership: Membership, partitions: TopicPartition[], ttlMs: number): Promise<AcquiredLease[]>;
-    /** Moves the position. @returns false, without any change, if the partition has another holder or epoch now. */
-    commit(lease: Lease, next: number): Promise<boolean>;
-    /** Ends the leases that are still valid. */
-    release(leases: Lease[]): Promise<void>;
-    /** Ends the membership and all its leases. */
-    leave(membership: Membership): Promise<void>;
-    /** Fetches records from each partition, in the order of `wanted`. */
-    fetch(wanted: PartitionRead[]): Promise<FetchResult[]>;
-  }
-  export function partitionName({ topic, partition }: TopicPartition): string;
 }
 
 declare module 'tradewind/internal/log/memory/durable.ts' {
@@ -6036,8 +4621,7 @@ declare module 'tradewind/internal/log/memory/durable.ts' {
 }
 
 declare module 'tradewind/internal/log/parking/memory/lot.ts' {
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
-  import { type ParkedRecord, type ParkingLot, type RecordLocation } from 'tradewind/internal/log/parking/port.ts';
+  import { type ParkedRecord, type RecordLocation } from 'tradewind/internal/log/parking/port.ts';
   /** The data of the in-memory parking lot, which survives a simulated crash. */
   export class DurableParkingLot {
     readonly groups: Map<string, DurableParkingGroup>;
@@ -6061,11 +4645,6 @@ declare module 'tradewind/internal/log/parking/memory/lot.ts' {
     parked(key?: string): ParkedRecord[];
     release(key: string): void;
   }
-  /** Creates a parking lot in memory. Every operation is atomic; claims expire by the given clock. */
-  export function memoryParkingLot({ clock, durable, }: {
-    clock: Clock;
-    durable?: DurableParkingLot;
-  }): Required<ParkingLot>;
   export {};
 }
 
@@ -6193,20 +4772,11 @@ declare module 'tradewind/internal/log/parking/port.ts' {
     /** On a claimed record: who asked for the redrive, if that is known. */
     redrivenBy?: Principal;
   }
-  /** Code of a record that was not tried, because it waits behind another of its key. */
-  export const WAITS_BEHIND = "waits-behind";
-  /** Code of a record that a recovery has parked, since only a person can tell whether to handle it. No release retries it. */
-  export const AWAITS_PERSON = "awaits-person";
-  /** Builds the failure of a record that is parked untried, because it waits behind another. */
-  export function waitsBehind(at: number): HandlingFailure;
-  export const parkingErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"parking-unavailable" | "parking-full" | "parked-unknown">;
 }
 
 declare module 'tradewind/internal/log/parking/read-types.ts' {
   import { type KnownMessage } from 'tradewind/messages/codec.ts';
   import type { LogRecord } from 'tradewind/log/port.ts';
-  /** How long a process relies on what it has last read of its group's types. Its redriver reads them when they change. */
-  export const TYPES_FRESH_MS = 1500;
   /** The types of events that one process reads, beside those that any process of its consumer group reads. */
   export class ReadTypes {
     #private;
@@ -6229,63 +4799,19 @@ declare module 'tradewind/internal/log/parking/read-types.ts' {
 }
 
 declare module 'tradewind/internal/log/parking/redelivery.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { RecordLocation } from 'tradewind/internal/log/parking/port.ts';
   /** How often a record is tried before it is parked. The delay between attempts doubles each time. */
   export interface RecordRetryPolicy {
     attempts: number;
     firstDelayMs: number;
   }
-  /** The decision after a failed attempt. `give-back` means an outage, so the whole batch is redelivered. */
-  export type RedeliveryDecision = {
-    type: 'give-back';
-  } | {
-    type: 'again';
-    afterMs: number;
-  } | {
-    type: 'park';
-    code: string;
-    reason: string;
-  };
-  /**
-   * Decides what follows a failed attempt. An outage is not the record's fault, a permanent error parks it at once, and
-   * any other error is retried first.
-   * @param attempt number of this attempt, from 1.
-   */
-  export function decideRedelivery(error: unknown, attempt: number, { attempts, firstDelayMs }: RecordRetryPolicy): RedeliveryDecision;
-  export function isOutage(error: unknown): boolean;
-  /** What to do with a record: skip it as dropped, park it behind another of its key, or handle it. */
-  export type RecordDisposition = 'skip' | 'behind' | 'handle';
-  /** The cached state of a group's parking lot. */
-  export interface ParkingState {
-    parked(key: string): boolean;
-    dropped(place: RecordLocation): boolean;
-  }
-  export function dispositionOf(record: LogRecord, key: string, known: ParkingState): RecordDisposition;
 }
 
 declare module 'tradewind/internal/log/parking/take-up.ts' {
-  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
-  import type { Parking } from 'tradewind/log/parking/parking.ts';
-  import { type ParkingStatus } from 'tradewind/internal/log/parking/port.ts';
   /**
    * What becomes of a parked event once no process reads its type. With `skip` its handler gets it, and must ignore it. With
    * `drop` it stays on record, so that the ledger names it.
    */
   export type Unread = 'skip' | 'drop';
-  interface Options extends Pick<ServiceRuntime, 'clock' | 'logger'> {
-    unread: Unread;
-  }
-  /**
-   * Asks for the redrives that need no person. Each process tries each parked record once, if it can read it and has not failed
-   * on it. So the next release takes up what an older one could not read, and what a bug has parked.
-   */
-  export class TakeUp {
-    #private;
-    constructor(parking: Parking, options: Options);
-    /** @returns whether a redrive was asked for. */
-    round({ failed, reads, departed }: ParkingStatus): Promise<boolean>;
-  }
   export {};
 }
 
@@ -6405,18 +4931,6 @@ declare module 'tradewind/internal/messages/contract.ts' {
   export function withLocalCommands<C extends Contract, Local extends Record<string, z.ZodType>>(base: C, schemas: Local): C & Commands<C['service'], Local> & {
     readonly commands: Commands<C['service'], Local>;
   };
-  /** Returns the service whose contract has made a command, since two services may have commands of the same name. */
-  export function serviceOfCommand(command: unknown): string | undefined;
-  /** A version of a message that has no upcaster from the version before it. */
-  export interface MissingUpcaster {
-    service: string;
-    name: string;
-    version: number;
-  }
-  /** Returns the message version that lacks an upcaster, if that is why `contract` threw this error. */
-  export function missingUpcasterOf(error: unknown): MissingUpcaster | undefined;
-  /** Returns a message's qualified name, such as `rooms.Hold`, for error messages. */
-  export function nameOf({ service, type }: Pick<EventType, 'service' | 'type'>): string;
   export {};
 }
 
@@ -6438,8 +4952,6 @@ declare module 'tradewind/internal/messages/decider.ts' {
     readonly code: string;
     constructor(code: string, detail: string);
   }
-  /** Returns the state after `events`, from `state` or from the initial one. */
-  export function fold<State, Event>(decider: Pick<Decider<never, Event, State>, 'evolve' | 'initial'>, events: Iterable<Event>, state?: State): State;
 }
 
 declare module 'tradewind/internal/messages/define-message.ts' {
@@ -6463,16 +4975,6 @@ declare module 'tradewind/internal/messages/define-message.ts' {
     /** For an event, the wire types of all events of its contract, without their versions. */
     siblings?: readonly string[];
   }
-  interface DefinitionInput<Schema extends import('tradewind/internal/schema.ts').Schema> {
-    type: string;
-    schema: Schema;
-    summary: string;
-    versions?: z.ZodType[];
-    upcasters?: ((data: never) => unknown)[];
-    writeOld?: (data: never) => unknown;
-  }
-  /** Defines an event or a command; without `versions` it is at version 1. */
-  export function defineMessage<Schema extends import('tradewind/internal/schema.ts').Schema>(definition: DefinitionInput<Schema>): MessageDefinition<Schema>;
   export {};
 }
 
@@ -6486,14 +4988,6 @@ declare module 'tradewind/internal/messages/duration.ts' {
   };
   /** A length of time, such as `500ms`, `10s`, `15m`, `2h` or `30d`. */
   export type Duration = `${number}${keyof typeof UNIT_MS}`;
-  /** Parses a duration into milliseconds; undefined if the text is not a duration. */
-  export function readDuration(text: string): number | undefined;
-  /**
-   * Converts a declared duration to milliseconds.
-   * @param what has this duration, for the error message.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function toMilliseconds(duration: Duration, what: string): number;
   export {};
 }
 
@@ -6525,8 +5019,6 @@ declare module 'tradewind/internal/messages/envelope.ts' {
     /** The tenant that the message belongs to, in a system that has tenants. */
     tenant?: string;
   }
-  /** The content type of a whole message on a broker, by which CloudEvents libraries recognise structured mode. */
-  export const CONTENT_TYPE = "application/cloudevents+json";
   /** A message: a CloudEvents 1.0 envelope with the extensions that the platform relies on. */
   export interface Envelope<Data = unknown> extends Lineage {
     specversion: '1.0';
@@ -6561,30 +5053,12 @@ declare module 'tradewind/internal/messages/id.ts' {
 }
 
 declare module 'tradewind/internal/messages/large-integers.ts' {
-  /** Whether a text is an integer that would come out with other digits if it were read as a number. */
-  export function losesDigits(text: unknown): text is string;
   /** Works like `JSON.parse`, but gives an integer that a number cannot hold as the text of its digits. */
   export function parseExactJson(text: string): unknown;
-  export const TOO_LARGE = "A number cannot hold this integer exactly: the field needs the schema int64.";
-  /** Returns the message of a schema's issue, or a better one if `parseExactJson` has kept a large integer from that field. */
-  export function explainIssue(issue: {
-    message: string;
-    path: PropertyKey[];
-    expected?: unknown;
-  }, input: unknown): string;
-  /** Returns the path of an integer that a schema has rounded, as `z.coerce.number()` would. */
-  export function findRounded(input: unknown, output: unknown): string[] | undefined;
-  /** Lists what the large integers of a text turn into when they are read as numbers, unless the text has those digits too. */
-  export function listRoundings(text: string): string[];
 }
 
 declare module 'tradewind/internal/messages/money.ts' {
   import { z } from 'zod';
-  /**
-   * The largest amount of a field, such as IDR 10 trillion. It is exact in every JSON reader, and so is a sum of nine
-   * such amounts.
-   */
-  export const MAX_AMOUNT = 1000000000000000;
   /** The schema of an amount of money: minor units, such as cents, with an ISO 4217 code. */
   export const money: z.ZodObject<{
     amount: z.ZodInt;
@@ -6594,51 +5068,15 @@ declare module 'tradewind/internal/messages/money.ts' {
 }
 
 declare module 'tradewind/internal/messages/names.ts' {
-  /** Partitions of a new topic, unless `KAFKA_PARTITIONS` says otherwise. No code may assume that a topic has this number. */
-  export const PARTITIONS = 4;
   /** An exchange of the work queue. */
   export interface Exchange {
     name: string;
     kind: 'direct' | 'fanout' | 'topic';
   }
-  /** The exchange of all commands that have a queue of their own. The routing key is the name of that queue. */
-  export const commandExchange: Exchange;
-  /** Returns the topic that has the events of a service. */
-  export function topicOf(service: string): string;
-  /** Returns the `source` of the messages that a service writes. */
-  export function sourceOf(service: string): string;
-  /** Converts a name to kebab case, such as `HoldRoom` to `hold-room`. */
-  export function kebabCase(name: string): string;
-  /** Converts a name to Pascal case, such as `hold-room` to `HoldRoom`. */
-  export function pascalCase(name: string): string;
-  /** Returns the topics that carry these events. */
-  export function topicsOfEvents(events: readonly {
-    service: string;
-  }[]): string[];
-  /** Returns the name of an environment variable, such as `ORDER_HISTORY_URL` for `order-history` and `URL`. */
-  export function toVariable(name: string, suffix: string): string;
-}
-
-declare module 'tradewind/internal/messages/options.ts' {
-  /**
-   * All options of a declaration. A `guard` is an option whose absence allows more, or checks less. The compiler keeps
-   * such a table complete.
-   */
-  export type KnownOptions<Options> = Readonly<Record<keyof Options, 'guard' | 'plain'>>;
-  /**
-   * Looks for options that a declaration does not have. Node.js runs a file whatever its types say, and the compiler
-   * accepts further fields in a constant.
-   * @param subject names the declaration, such as `the view status`.
-   * @returns a warning for each unknown option
-   * @throws CodedError `declaration-invalid` if an unknown option looks like a guard that is not given
-   */
-  export function reviewOptions(subject: string, options: unknown, known: KnownOptions<Record<string, unknown>>): string[];
 }
 
 declare module 'tradewind/internal/messages/personal.ts' {
   import type { z } from 'zod';
-  /** What code sees in the place of an erased value, unless its field names another placeholder. */
-  export const ERASED = "[erased]";
   export interface PersonalOptions<Value = unknown> {
     /**
      * The name of the field that holds the person's id: in the same object, or else in the nearest enclosing object that
@@ -6675,22 +5113,6 @@ declare module 'tradewind/internal/messages/personal.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function personal<Schema extends import('tradewind/internal/schema.ts').Schema>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema;
-  /**
-   * Lists the personal fields of a schema.
-   * @param owner what the schema describes, for error messages.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function personalFieldsOf(owner: string, schema: z.ZodType): PersonalField[];
-  /**
-   * Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay.
-   * @param tenant scopes the people in the data, so that one id in two tenants has two keys.
-   * @param hasTenants whether data without a tenant is that of a first tenant, beside others.
-   */
-  export function replacePersonal<Data>(fields: readonly PersonalField[], data: Data, replace: Replace, tenant?: string, hasTenants?: boolean): Data;
-  /** Maps the values of an object or a list. @returns the same object if no value has changed */
-  export function mapEntries<Value extends object>(value: Value, map: (key: string, inner: unknown) => unknown): Value;
-  /** Replaces a personal value by its placeholder. */
-  export const blank: Replace;
 }
 
 declare module 'tradewind/internal/messages/question.ts' {
@@ -6795,13 +5217,6 @@ declare module 'tradewind/internal/platform/cli/api.ts' {
    * @throws UncertainOutcome if a change may have been made, or was made in part.
    */
   export function withApi<T>(command: Command, terminal: CommandContext, work: (api: OperatorApi) => Promise<T>, { retryWindowMs, key, resumable, caller, tenant }?: ApiOptions): Promise<T>;
-  /** Returns the caller that `--customer` and `--roles` name; undefined for the operator. */
-  export function callerOf({ customer, roles }: {
-    customer?: string;
-    roles?: string[];
-  }): TokenSubject | undefined;
-  /** Names the field at a JSON pointer into a request: `/body/name` is `name`. */
-  export function fieldAt(pointer: string): string;
   /**
    * Turns a problem response into an error with a one-line reason.
    * @param name gives the name of a field by its JSON pointer.
@@ -6844,10 +5259,6 @@ declare module 'tradewind/internal/platform/cli/command-help.ts' {
   export function idempotencyKeyOption(without: string): Option;
   /** Adds a command that only groups subcommands. */
   export function addCommandGroup(parent: Command, name: string, { summary, description, examples }: Omit<CommandHelp, 'exits' | 'changes'>): Command;
-  /** Creates the option that names a tenant. @param what what the command does for that tenant. */
-  export function tenantOption(what: string): Option;
-  /** Creates the option that gives a customer's token roles of the system's own. */
-  export function rolesOption(): Option;
 }
 
 declare module 'tradewind/internal/platform/cli/duration.ts' {
@@ -6934,7 +5345,6 @@ declare module 'tradewind/internal/platform/cli/pagination.ts' {
 }
 
 declare module 'tradewind/internal/platform/cli/system-names.ts' {
-  import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
   /** A route, as a manifest and the OpenAPI document both name it. */
   interface RouteName {
     method: string;
@@ -6954,22 +5364,6 @@ declare module 'tradewind/internal/platform/cli/system-names.ts' {
     /** The public routes, without those that the runtime adds for sagas, views, consumer groups and topics. */
     routes: RouteName[];
   }
-  export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'routes'>): SystemNames;
-  /** Finds a system's sagas, views and consumer groups by the administration routes that the runtime adds for each. */
-  export function partsIn(routes: readonly RouteName[]): {
-    sagas: string[];
-    aggregates: string[];
-    views: string[];
-    projections: string[];
-    withTables: string[];
-    groups: string[];
-    sources: string[];
-    personal: string[];
-    searchable: string[];
-    archives: string[];
-    withWorkers: string[];
-    isGenerated: ({ path }: RouteName) => boolean;
-  };
   export {};
 }
 
@@ -7048,16 +5442,6 @@ declare module 'tradewind/internal/platform/cli/terminal.ts' {
   export class UserError extends Error {
     readonly name: string;
   }
-  /** The exit code of a command whose change may or may not have been made. */
-  export const UNCERTAIN = 4;
-  /** The error for a change whose outcome is unknown. Its message says how to retry safely. */
-  export class UncertainOutcome extends UserError {
-    readonly name = "Uncertain";
-    readonly exitCode: number;
-    constructor(message: string, exitCode?: number);
-  }
-  /** Returns the first line of an error's message. */
-  export function firstLine(error: unknown): string;
   /** Waits for the output. @throws UserError where it cannot be written, such as to a full disk. */
   export function flushOutput({ written }: Terminal): Promise<void>;
   /** Prints a result, as JSON or as text. */
@@ -7070,28 +5454,12 @@ declare module 'tradewind/internal/platform/cli/whole-number.ts' {
 }
 
 declare module 'tradewind/internal/platform/client/client.ts' {
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
   /** An HTTP response. `tries` is how often the request was sent in all. */
   export interface ClientReply {
     status: number;
     headers: Record<string, string>;
     body: unknown;
     tries: number;
-  }
-  /** Where the platform is, and whose token to use. `retryWindowMs`: how long to retry during an outage. */
-  export interface ClientOptions {
-    origin: () => string;
-    token: () => Promise<string>;
-    retryWindowMs: number;
-    transport?: Partial<Transport>;
-    /** The clock for the pauses between attempts. Default: the system clock. */
-    clock?: Pick<Clock, 'elapsed' | 'sleep'>;
-  }
-  /** Connection settings. Timeouts are in milliseconds; `keepAlive` says whether connections are reused. */
-  export interface Transport {
-    connectTimeout: number;
-    answerTimeout: number;
-    keepAlive: boolean;
   }
   export interface ClientRequest {
     method: string;
@@ -7109,25 +5477,6 @@ declare module 'tradewind/internal/platform/client/client.ts' {
      */
     onUncertain?: () => void;
   }
-  /**
-   * An HTTP client that retries a request with the same idempotency key while the platform is unreachable, answers 429,
-   * 503 or 504, or cuts the connection. It honours Retry-After.
-   */
-  export class RetryingClient {
-    #private;
-    /** The number of retries by their cause: the previous response, or the code of an error. */
-    readonly resends: Map<string, number>;
-    constructor(options: ClientOptions);
-    send(what: ClientRequest): Promise<ClientReply>;
-    /** The total number of retries. */
-    get resent(): number;
-    /** Stops retrying; a request in flight may still be answered. */
-    stopRetrying(): void;
-    /** Cancels the requests in flight. */
-    close(): Promise<void>;
-  }
-  /** Returns why a request failed: status and code of the answer, or the code of an error. */
-  export function describeCause(reply: ClientReply | Error): string;
 }
 
 declare module 'tradewind/internal/platform/client/progress.ts' {
@@ -7149,16 +5498,10 @@ declare module 'tradewind/internal/platform/client/progress.ts' {
     say(text: string): void;
     end(): void;
   }
-  /** The escape sequence that clears the current line before it is rewritten. */
-  export const CLEAR_LINE = "\r\u001B[K";
   /** @param options with `keepsLast: false`, the last line does not stay, so short work leaves no output. */
   export function createProgress(out: Screen, { keepsLast }?: {
     keepsLast?: boolean | undefined;
   }): Progress;
-  /** Returns a function that shows a step of some work with its bar, and the time left. */
-  export function showSteps(progress: Progress): (doing: string, share?: Share) => void;
-  /** Formats a progress bar with counts, such as `[████····] 1,000/2,000`. */
-  export function progressBar(done: number, of: number): string;
   /** Formats a progress bar such as `[████····]`. It is full only when all is done. */
   export function progressBlocks(done: number, of: number, width?: number): string;
 }
@@ -7357,55 +5700,12 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/platform/client/typed/session.ts' {
-  /** Whose token it is, as far as its claims tell. Two tokens of one session have equal fields. */
-  export interface Who {
-    /** The claims that name the user; empty for a caller without a token. */
-    user: string;
-    /** The claims that may name a tenant; undefined if there is no token, or if it is no JWT. */
-    tenant: string | undefined;
-  }
-  export interface Credentials extends Who {
-    token: string | undefined;
-  }
-  type TokenSource = string | (() => string | undefined | Promise<string | undefined>) | undefined;
-  export function isSame(one: Who, other: Who): boolean;
-  /** Asks for the token of a client, and tells its open streams whose token that is now. */
-  export class Session {
-    #private;
-    constructor(options: {
-      token?: TokenSource;
-    });
-    /** Whether asking again may give another token. */
-    get mayChange(): boolean;
-    /** @throws what the function for the token throws */
-    read(): Promise<Credentials>;
-    /** Calls `listener` after each read. The result unsubscribes. */
-    listen(listener: (who: Who) => void): () => void;
-  }
-  export {};
-}
-
 declare module 'tradewind/internal/platform/client/typed/target.ts' {
   export type Fields = Record<string, unknown>;
-  /**
-   * Fills the parameters of a path from the fields of the same names.
-   * @returns the path, and the fields that are left
-   * @throws TypeError for a value that a URL cannot have as a segment
-   */
-  export function fillPath(template: string, fields: Fields): {
-    path: string;
-    rest: Fields;
-  };
-  /** Adds the fields that have a value to a path, as its query. A list repeats its parameter. */
-  export function withQuery(path: string, fields: Fields): string;
 }
 
 declare module 'tradewind/internal/platform/client/typed/transport.ts' {
   import { RequestFailed } from 'tradewind/internal/chassis/http/request-failed.ts';
-  import type { Method } from 'tradewind/internal/declaration/routes/own-route-types.ts';
-  import type { Session, Who } from 'tradewind/internal/platform/client/typed/session.ts';
-  import { type Fields } from 'tradewind/internal/platform/client/typed/target.ts';
   export interface ClientOptions {
     /** The address of the API, such as `https://shop.example/api`. In a browser it may be a path. */
     url: string;
@@ -7420,48 +5720,6 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
     /** Replaces the global `fetch`, to add headers or to send cookies. */
     fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
   }
-  /** The options of a client, and its session. */
-  export interface Connection {
-    options: ClientOptions;
-    session: Session;
-  }
-  export interface ApiRequest {
-    method: Method;
-    path: string;
-    /** Returns the query of an attempt, once it is known whose token that has. It may refuse the attempt by throwing. */
-    query(who: Who): Fields;
-    headers: Record<string, string>;
-    body?: string;
-    signal: AbortSignal | undefined;
-  }
-  export const NO_TOKEN = "no-token";
-  export const RETRY_FOR_MS = 30000;
-  /** One try of a request. It fails when its server is silent for too long, or when the caller's signal aborts. */
-  export class Attempt {
-    #private;
-    /** The wait that the server has asked for with its failure. */
-    retryAfterMs: number;
-    /** Whose token the request has, once it has been sent. */
-    sentAs: Who | undefined;
-    constructor({ options, session }: Connection, request: ApiRequest, silenceMs: number);
-    /**
-     * Sends the request.
-     * @param type the media type that a successful answer must have. Without it, the route has a shape of its own.
-     * @throws RequestFailed, or the reason of the caller's signal
-     */
-    send(type?: string): Promise<Response>;
-    /** Waits for something from the server. @throws RequestFailed `no-answer`, or the reason of the caller's signal */
-    within<Result>(coming: Promise<Result>): Promise<Result>;
-    /** Releases the connection, if the answer has not been read to its end. */
-    readonly end: () => void;
-  }
-  /** Returns the pause after a number of failures in a row. It doubles, and jitter keeps clients from returning together. */
-  export function pauseAfter(failures: number, retryAfterMs?: number): number;
-  /** @throws the reason of the signal, as soon as that aborts */
-  export function sleep(ms: number, signal: AbortSignal | undefined): Promise<void>;
-  export function mayPass(error: unknown): error is RequestFailed;
-  /** Whether a request was refused for a token that has expired, and that its function may soon renew. */
-  export function mayBeRenewed(error: unknown, session: Session): error is RequestFailed;
 }
 
 declare module 'tradewind/internal/platform/embed/embed.ts' {
@@ -7609,7 +5867,7 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
 
 declare module 'tradewind/internal/platform/library/declare/index.ts' {
   export { z } from 'zod';
-  export { contract, withLocalCommands, type CommandType, type Contract, type DataOf, type EventType, } from 'tradewind/internal/messages/contract.ts';
+  export { contract, withLocalCommands, type CommandType, type Contract, type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
   export { versions } from 'tradewind/internal/messages/versions.ts';
   export { personal } from 'tradewind/internal/messages/personal.ts';
   export { id, int64 } from 'tradewind/internal/messages/id.ts';
@@ -7742,127 +6000,11 @@ declare module 'tradewind/internal/platform/simulator/simulate-in-test.ts' {
 }
 
 declare module 'tradewind/internal/privacy/cipher.ts' {
-  export const SECRET_BYTES = 32;
-  export const NONCE_BYTES = 12;
   /** Names one key of a person. */
   export interface KeyName {
     subject: string;
     key: string;
   }
-  /** An encrypted personal value. `$sealed` is the nonce, the ciphertext and the authentication tag, in base64url. */
-  export interface Sealed extends KeyName {
-    $sealed: string;
-  }
-  /** An encrypted value that may hold data of several people. It can be decrypted only while all their keys exist. */
-  export interface SealedBox {
-    $sealed: string;
-    keys: KeyName[];
-  }
-  export function isSealed(value: unknown): value is Sealed;
-  export function isSealedBox(value: unknown): value is SealedBox;
-  /**
-   * Returns a key's public id, a hash of its secret. A person has several keys if two processes made one at the same
-   * time.
-   */
-  export function keyIdOf(secret: string): string;
-  /** Derives the encryption key of a `SealedBox` from the secrets of all people whose data it holds. */
-  export function joinSecrets(secrets: string[]): string;
-  /**
-   * Encrypts a JSON value.
-   * @param place names where the value belongs, such as person and field. It is authenticated data, so a ciphertext that
-   *   is copied elsewhere cannot be decrypted.
-   */
-  export function encrypt(value: unknown, secret: string, place: string[], nonce: Uint8Array): string;
-  /** Reverses `encrypt`. @throws CodedError `sealed-value-invalid` */
-  export function decrypt(text: string, secret: string, place: string[]): unknown;
-}
-
-declare module 'tradewind/internal/privacy/erasure-journal.ts' {
-  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
-  import type { EventStore } from 'tradewind/event-store/port.ts';
-  import { z } from 'zod';
-  import type { Erasure } from 'tradewind/internal/privacy/keys/port.ts';
-  export const erasureSchema: z.ZodObject<{
-    subject: z.ZodString;
-    by: z.ZodString;
-    at: z.ZodISODateTime;
-  }, z.core.$strip>;
-  export const SubjectErased: import("tradewind/internal/messages/contract.ts").EventType<"SubjectErased", {
-    subject: string;
-    by: string;
-    at: string;
-  }, "engine"> & {
-    readonly definition: {
-      schema: z.ZodObject<{
-        subject: z.ZodString;
-        by: z.ZodString;
-        at: z.ZodISODateTime;
-      }, z.core.$strip>;
-    };
-  };
-  /**
-   * Records erasures as events of a service. So the service's database and the log remember them too, and an older copy
-   * of the key store cannot undo one.
-   */
-  export class ErasureJournal {
-    #private;
-    constructor(store: EventStore, service: string, runtime: Pick<ServiceRuntime, 'clock' | 'random'>);
-    /** Returns all recorded erasures: the same list as last time, unless they have changed. */
-    read(): Promise<Erasure[]>;
-    /** Records erasures after those that `read` has returned. @throws as `EventStore.append` */
-    record(erasures: Erasure[]): Promise<void>;
-  }
-}
-
-declare module 'tradewind/internal/privacy/keyring.ts' {
-  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
-  import { type KeyName } from 'tradewind/internal/privacy/cipher.ts';
-  import type { ErasureJournal } from 'tradewind/internal/privacy/erasure-journal.ts';
-  import type { Erasure, KeyStore } from 'tradewind/internal/privacy/keys/port.ts';
-  /**
-   * A process uses cached keys, and values decrypted with them, for at most this long after its last poll for erasures.
-   */
-  export const FORGOTTEN_WITHIN_MS = 5000;
-  type Runtime = Pick<ServiceRuntime, 'clock' | 'random' | 'logger'>;
-  /** A person's secrets by the ids of their keys. */
-  export type Secrets = ReadonlyMap<string, string> | 'erased';
-  /**
-   * Caches the personal-data keys of one process. It also copies erasures between the key store and the service's
-   * `ErasureJournal`, so that both have all of them. It does no I/O before its first use.
-   */
-  export class Keyring {
-    #private;
-    constructor(store: KeyStore, journal: ErasureJournal | undefined, runtime: Runtime);
-    /** Returns a number that changes whenever values that were decrypted before may no longer be used. */
-    epoch(): number;
-    /** Drops all keys, and begins a new epoch. */
-    forget(): void;
-    /**
-     * Gets the keys that sealed values name.
-     * @throws CodedError `personal-key-unavailable` · `keys-unavailable`
-     */
-    toOpen(names: KeyName[]): Promise<Map<string, Secrets>>;
-    /**
-     * Gets the keys of people, and makes those that do not exist.
-     * @throws CodedError `keys-unavailable`; Problem `request-invalid`
-     */
-    toSeal(subjects: string[]): Promise<Map<string, Secrets>>;
-    randomBytes(count: number): Buffer;
-    /** Tells whether a person has a key, has none, or is erased. */
-    stateOf(subject: string): Promise<'live' | 'none' | Erasure>;
-    /**
-     * Destroys a person's key, and records that in the key store and the journal.
-     * @returns the first erasure of that person
-     */
-    erase(erasure: Erasure): Promise<Erasure>;
-    /**
-     * Lets the keyring work in the background, and write to the journal. A tool that only reads never calls this.
-     * @param atOnce whether to begin polling for erasures now, instead of at the first use.
-     */
-    start(atOnce: boolean): void;
-    stop(): Promise<void>;
-  }
-  export {};
 }
 
 declare module 'tradewind/internal/privacy/keys/port.ts' {
@@ -7903,54 +6045,14 @@ declare module 'tradewind/internal/privacy/keys/port.ts' {
     /** The time of the erasure, in RFC 3339 format. */
     at: string;
   }
-  /** The name of the key store among a system's databases. */
-  export const PERSONAL_KEYS = "personal_keys";
-  /** The environment variable with the key store's URL. */
-  export const KEYS_VARIABLE = "PERSONAL_KEYS_URL";
-}
-
-declare module 'tradewind/internal/privacy/known-values.ts' {
-  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
-  import type { Keyring } from 'tradewind/internal/privacy/keyring.ts';
-  /**
-   * Remembers the personal values that a process has had in clear, to take them out of error texts. An error may quote
-   * any of them: one of its message, of a cached state, or of a row that a worker has read.
-   */
-  export class KnownValues {
-    #private;
-    constructor(keyring: Pick<Keyring, 'epoch' | 'forget'>);
-    /** Remembers the texts and numbers in a value. */
-    add(value: unknown): void;
-    hideIn(text: string): string;
-    /** Returns a redacted copy of an error, or the error itself if it quotes nothing. */
-    hideInError(error: unknown): unknown;
-    /** Decorates a logger, so that the fields `err`, `reason` and `detail` of its lines are redacted. */
-    hideInLog(logger: Logger): Logger;
-  }
 }
 
 declare module 'tradewind/internal/privacy/personal-data.ts' {
-  import type { ServiceRuntime, Stoppable } from 'tradewind/internal/chassis/service.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
-  import type { ParkingLot } from 'tradewind/internal/log/parking/port.ts';
-  import type { Log } from 'tradewind/log/port.ts';
   import { type WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Contract, EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { EventType } from 'tradewind/internal/messages/contract.ts';
   import { type PersonalField } from 'tradewind/internal/messages/personal.ts';
-  import type { Tasks } from 'tradewind/tasks/port.ts';
-  import { Keyring } from 'tradewind/internal/privacy/keyring.ts';
-  import { type KeyStore } from 'tradewind/internal/privacy/keys/port.ts';
-  import { PersonalMessages } from 'tradewind/internal/privacy/personal-messages.ts';
   import { type SystemKeys } from 'tradewind/internal/privacy/system-keys.ts';
-  export { personalSettings } from 'tradewind/internal/privacy/settings.ts';
-  /** The ports that may store personal data, and the key store. */
-  interface Ports {
-    store?: EventStore | undefined;
-    log?: Log | undefined;
-    tasks?: Tasks | undefined;
-    lot?: ParkingLot | undefined;
-    keys?: KeyStore | undefined;
-  }
   type Described<Data> = Pick<EventType, 'definition'> & ((data: Data) => unknown);
   /** What the parts of a service get to seal and open data themselves. Each method throws as `Sealer` does. */
   export interface Personal {
@@ -7988,47 +6090,13 @@ declare module 'tradewind/internal/privacy/personal-data.ts' {
     /** For the runtime. It is absent if the service seals nothing, and has no key store. */
     readonly systemKeys?: SystemKeys;
   }
-  interface PersonalDataOptions {
-    contract: Contract;
-    messages: PersonalMessages;
-    ports: Ports;
-    runtime: ServiceRuntime;
-    settings: Record<string, unknown>;
-  }
-  /**
-   * Sets up the encryption of personal data for one process of a service. It does no I/O.
-   * @returns the decorated `ports` and `personal` for the service's parts, and a `part` with the admin routes
-   */
-  export function createPersonalData({ contract, messages, ports, runtime, settings }: PersonalDataOptions): {
-    ports: {
-      store: EventStore | undefined;
-      log: Log | undefined;
-      tasks: Tasks | undefined;
-      lot: ParkingLot | undefined;
-    };
-    /** Takes personal values out of error texts. */
-    known: import("tradewind/internal/privacy/known-values.ts").KnownValues;
-    keyring: Keyring;
-    personal: Personal;
-    part: {
-      routes: import("tradewind/internal/chassis/http/route.ts").Route<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>>[];
-      problems: import("tradewind/internal/chassis/http/problem.ts").ProblemKinds;
-      start(): Stoppable[];
-    };
-  };
-  /** Creates the route that finds a person's events in a service without marks, whose topic may have dropped some of them. */
-  export function createPersonSearch(options: Omit<PersonalDataOptions, 'messages' | 'settings'>, hasTenants: boolean): {
-    routes: import("tradewind/internal/chassis/http/route.ts").Route<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>>[];
-    problems: import("tradewind/internal/chassis/http/problem.ts").ProblemKinds;
-  };
-  /** A stand-in for the key store of a service that has none configured, in case it reads an encrypted value. */
-  export function absentKeyStore(): KeyStore;
+  export {};
 }
 
 declare module 'tradewind/internal/privacy/personal-messages.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
   import { type EventType } from 'tradewind/internal/messages/contract.ts';
-  import { type PersonalField, type PersonalValue, type Replace } from 'tradewind/internal/messages/personal.ts';
+  import { type PersonalField, type Replace } from 'tradewind/internal/messages/personal.ts';
   import { type KeyName } from 'tradewind/internal/privacy/cipher.ts';
   type MessageType = Pick<EventType, 'service' | 'type' | 'definition'>;
   /** The schemas of everything that a service stores, sends or reads, in which personal fields are looked for. */
@@ -8047,8 +6115,6 @@ declare module 'tradewind/internal/privacy/personal-messages.ts' {
     /** Whether the service has tenants. */
     hasTenants?: boolean;
   }
-  /** A traversal of the personal values in some data. It returns the data with each of them replaced. */
-  export type Walk<Data> = (replace: Replace) => Data;
   /** Knows where the personal values are in the messages of one service. It is pure, and needs no key. */
   export class PersonalMessages {
     #private;
@@ -8075,33 +6141,10 @@ declare module 'tradewind/internal/privacy/personal-messages.ts' {
     /** Lists the keys that a stored message needs. */
     keysIn(message: WireMessage): KeyName[];
   }
-  /** Lists the values that a traversal meets. */
-  export function valuesOf(walk: Walk<unknown>): PersonalValue[];
-  /** Lists the keys of those values that are sealed. */
-  export function keysOf(values: PersonalValue[]): KeyName[];
-  /** Lists the personal fields of each version of a message that has some, by its wire type. */
-  export function fieldsByVersion(message: MessageType): [string, PersonalField[]][];
   export {};
 }
 
-declare module 'tradewind/internal/privacy/settings.ts' {
-  import type { PersonalField } from 'tradewind/internal/messages/personal.ts';
-  import { z } from 'zod';
-  import type { PersonalMessages } from 'tradewind/internal/privacy/personal-messages.ts';
-  /** A service with tenants has this variable too, since the key store has their deletions on record. */
-  export const keyStoreSetting: {
-    PERSONAL_KEYS_URL: z.ZodOptional<z.ZodString>;
-  };
-  /** Returns the environment variables of a service with these personal fields. */
-  export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape;
-  /** Whether new values of a field are sealed under these settings. */
-  export function isSealing({ setting }: PersonalField, settings: Record<string, unknown>): boolean;
-}
-
 declare module 'tradewind/internal/privacy/system-keys.ts' {
-  import type { Keyring } from 'tradewind/internal/privacy/keyring.ts';
-  import { SYSTEM_SUBJECT } from 'tradewind/internal/privacy/tenant-erasure.ts';
-  export { SYSTEM_SUBJECT };
   /** What the runtime needs of the key store to keep personal values unique. */
   export interface SystemKeys {
     /**
@@ -8116,19 +6159,6 @@ declare module 'tradewind/internal/privacy/system-keys.ts' {
     /** Learns of all erasures so far, without waiting for the next poll. */
     learnErasures(): Promise<void>;
   }
-  export function systemKeysOf(keyring: Keyring): SystemKeys;
-}
-
-declare module 'tradewind/internal/privacy/tenant-erasure.ts' {
-  /** The key store keeps the secret of unique values under this id, so that backups and moves of the keys include it. */
-  export const SYSTEM_SUBJECT = "tradewind:unique";
-  /** Returns the subject of the erasure that deletes a tenant. @param tenant as messages name it */
-  export function subjectOfTenant(tenant: string | undefined): string;
-  export function isTenantSubject(subject: string): boolean;
-  /** Returns the tenant that an erasure deletes; undefined if it erases a person. @param first the first tenant's name */
-  export function tenantErasedBy(subject: string, first: string | undefined): string | undefined;
-  /** Returns the subject whose erasure takes a key with it: for a person, that of their tenant. */
-  export function enclosingSubjectOf(subject: string): string;
 }
 
 declare module 'tradewind/internal/recovery/report.ts' {
@@ -8274,34 +6304,17 @@ declare module 'tradewind/internal/recovery/system/report.ts' {
 }
 
 declare module 'tradewind/internal/sagas/deadlines/deadlines.ts' {
-  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
-  import type { SagaDefinition, StepDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import type { SagaInputs } from 'tradewind/internal/sagas/runtime/inputs.ts';
+  import type { StepDefinition } from 'tradewind/internal/sagas/definition.ts';
   /** The steps of one saga that are about to give up, and the time up to which an answer counts. */
   export interface Deadline {
     id: string;
     at: number;
     steps: StepDefinition[];
   }
-  type Context = Pick<PartContext, 'log' | 'lot' | 'outboxOf' | 'runtime'>;
-  /** Holds a deadline back while an answer that came in time may not have been handled. */
-  export class Deadlines {
-    #private;
-    constructor(definition: SagaDefinition, inputs: SagaInputs, context: Context);
-    /** Whether steps must wait before they give up. They also wait while the log cannot be read. */
-    mustWait({ id, at, steps }: Deadline): Promise<boolean>;
-    /**
-     * Whether a saga has an unhandled event for a step, which is stamped up to this time.
-     * @throws CodedError `log-unavailable`
-     */
-    hasUnread(id: string, until: number, step: string): Promise<boolean>;
-  }
   export {};
 }
 
 declare module 'tradewind/internal/sagas/deadlines/limits.ts' {
-  import type { StepDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import type { AwaitedStep } from 'tradewind/internal/sagas/runtime/timer.ts';
   /** What a process knows of the times at which no timer of its service could be handled. Times are epoch milliseconds. */
   export interface OwnOutage {
     /** When the saga's own database last came back. */
@@ -8309,12 +6322,6 @@ declare module 'tradewind/internal/sagas/deadlines/limits.ts' {
     /** When this process began to poll. Others may have run before. */
     startedAt: number;
   }
-  /** Whether a step waits for an event until a deadline. */
-  export function hasDeadline({ kind, timeoutMs, due }: StepDefinition): boolean;
-  /** Whether a step gives up when this wait for it expires. */
-  export function isLastWait(step: StepDefinition, { attempt }: AwaitedStep): boolean;
-  /** Whether an outage has taken the time of a command's attempt, which is then made again without being counted. */
-  export function isExcused(step: StepDefinition, { dueAt, forMs }: AwaitedStep, outage?: OwnOutage): boolean;
 }
 
 declare module 'tradewind/internal/sagas/definition.ts' {
@@ -8484,39 +6491,24 @@ declare module 'tradewind/internal/sagas/definition.ts' {
 }
 
 declare module 'tradewind/internal/sagas/domain/abandoned-steps.ts' {
-  import type { PendingStep, SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  import { type SagaInput, type Transition } from 'tradewind/internal/sagas/domain/transition.ts';
+  import type { PendingStep } from 'tradewind/internal/sagas/domain/state.ts';
   /** A step that had no answer when its saga was cancelled. */
   export interface AbandonedStep extends PendingStep {
     hasUndo: boolean;
   }
-  /**
-   * Lists the steps that a transition abandons by cancelling its saga. A step whose compensation is sent in the same
-   * transition is left out, since that keeps its command from beginning.
-   */
-  export function abandonedSteps(input: SagaInput, before: SagaState, result: Transition): AbandonedStep[];
 }
 
 declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
-  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  import type { SagaInput, SagaRules } from 'tradewind/internal/sagas/domain/transition.ts';
+  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
   /** An input that ends a step. With `isAnswer`, the step's own command has caused its event. */
   export type StepInput = Extract<SagaInput, {
     type: 'done' | 'rejected';
   }> & {
     isAnswer?: boolean;
   };
-  /** An input that changes no saga, since no step has an empty name. */
-  export const NO_STEP: StepInput;
-  /**
-   * Chooses the step that an event ends, among several that wait for its type: the one whose command it answers, or
-   * else the first that is pending, or else the first `waitFor` that is still to come.
-   */
-  export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleOf: SagaRules['ruleOf']): StepInput;
 }
 
 declare module 'tradewind/internal/sagas/domain/events.ts' {
-  import { wireMessage } from 'tradewind/internal/declaration/commands/engine-events.ts';
   import { type EventIn } from 'tradewind/internal/messages/contract.ts';
   import { z } from 'zod';
   const stepFlowSchema: z.ZodObject<{
@@ -8734,18 +6726,12 @@ declare module 'tradewind/internal/sagas/domain/events.ts' {
   }>;
   /** The events that any saga has. One with a custom format has no others. */
   export type SagaEvent = Exclude<EngineEvent, FlowEvent>;
-  /** Returns the step that an operator has ended by this event, if that is the case. */
-  export function endedByHand({ type, data }: EngineEvent): (ByHand & {
-    step: string;
-  }) | undefined;
-  /** Wraps data as version 1 of a saga's input, for a custom format that reads it from its own event. */
-  export function firstInput(data: unknown): z.infer<typeof wireMessage>;
   export {};
 }
 
 declare module 'tradewind/internal/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, Parent, Plan, EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
+  import type { ByHand, Decision, Parent, Plan } from 'tradewind/internal/sagas/domain/events.ts';
   /**
    * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
    * name in `runtime/sagas.ts`.
@@ -8815,43 +6801,6 @@ declare module 'tradewind/internal/sagas/domain/state.ts' {
     /** How often a person has resumed the step. Each resumption gets a new command id. */
     resumed: number;
   }
-  export const absent: SagaState;
-  /** Steps that the saga waits for. */
-  export function pendingSteps(saga: SagaState): PendingStep[];
-  /** Returns the state of a saga in progress, or the state in which a failed one continues when it is resumed. */
-  export function underway(saga: SagaState): Underway | undefined;
-  /** Returns the outcome of a saga, as soon as it is decided. */
-  export function outcomeOf(state: SagaState): 'confirmed' | 'cancelled' | undefined;
-  /** Returns why a saga was cancelled, if it was. */
-  export function cancellationOf(state: SagaState): Cancellation | undefined;
-  /** Returns the names of the steps that a saga is at, also while it waits for a person to resume it. */
-  export function stepsAt(state: SagaState): string[];
-  export function isDone({ done }: Underway, step: string): boolean;
-  /** Whether a saga has nothing left to do but to end. */
-  export function isFinished(saga: SagaState): boolean;
-  export function decisionOf({ decided }: Underway, step: string): ({
-    holds: boolean;
-    items?: string[] | undefined;
-    children?: string[] | undefined;
-    dueAt?: number | undefined;
-  } & {
-    known: number;
-  }) | undefined;
-  /** Returns the key of the item that an instance runs for, or undoes. */
-  export function itemKeyOf(saga: Underway, instance: string): string | undefined;
-  /** Returns the id of the child saga that an instance starts or undoes. */
-  export function childOf(saga: Underway, instance: string): string;
-  /** Returns the saga that has started this one as its child, if any. */
-  export function parentOf(state: SagaState): Parent | undefined;
-  /** Whether a child saga has done its steps, and waits for its parent's outcome. Only its parent can cancel it now. */
-  export function isHeld(state: SagaState): boolean;
-  /** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
-  export function evolve(saga: SagaState, event: EngineEvent): SagaState;
-  /** Returns the oldest early event that ends a step. */
-  export function keptFor({ kept }: Underway, step: string): {
-    steps: string[];
-    answer: WireMessage;
-  } | undefined;
 }
 
 declare module 'tradewind/internal/sagas/domain/transition.ts' {
@@ -8963,410 +6912,6 @@ declare module 'tradewind/internal/sagas/domain/transition.ts' {
   } | ({
     outcome: 'cancelled';
   } & Cancellation);
-  /** Computes a saga's reaction to an input. An input that is late, repeated or out of date changes nothing. */
-  export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition;
-  /** Returns the instance that undoes an instance, if its step has a compensation. */
-  export function compensationOf({ undo }: Plan, instance: string): string | undefined;
-}
-
-declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
-  import { z } from 'zod';
-  import { openStates, sagaStates } from 'tradewind/internal/sagas/inspection/states.ts';
-  export { openStates, sagaStates };
-  export const filterSchema: z.ZodObject<{
-    step: z.ZodOptional<z.ZodString>;
-    reason: z.ZodOptional<z.ZodString>;
-    olderThan: z.ZodOptional<z.ZodString>;
-    newerThan: z.ZodOptional<z.ZodString>;
-  }, z.core.$strict>;
-  const waitSchema: z.ZodObject<{
-    step: z.ZodString;
-    for: z.ZodEnum<{
-      unknown: "unknown";
-      answer: "answer";
-      event: "event";
-      operator: "operator";
-      child: "child";
-      parent: "parent";
-      time: "time";
-    }>;
-    message: z.ZodOptional<z.ZodString>;
-    attempt: z.ZodOptional<z.ZodInt>;
-    command: z.ZodOptional<z.ZodObject<{
-      service: z.ZodString;
-      id: z.ZodString;
-    }, z.core.$strict>>;
-    item: z.ZodOptional<z.ZodString>;
-    saga: z.ZodOptional<z.ZodString>;
-    until: z.ZodOptional<z.ZodISODateTime>;
-  }, z.core.$strict>;
-  const summarySchema: z.ZodObject<{
-    id: z.ZodString;
-    state: z.ZodEnum<{
-      cancelled: "cancelled";
-      confirmed: "confirmed";
-      running: "running";
-      completing: "completing";
-      compensating: "compensating";
-      "compensation-failed": "compensation-failed";
-    }>;
-    steps: z.ZodArray<z.ZodString>;
-    waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      step: z.ZodString;
-      for: z.ZodEnum<{
-        unknown: "unknown";
-        answer: "answer";
-        event: "event";
-        operator: "operator";
-        child: "child";
-        parent: "parent";
-        time: "time";
-      }>;
-      message: z.ZodOptional<z.ZodString>;
-      attempt: z.ZodOptional<z.ZodInt>;
-      command: z.ZodOptional<z.ZodObject<{
-        service: z.ZodString;
-        id: z.ZodString;
-      }, z.core.$strict>>;
-      item: z.ZodOptional<z.ZodString>;
-      saga: z.ZodOptional<z.ZodString>;
-      until: z.ZodOptional<z.ZodISODateTime>;
-    }, z.core.$strict>>>;
-    stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
-    since: z.ZodOptional<z.ZodISODateTime>;
-    startedAt: z.ZodISODateTime;
-    updatedAt: z.ZodISODateTime;
-    reason: z.ZodOptional<z.ZodString>;
-    detail: z.ZodOptional<z.ZodString>;
-    failure: z.ZodOptional<z.ZodObject<{
-      step: z.ZodString;
-      detail: z.ZodString;
-      since: z.ZodISODateTime;
-    }, z.core.$strict>>;
-    needsOperator: z.ZodOptional<z.ZodObject<{
-      step: z.ZodString;
-      since: z.ZodISODateTime;
-    }, z.core.$strict>>;
-    traceId: z.ZodOptional<z.ZodString>;
-  }, z.core.$strict>;
-  export const listSchema: z.ZodObject<{
-    name: z.ZodString;
-    service: z.ZodString;
-    idField: z.ZodString;
-    stepTimeoutMs: z.ZodOptional<z.ZodInt>;
-    counts: z.ZodRecord<z.ZodEnum<{
-      running: "running";
-      completing: "completing";
-      compensating: "compensating";
-      "compensation-failed": "compensation-failed";
-    }>, z.ZodInt>;
-    needOperator: z.ZodOptional<z.ZodInt>;
-    atSteps: z.ZodRecord<z.ZodString, z.ZodInt>;
-    waiting: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      message: z.ZodOptional<z.ZodString>;
-      step: z.ZodString;
-      for: z.ZodEnum<{
-        unknown: "unknown";
-        answer: "answer";
-        event: "event";
-        operator: "operator";
-        child: "child";
-        parent: "parent";
-        time: "time";
-      }>;
-      sagas: z.ZodInt;
-      since: z.ZodISODateTime;
-    }, z.core.$strict>>>;
-    timedOut: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      step: z.ZodString;
-      for: z.ZodEnum<{
-        unknown: "unknown";
-        answer: "answer";
-        event: "event";
-        operator: "operator";
-        child: "child";
-        parent: "parent";
-        time: "time";
-      }>;
-      sagas: z.ZodInt;
-      lastAt: z.ZodISODateTime;
-    }, z.core.$strict>>>;
-    complete: z.ZodBoolean;
-    ended: z.ZodOptional<z.ZodObject<{
-      confirmed: z.ZodInt;
-      cancelled: z.ZodInt;
-      complete: z.ZodBoolean;
-    }, z.core.$strict>>;
-    sagas: z.ZodArray<z.ZodObject<{
-      id: z.ZodString;
-      state: z.ZodEnum<{
-        cancelled: "cancelled";
-        confirmed: "confirmed";
-        running: "running";
-        completing: "completing";
-        compensating: "compensating";
-        "compensation-failed": "compensation-failed";
-      }>;
-      steps: z.ZodArray<z.ZodString>;
-      waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
-        step: z.ZodString;
-        for: z.ZodEnum<{
-          unknown: "unknown";
-          answer: "answer";
-          event: "event";
-          operator: "operator";
-          child: "child";
-          parent: "parent";
-          time: "time";
-        }>;
-        message: z.ZodOptional<z.ZodString>;
-        attempt: z.ZodOptional<z.ZodInt>;
-        command: z.ZodOptional<z.ZodObject<{
-          service: z.ZodString;
-          id: z.ZodString;
-        }, z.core.$strict>>;
-        item: z.ZodOptional<z.ZodString>;
-        saga: z.ZodOptional<z.ZodString>;
-        until: z.ZodOptional<z.ZodISODateTime>;
-      }, z.core.$strict>>>;
-      stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
-      since: z.ZodOptional<z.ZodISODateTime>;
-      startedAt: z.ZodISODateTime;
-      updatedAt: z.ZodISODateTime;
-      reason: z.ZodOptional<z.ZodString>;
-      detail: z.ZodOptional<z.ZodString>;
-      failure: z.ZodOptional<z.ZodObject<{
-        step: z.ZodString;
-        detail: z.ZodString;
-        since: z.ZodISODateTime;
-      }, z.core.$strict>>;
-      needsOperator: z.ZodOptional<z.ZodObject<{
-        step: z.ZodString;
-        since: z.ZodISODateTime;
-      }, z.core.$strict>>;
-      traceId: z.ZodOptional<z.ZodString>;
-    }, z.core.$strict>>;
-    nextCursor: z.ZodOptional<z.ZodString>;
-  }, z.core.$strict>;
-  const stepProgress: z.ZodObject<{
-    name: z.ZodString;
-    state: z.ZodEnum<{
-      done: "done";
-      waiting: "waiting";
-      "not-started": "not-started";
-      stopped: "stopped";
-      failed: "failed";
-    }>;
-    passed: z.ZodOptional<z.ZodEnum<{
-      tolerated: "tolerated";
-      skipped: "skipped";
-    }>>;
-    byHand: z.ZodOptional<z.ZodEnum<{
-      skipped: "skipped";
-      answered: "answered";
-    }>>;
-    attempts: z.ZodInt;
-    at: z.ZodOptional<z.ZodISODateTime>;
-    undoes: z.ZodOptional<z.ZodString>;
-    round: z.ZodOptional<z.ZodInt>;
-    items: z.ZodOptional<z.ZodObject<{
-      done: z.ZodInt;
-      all: z.ZodInt;
-    }, z.core.$strict>>;
-  }, z.core.$strict>;
-  const possibleAnswer: z.ZodObject<{
-    event: z.ZodString;
-    means: z.ZodEnum<{
-      done: "done";
-      rejected: "rejected";
-      tolerated: "tolerated";
-    }>;
-    fields: z.ZodArray<z.ZodString>;
-  }, z.core.$strict>;
-  export const storySchema: z.ZodObject<{
-    id: z.ZodString;
-    state: z.ZodEnum<{
-      cancelled: "cancelled";
-      confirmed: "confirmed";
-      running: "running";
-      completing: "completing";
-      compensating: "compensating";
-      "compensation-failed": "compensation-failed";
-    }>;
-    steps: z.ZodArray<z.ZodString>;
-    waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      step: z.ZodString;
-      for: z.ZodEnum<{
-        unknown: "unknown";
-        answer: "answer";
-        event: "event";
-        operator: "operator";
-        child: "child";
-        parent: "parent";
-        time: "time";
-      }>;
-      message: z.ZodOptional<z.ZodString>;
-      attempt: z.ZodOptional<z.ZodInt>;
-      command: z.ZodOptional<z.ZodObject<{
-        service: z.ZodString;
-        id: z.ZodString;
-      }, z.core.$strict>>;
-      item: z.ZodOptional<z.ZodString>;
-      saga: z.ZodOptional<z.ZodString>;
-      until: z.ZodOptional<z.ZodISODateTime>;
-    }, z.core.$strict>>>;
-    stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
-    since: z.ZodOptional<z.ZodISODateTime>;
-    startedAt: z.ZodISODateTime;
-    updatedAt: z.ZodISODateTime;
-    reason: z.ZodOptional<z.ZodString>;
-    detail: z.ZodOptional<z.ZodString>;
-    failure: z.ZodOptional<z.ZodObject<{
-      step: z.ZodString;
-      detail: z.ZodString;
-      since: z.ZodISODateTime;
-    }, z.core.$strict>>;
-    needsOperator: z.ZodOptional<z.ZodObject<{
-      step: z.ZodString;
-      since: z.ZodISODateTime;
-    }, z.core.$strict>>;
-    traceId: z.ZodOptional<z.ZodString>;
-    name: z.ZodString;
-    input: z.ZodUnknown;
-    progress: z.ZodArray<z.ZodObject<{
-      name: z.ZodString;
-      state: z.ZodEnum<{
-        done: "done";
-        waiting: "waiting";
-        "not-started": "not-started";
-        stopped: "stopped";
-        failed: "failed";
-      }>;
-      passed: z.ZodOptional<z.ZodEnum<{
-        tolerated: "tolerated";
-        skipped: "skipped";
-      }>>;
-      byHand: z.ZodOptional<z.ZodEnum<{
-        skipped: "skipped";
-        answered: "answered";
-      }>>;
-      attempts: z.ZodInt;
-      at: z.ZodOptional<z.ZodISODateTime>;
-      undoes: z.ZodOptional<z.ZodString>;
-      round: z.ZodOptional<z.ZodInt>;
-      items: z.ZodOptional<z.ZodObject<{
-        done: z.ZodInt;
-        all: z.ZodInt;
-      }, z.core.$strict>>;
-    }, z.core.$strict>>;
-    mendable: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      step: z.ZodString;
-      item: z.ZodOptional<z.ZodString>;
-      answers: z.ZodArray<z.ZodObject<{
-        event: z.ZodString;
-        means: z.ZodEnum<{
-          done: "done";
-          rejected: "rejected";
-          tolerated: "tolerated";
-        }>;
-        fields: z.ZodArray<z.ZodString>;
-      }, z.core.$strict>>;
-    }, z.core.$strict>>>;
-    byHand: z.ZodOptional<z.ZodArray<z.ZodObject<{
-      step: z.ZodString;
-      action: z.ZodEnum<{
-        skipped: "skipped";
-        answered: "answered";
-      }>;
-      by: z.ZodString;
-      reason: z.ZodString;
-      at: z.ZodISODateTime;
-    }, z.core.$strict>>>;
-    events: z.ZodArray<z.ZodObject<{
-      version: z.ZodInt;
-      id: z.ZodString;
-      time: z.ZodISODateTime;
-      type: z.ZodString;
-      name: z.ZodString;
-      by: z.ZodString;
-      roles: z.ZodOptional<z.ZodArray<z.ZodString>>;
-      data: z.ZodUnknown;
-      traceId: z.ZodOptional<z.ZodString>;
-    }, z.core.$strict>>;
-  }, z.core.$strict>;
-  export const interventionResultSchema: z.ZodObject<{
-    sagas: z.ZodArray<z.ZodObject<{
-      id: z.ZodString;
-      state: z.ZodEnum<{
-        cancelled: "cancelled";
-        confirmed: "confirmed";
-        running: "running";
-        completing: "completing";
-        compensating: "compensating";
-        "compensation-failed": "compensation-failed";
-      }>;
-      steps: z.ZodArray<z.ZodString>;
-      waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
-        step: z.ZodString;
-        for: z.ZodEnum<{
-          unknown: "unknown";
-          answer: "answer";
-          event: "event";
-          operator: "operator";
-          child: "child";
-          parent: "parent";
-          time: "time";
-        }>;
-        message: z.ZodOptional<z.ZodString>;
-        attempt: z.ZodOptional<z.ZodInt>;
-        command: z.ZodOptional<z.ZodObject<{
-          service: z.ZodString;
-          id: z.ZodString;
-        }, z.core.$strict>>;
-        item: z.ZodOptional<z.ZodString>;
-        saga: z.ZodOptional<z.ZodString>;
-        until: z.ZodOptional<z.ZodISODateTime>;
-      }, z.core.$strict>>>;
-      stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
-      since: z.ZodOptional<z.ZodISODateTime>;
-      startedAt: z.ZodISODateTime;
-      updatedAt: z.ZodISODateTime;
-      reason: z.ZodOptional<z.ZodString>;
-      detail: z.ZodOptional<z.ZodString>;
-      failure: z.ZodOptional<z.ZodObject<{
-        step: z.ZodString;
-        detail: z.ZodString;
-        since: z.ZodISODateTime;
-      }, z.core.$strict>>;
-      needsOperator: z.ZodOptional<z.ZodObject<{
-        step: z.ZodString;
-        since: z.ZodISODateTime;
-      }, z.core.$strict>>;
-      traceId: z.ZodOptional<z.ZodString>;
-    }, z.core.$strict>>;
-    skipped: z.ZodArray<z.ZodObject<{
-      id: z.ZodString;
-      why: z.ZodString;
-    }, z.core.$strict>>;
-    nextCursor: z.ZodOptional<z.ZodString>;
-    progress: z.ZodOptional<z.ZodObject<{
-      searched: z.ZodNumber;
-      of: z.ZodOptional<z.ZodNumber>;
-    }, z.core.$strict>>;
-  }, z.core.$strict>;
-  export type SagaFilter = z.infer<typeof filterSchema>;
-  export type PossibleAnswer = z.infer<typeof possibleAnswer>;
-  export type Wait = z.infer<typeof waitSchema>;
-  export type InterventionResult = z.infer<typeof interventionResultSchema>;
-  export type SagaSummary = z.infer<typeof summarySchema>;
-  export type SagaList = z.infer<typeof listSchema>;
-  export type SagaStory = z.infer<typeof storySchema>;
-  export type StepProgress = z.infer<typeof stepProgress>;
-}
-
-declare module 'tradewind/internal/sagas/inspection/states.ts' {
-  export const openStates: readonly ["running", "completing", "compensating", "compensation-failed"];
-  export const sagaStates: readonly ["running", "completing", "compensating", "compensation-failed", "confirmed", "cancelled"];
 }
 
 declare module 'tradewind/internal/sagas/journal.ts' {
@@ -9399,44 +6944,17 @@ declare module 'tradewind/internal/sagas/journal.ts' {
     read({ message, event }: JournalEntry): EngineEvent | undefined;
     evolve(state: SagaState, entry: JournalEntry): SagaState;
   }
-  /** Returns the fold from a saga's stream to its state, for external readers of a store, such as the ledger. */
-  export function sagaFold({ definition }: {
-    definition: SagaDefinition;
-  }): {
-    initial: SagaState;
-    evolve: (state: SagaState, envelope: Envelope) => SagaState;
-  };
-  /** Whether a saga waits only for a time, an event from outside or another saga, so that nothing of it is in flight. */
-  export function isWaiting({ definition }: {
-    definition: SagaDefinition;
-  }, state: SagaState): boolean;
 }
 
 declare module 'tradewind/internal/sagas/mending/answers.ts' {
-  import { type WireMessage } from 'tradewind/messages/codec.ts';
-  import type { StepDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import type { Underway } from 'tradewind/internal/sagas/domain/state.ts';
-  import type { PossibleAnswer } from 'tradewind/internal/sagas/inspection/schemas.ts';
   /** The answer that an operator gives to a step. `event` may be left out if only one event means that the step is done. */
   export interface GivenAnswer {
     event?: string | undefined;
     data: unknown;
   }
-  export function possibleAnswersOf(step: StepDefinition, saga: Underway): PossibleAnswer[];
-  /**
-   * Checks an operator's answer against the step's declaration and the event's contract.
-   * @throws Problem `saga-answer-invalid`
-   */
-  export function readAnswer(id: string, saga: Underway, step: StepDefinition, given: GivenAnswer): {
-    outcome: PossibleAnswer['means'];
-    answer: WireMessage;
-  };
 }
 
 declare module 'tradewind/internal/sagas/mending/to-input.ts' {
-  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
   import { type GivenAnswer } from 'tradewind/internal/sagas/mending/answers.ts';
   /** An operator's request to end a step by hand. Without `answer`, the step is skipped. */
   export interface Mending {
@@ -9446,18 +6964,13 @@ declare module 'tradewind/internal/sagas/mending/to-input.ts' {
     reason: string;
     answer?: GivenAnswer | undefined;
   }
-  /**
-   * Turns an operator's request into an input for a saga in this state.
-   * @throws Problem `saga-not-at-step` · `saga-step-not-skippable` · `saga-answer-invalid`
-   */
-  export function toMendInput(definition: SagaDefinition, id: string, state: SagaState, mending: Mending): SagaInput;
 }
 
 declare module 'tradewind/internal/sagas/runtime/changes.ts' {
   import type { PartContext } from 'tradewind/internal/declaration/part.ts';
   import type { Aggregates, VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { AppendEffects, OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { Envelope, Lineage } from 'tradewind/internal/messages/envelope.ts';
+  import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
   import type { SagaDefinition, SagaSubject } from 'tradewind/internal/sagas/definition.ts';
   import type { EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
   import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
@@ -9469,7 +6982,6 @@ declare module 'tradewind/internal/sagas/runtime/changes.ts' {
   import type { TimerData } from 'tradewind/internal/sagas/runtime/timer.ts';
   /** The message or request that led to an input, and its trace. */
   export type Cause = Omit<Lineage, 'correlationid'>;
-  export function causeOf({ id, traceparent }: Envelope): Cause;
   /** The writes of one saga transition, or of several in a row. They are committed atomically. */
   export interface Change {
     /** The write to the saga's own stream. Without events, it only checks the version that the change was decided on. */
@@ -9507,8 +7019,6 @@ declare module 'tradewind/internal/sagas/runtime/changes.ts' {
     constructor(parts: ChangeParts);
     prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change>;
   }
-  /** Merges two changes into one. `next` was decided on the state that `first` leaves. */
-  export function joinChanges(first: Change, next: Change): Change;
   export {};
 }
 
@@ -9521,14 +7031,6 @@ declare module 'tradewind/internal/sagas/runtime/commands.ts' {
   import { type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
   import { type PendingStep, type SagaState, type Underway } from 'tradewind/internal/sagas/domain/state.ts';
   import type { SagaRules } from 'tradewind/internal/sagas/domain/transition.ts';
-  /** The fields that are encoded in a command's id. */
-  export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
-    /** The saga's qualified name, `SERVICE.SAGA`. */
-    saga: string;
-    id: string;
-  }
-  export function toCommandId({ saga, step, resumed, id }: CommandName): string;
-  export function parseCommandId(commandId: string): CommandName | undefined;
   /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
   export class SagaCommands {
     #private;
@@ -9576,16 +7078,9 @@ declare module 'tradewind/internal/sagas/runtime/commands.ts' {
 }
 
 declare module 'tradewind/internal/sagas/runtime/committer.ts' {
-  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
-  import { Draft, type Step } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
-  import type { Aggregates } from 'tradewind/event-store/aggregates.ts';
-  import type { AppendEffects, StoredResponse } from 'tradewind/event-store/port.ts';
+  import type { StoredResponse } from 'tradewind/event-store/port.ts';
   import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
-  import type { JournalEntry } from 'tradewind/internal/sagas/journal.ts';
-  import { type Cause, type SagaChanges } from 'tradewind/internal/sagas/runtime/changes.ts';
-  import type { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
-  import type { TimerData } from 'tradewind/internal/sagas/runtime/timer.ts';
+  import { type Cause } from 'tradewind/internal/sagas/runtime/changes.ts';
   export interface InputOptions {
     cause: Cause;
     /** Called with the saga as the store holds it now. It throws to refuse the input. */
@@ -9596,46 +7091,10 @@ declare module 'tradewind/internal/sagas/runtime/committer.ts' {
       version: number;
     }): StoredResponse | undefined;
   }
-  /** One input for a saga, with what is known of the request, message or timer that brought it. */
-  export interface Handling extends InputOptions {
-    toInput(saga: SagaState): SagaInput | Promise<SagaInput>;
-    /** The inbox row of a message from the log. It is written only if the saga's state cannot detect a duplicate. */
-    inbox?: AppendEffects['inbox'];
-    /** The causation id of a message from the log, which may be the id of one of the saga's commands. */
-    answerTo?: string;
-    timer?: TimerData;
-    /** Set if the saga almost certainly does not exist yet. */
-    begins?: boolean;
-  }
-  interface Parts {
-    context: Pick<PartContext, 'runtime' | 'store' | 'sharedCommits'>;
-    states: Aggregates<SagaState, JournalEntry>;
-    commands: SagaCommands;
-    changes: SagaChanges;
-    streamOf(id: string): string;
-  }
-  /**
-   * Takes a saga through one input: load, decide, commit. The events, commands and timer of the transition are one commit,
-   * with its inbox row or response.
-   */
-  export class Committer {
-    #private;
-    constructor(parts: Parts);
-    handle(id: string, handling: Handling): Promise<void>;
-    /** Like `handle`, but the messages that wait for one saga share a commit. If that fails, each is handled alone. */
-    handleMessage(id: string, handling: Handling): Promise<void>;
-    /**
-     * Decides a start or an answer as a further step of a shared commit.
-     * @returns undefined if it changes nothing in the state that is known here, or needs an inbox row
-     */
-    prepare(id: string, draft: Draft, handling: Handling): Promise<Step | undefined>;
-  }
   export {};
 }
 
 declare module 'tradewind/internal/sagas/runtime/course.ts' {
-  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
-  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
   import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
   /** A committed transition of a saga. */
   export interface Move {
@@ -9649,11 +7108,6 @@ declare module 'tradewind/internal/sagas/runtime/course.ts' {
     } | undefined;
     traceparent: string | undefined;
   }
-  /**
-   * Reports the course of sagas in metrics and traces: their starts, the time of each step, and their outcomes.
-   * @returns a function that makes the reporter of one kind of saga.
-   */
-  export function reportCourse({ metrics, tracer, }: Pick<ServiceRuntime, 'metrics' | 'tracer'>): (definition: SagaDefinition) => (move: Move) => void;
 }
 
 declare module 'tradewind/internal/sagas/runtime/family.ts' {
@@ -9662,7 +7116,6 @@ declare module 'tradewind/internal/sagas/runtime/family.ts' {
   import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
   import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
   import type { Cause } from 'tradewind/internal/sagas/runtime/changes.ts';
-  import type { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
   /** The sagas of one kind, as their parents and children see them. */
   export interface Kin {
     definition: SagaDefinition;
@@ -9670,26 +7123,11 @@ declare module 'tradewind/internal/sagas/runtime/family.ts' {
     load(id: string): Promise<SagaState>;
     apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
   }
-  /**
-   * Keeps parents and their children in step. A visit reads their states and does what follows from them, so it can be
-   * repeated, and run by several processes at once.
-   */
-  export class Family {
-    #private;
-    constructor(own: Kin, commands: SagaCommands, kinOf: (saga: string) => Kin);
-    /** @param about the ids of the children to look at. Default: the parent, and all children that the saga waits for. */
-    visit(id: string, cause: Cause, about?: string[]): Promise<void>;
-    /** Visits the sagas of a nudge. One that fails holds up none of the others, and its error keeps the nudge due. */
-    visitAll({ ids, about }: {
-      ids: string[];
-      about?: string[];
-    }, cause: Cause): Promise<void>;
-  }
 }
 
 declare module 'tradewind/internal/sagas/runtime/inputs.ts' {
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { SagaDefinition, StepDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
   import type { StepInput } from 'tradewind/internal/sagas/domain/choose-step.ts';
   import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
   /**
@@ -9731,9 +7169,6 @@ declare module 'tradewind/internal/sagas/runtime/inputs.ts' {
     /** Returns the sagas that an event may move on. For one that cannot be read, that is the saga of its correlation id. */
     sagasOf(envelope: Envelope): Addressee[];
   }
-  export function hasKey(step: StepDefinition): step is StepDefinition & {
-    key: string;
-  };
 }
 
 declare module 'tradewind/internal/sagas/runtime/saga-timers.ts' {
@@ -9816,7 +7251,7 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
-      context: Pick<PartContext, "log" | "runtime" | "store" | "contract" | "lot" | "personal" | "wakeup" | "sharedCommits" | "outboxOf">;
+      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "lot" | "personal" | "wakeup" | "sharedCommits" | "outboxOf">;
       subject: import("tradewind/internal/sagas/definition.ts").SagaSubject | undefined;
       settings: TimerSettings;
       commands: SagaCommands;
@@ -9873,9 +7308,6 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
 }
 
 declare module 'tradewind/internal/sagas/runtime/timer.ts' {
-  import type { EventStore, Timer } from 'tradewind/event-store/port.ts';
-  import type { SagaDefinition, StepDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import type { PendingStep, Underway } from 'tradewind/internal/sagas/domain/state.ts';
   /** A step that a timer waits for. */
   export interface AwaitedStep {
     /** The step's name, without a round or an item. */
@@ -9919,52 +7351,6 @@ declare module 'tradewind/internal/sagas/runtime/timer.ts' {
     /** When the compensation failed, in epoch milliseconds. */
     since: number;
   }
-  /** Sagas in progress that are at the same step. */
-  export interface WaitingSagas {
-    step: string;
-    waitsFor: 'answer' | 'operator';
-    sagas: number;
-    /** Since when the oldest of these sagas has waited, in epoch milliseconds. */
-    since: number;
-  }
-  /** The longest timer for a computed date. It is set again if the date is further ahead. */
-  export const LONGEST_WAIT_MS: number;
-  export function timerIdOf({ name, format }: SagaDefinition, id: string): string;
-  /** Reads a saga's timer. The store lists the timers that follow an id, so this asks for an id just before it. */
-  export function findTimer(store: Pick<EventStore, 'listTimers'>, definition: SagaDefinition, id: string): Promise<Timer | undefined>;
-  /**
-   * Returns a step's timeout in milliseconds: constant if the step may time out, and growing with each attempt if it must
-   * be done.
-   * @param usualMs the timeout of a command that has none of its own.
-   */
-  export function timeoutOf(step: StepDefinition, { attempt }: PendingStep, status: Underway['status'], usualMs: number): number;
-  /** Returns the longest time for which a timer is set, for this step. */
-  export function longestTimeoutOf(step: StepDefinition, usualMs: number): number;
-  /**
-   * Whether a step has timed out when its saga's timer fires. A command that is due further ahead than its whole timeout
-   * was timed by a clock that ran ahead, and counts as expired. A wait for an event or a time never ends early.
-   */
-  export function isExpired({ dueAt, forMs }: AwaitedStep, now: number, isCommand: boolean): boolean;
-  /** Builds the value of `TimerData.needs` for a saga. */
-  export function describeNeeds(name: string, saga: Underway): string;
-  /** Returns when a step's command was first sent. Sending it again keeps that time. */
-  export function firstAsked([first]: AwaitedStep[], before: TimerData | undefined, now: number): number;
-  export function isNudge({ data }: Timer): boolean;
-  export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined;
-  /** Counts the sagas in progress by step, by having the store count their timers. */
-  export function countWaitingSagas(store: Pick<EventStore, 'countTimers'>): Promise<WaitingSagas[]>;
-  /** Counts by step the sagas whose command has had no answer for long. */
-  export function countOverdueSagas(store: Pick<EventStore, 'countTimers'>): Promise<{
-    step: string;
-    sagas: number;
-  }[]>;
-  /** Returns the steps that sagas in progress may still need, with the number of sagas for each set of them. */
-  export function countNeeds(store: Pick<EventStore, 'countTimers'>): Promise<{
-    saga: string;
-    inputVersion: number;
-    steps: string[];
-    sagas: number;
-  }[]>;
 }
 
 declare module 'tradewind/internal/sagas/saga.ts' {
@@ -10097,16 +7483,9 @@ declare module 'tradewind/internal/sagas/saga.ts' {
     id: Id;
     sent: z.input<Schema>;
   }>;
-  export function isSaga(part: {
-    kind: string;
-  }): part is Saga;
 }
 
 declare module 'tradewind/internal/sagas/schedules/definition.ts' {
-  import type { CommandType, EventType } from 'tradewind/internal/messages/contract.ts';
-  import type { Saga } from 'tradewind/internal/sagas/saga.ts';
-  import type { Rule } from 'tradewind/internal/sagas/schedules/events.ts';
-  import type { Missed } from 'tradewind/internal/sagas/schedules/ticks.ts';
   /** One tick of a schedule, as the user's code gets it. */
   export interface Tick {
     /** The same for every attempt at this tick, and for no other tick. It fits the schema `id`. */
@@ -10114,150 +7493,10 @@ declare module 'tradewind/internal/sagas/schedules/definition.ts' {
     /** When the tick was due, in RFC 3339 format. */
     at: string;
   }
-  /** A schedule as the engine runs it, without the types of its messages. `schedule.ts` builds it. */
-  export interface ScheduleDefinition {
-    name: string;
-    rule: Rule;
-    missed: Missed;
-    retired: boolean;
-    /** What each tick does. */
-    target: {
-      start: Saga;
-    } | {
-      send: CommandType;
-    };
-    /** Makes the input of the saga, or the data of the command. */
-    data(tick: Tick, event: unknown): unknown;
-    /** Absent for a schedule of the whole system. */
-    each?: {
-      key: string;
-      startOn: EventType;
-      endOn: readonly EventType[];
-      atStart: boolean;
-    };
-  }
 }
 
 declare module 'tradewind/internal/sagas/schedules/events.ts' {
-  import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import { type EventIn } from 'tradewind/internal/messages/contract.ts';
-  import { z } from 'zod';
   export const PERIODS: readonly ["day", "week", "month", "year"];
-  const rule: z.ZodUnion<readonly [z.ZodObject<{
-    cron: z.ZodString;
-    zone: z.ZodString;
-  }, z.core.$strip>, z.ZodObject<{
-    every: z.ZodEnum<{
-      day: "day";
-      week: "week";
-      month: "month";
-      year: "year";
-    }>;
-    zone: z.ZodString;
-  }, z.core.$strip>]>;
-  /** When a schedule ticks. It is stored, so that processes of two releases agree on the ticks. */
-  export type Rule = z.output<typeof rule>;
-  const trigger: z.ZodObject<{
-    stream: z.ZodString;
-    version: z.ZodInt;
-    key: z.ZodString;
-    at: z.ZodInt;
-  }, z.core.$strip>;
-  export type Trigger = z.output<typeof trigger>;
-  /** The events of a schedule. Each id of a schedule has its own stream. */
-  export const scheduleEvents: import("tradewind/internal/messages/contract.ts").ContractOf<"engine", {}, {
-    ScheduleBegan: {
-      summary: string;
-      schema: z.ZodObject<{
-        rule: z.ZodUnion<readonly [z.ZodObject<{
-          cron: z.ZodString;
-          zone: z.ZodString;
-        }, z.core.$strip>, z.ZodObject<{
-          every: z.ZodEnum<{
-            day: "day";
-            week: "week";
-            month: "month";
-            year: "year";
-          }>;
-          zone: z.ZodString;
-        }, z.core.$strip>]>;
-        began: z.ZodInt;
-        next: z.ZodNullable<z.ZodInt>;
-        event: z.ZodOptional<z.ZodObject<{
-          type: z.ZodString;
-          data: z.ZodUnknown;
-        }, z.core.$strip>>;
-        trigger: z.ZodOptional<z.ZodObject<{
-          stream: z.ZodString;
-          version: z.ZodInt;
-          key: z.ZodString;
-          at: z.ZodInt;
-        }, z.core.$strip>>;
-      }, z.core.$strip>;
-    };
-    ScheduleChanged: {
-      summary: string;
-      schema: z.ZodObject<{
-        rule: z.ZodUnion<readonly [z.ZodObject<{
-          cron: z.ZodString;
-          zone: z.ZodString;
-        }, z.core.$strip>, z.ZodObject<{
-          every: z.ZodEnum<{
-            day: "day";
-            week: "week";
-            month: "month";
-            year: "year";
-          }>;
-          zone: z.ZodString;
-        }, z.core.$strip>]>;
-        next: z.ZodNullable<z.ZodInt>;
-      }, z.core.$strip>;
-    };
-    ScheduleTicked: {
-      summary: string;
-      schema: z.ZodObject<{
-        at: z.ZodInt;
-        ran: z.ZodBoolean;
-        next: z.ZodNullable<z.ZodInt>;
-      }, z.core.$strip>;
-    };
-    ScheduleEnded: {
-      summary: string;
-      schema: z.ZodObject<{
-        trigger: z.ZodOptional<z.ZodObject<{
-          stream: z.ZodString;
-          version: z.ZodInt;
-          key: z.ZodString;
-          at: z.ZodInt;
-        }, z.core.$strip>>;
-      }, z.core.$strip>;
-    };
-  }, {}>;
-  export type ScheduleEvent = EventIn<typeof scheduleEvents>;
-  export interface Running {
-    rule: Rule;
-    began: number;
-    /** The first tick that has not been handled. */
-    next: number | null;
-    /** The event that started the schedule. */
-    event?: WireMessage | undefined;
-  }
-  export interface ScheduleState {
-    running?: Running | undefined;
-    /** The last event that started or ended the schedule. */
-    last?: Trigger;
-    /** The highest version of such an event, for each stream that had one. */
-    seen: Record<string, number>;
-  }
-  export const scheduleFold: {
-    initial: ScheduleState;
-    evolve(state: ScheduleState, { type, data }: ScheduleEvent): ScheduleState;
-  };
-  /**
-   * Whether an event that starts or ends a schedule is neither a duplicate nor overtaken by a later one. The log orders
-   * the events of one key, and only their times can order others.
-   */
-  export function isNews({ seen, last }: ScheduleState, { stream, version, key, at }: Trigger): boolean;
   export {};
 }
 
@@ -10321,89 +7560,8 @@ declare module 'tradewind/internal/sagas/schedules/schedule.ts' {
 }
 
 declare module 'tradewind/internal/sagas/schedules/ticks.ts' {
-  import { type Rule } from 'tradewind/internal/sagas/schedules/events.ts';
   /** What becomes of the ticks that have passed while no process ran them. */
   export type Missed = 'all' | 'latest' | 'skip';
-  /** Returns the first tick after a time, or null if there is none. Times are epoch milliseconds. */
-  export type TickAfter = (time: number) => number | null;
-  /**
-   * Croner finds the wall times, and knows nothing of the zone, since its treatment of a change of the clocks depends on
-   * how a pattern is spelled.
-   * @param began the time whose day and time of day a rule with `every` repeats.
-   */
-  export function ticksOf(rule: Rule, began: number): TickAfter;
-  /** Writes the next three ticks of a cron as the clocks of its zone show them. */
-  export function describeNextTicks(rule: Extract<Rule, {
-    cron: string;
-  }>, now: number): string[];
-  /** Writes a rule's pattern, or its period such as `every month`. */
-  export function describeRule(rule: Rule): string;
-  /**
-   * Chooses which of the ticks from `first` up to `until` comes next, and whether it runs.
-   * @param first a tick that is not after `until`.
-   */
-  export function chooseTick(tickAfter: TickAfter, missed: Missed, { first, until, now }: {
-    first: number;
-    until: number;
-    now: number;
-  }): {
-    at: number;
-    runs: boolean;
-    next: number | null;
-  };
-  /**
-   * Validates the options that say when a schedule ticks.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function toRule(subject: string, options: {
-    cron?: string;
-    every?: string;
-    zone?: string;
-  }): Rule;
-  /** Lists what is probably a mistake in a valid rule, a sentence for each. */
-  export function doubtsOf(subject: string, rule: Rule): string[];
-}
-
-declare module 'tradewind/internal/sagas/step-flow.ts' {
-  import type { EventType } from 'tradewind/internal/messages/contract.ts';
-  import type { StepDefinition, StepFunction } from 'tradewind/internal/sagas/definition.ts';
-  /** The options that make a step more than a point on a straight line, with their types removed. */
-  export interface FlowOptions {
-    when?: unknown;
-    tolerated?: unknown;
-    each?: unknown;
-    by?: string;
-    atOnce?: number;
-    key?: string;
-  }
-  /**
-   * Refuses unknown options. Node.js runs a file whatever its types say, and a misspelt option would silently change the
-   * saga.
-   */
-  export function checkOptions(what: string, options: object, known: string): void;
-  /** The data of a step without `data`: the saga's input, with the fields of the item. */
-  export function defaultData(input: unknown, _: unknown, { item }?: {
-    item?: unknown;
-  }): unknown;
-  export function functionOf(what: string, option: string, value: unknown): StepFunction<unknown>;
-  /** Checks a condition. It is a function, or an event that must be among the answers. */
-  export function conditionOf(what: string, option: string, condition: unknown): StepFunction<unknown> | EventType;
-  export function isEvent(value: unknown): value is EventType;
-  /** Checks the options of a step's flow, and returns the fields of its definition. */
-  export function flowingOf(what: string, options: FlowOptions, due?: StepDefinition['due']): {
-    due?: {
-      returns: "duration" | "date";
-      compute: StepFunction<unknown>;
-    } | undefined;
-    list?: {
-      each: StepFunction<unknown>;
-      by?: string;
-      atOnce: number;
-    } | undefined;
-    when?: StepFunction<unknown> | undefined;
-    traits: ("check" | "when" | "date" | "repeat" | "tolerated" | "each" | "child" | "branch")[];
-  };
-  export function countOf(what: string, option: string, count: number, most: number): number;
 }
 
 declare module 'tradewind/internal/sagas/step-options.ts' {
@@ -10565,11 +7723,7 @@ declare module 'tradewind/internal/sagas/step-options.ts' {
 }
 
 declare module 'tradewind/internal/sagas/steps.ts' {
-  import { type CommandType, type EventType } from 'tradewind/internal/messages/contract.ts';
-  import { type Duration } from 'tradewind/internal/messages/duration.ts';
-  import type { ChildStep, CommandStep, EventStep, SagaDefinition, StepDefinition, TimeStep } from 'tradewind/internal/sagas/definition.ts';
-  import type { Plan, StepFlow } from 'tradewind/internal/sagas/domain/events.ts';
-  import { type FlowOptions } from 'tradewind/internal/sagas/step-flow.ts';
+  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
   /** A saga while its steps are declared. */
   export interface Draft extends SagaDefinition {
     /** The part of the plan that the next step joins. */
@@ -10584,42 +7738,6 @@ declare module 'tradewind/internal/sagas/steps.ts' {
     /** What is probably a mistake in the options of the saga and of its steps. */
     warnings?: string[];
   }
-  interface CommandOptions extends FlowOptions, Partial<Pick<CommandStep, 'name' | 'key' | 'reason' | 'attempts'>> {
-    done: EventType | readonly EventType[];
-    rejected?: EventType | readonly EventType[];
-    tolerated?: EventType | readonly EventType[];
-    timeout?: Duration;
-    data?: unknown;
-    detail?(event: never): string;
-  }
-  export function commandStep(saga: string, send: CommandType, options: CommandOptions): CommandStep;
-  interface WaitOptions extends FlowOptions {
-    name?: string;
-    key: string;
-    timeout?: Duration;
-    until?: unknown;
-  }
-  export function eventStep(saga: string, awaited: EventType | readonly EventType[], options: WaitOptions): EventStep;
-  /** @param end a duration, or a function that returns what `returns` says. */
-  export function timeStep(saga: string, end: unknown, options: FlowOptions & {
-    name?: string;
-  }, returns?: 'duration' | 'date'): TimeStep;
-  type ChildOptions = FlowOptions & {
-    name?: string;
-    reason?: string;
-    data?: unknown;
-    alongside?: boolean;
-    retired?: boolean;
-  };
-  /** Adds a step that runs another saga, and the compensation that cancels it. */
-  export function addChild(draft: Draft, saga: ChildStep['saga'], options: ChildOptions): Draft;
-  export function addStep(draft: Draft, declared: StepDefinition, { alongside, retired }: {
-    alongside?: boolean;
-    retired?: boolean;
-  }): Draft;
-  /** Records in a plan what sets a step apart, if anything does. */
-  export function withFlow(plan: Plan, { name, traits, within, list }: StepDefinition, more?: Partial<StepFlow>): Plan;
-  export function addCompensation(draft: Draft, compensation: CommandStep, retired: boolean): Draft;
   export {};
 }
 
@@ -10753,26 +7871,13 @@ declare module 'tradewind/internal/services/payments/provider/port.ts' {
     }, z.core.$strict>], "status">;
   }, z.core.$strict>;
   export type ProviderCallback = z.infer<typeof callbackSchema>;
-  /** Returns the idempotency key of an order's payment: an order is charged once. */
-  export function paymentKey(order: string): string;
-  /** Returns the idempotency key of a refund of a confirmed order. */
-  export function refundKey(refund: string): string;
   export const providerErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"provider-unavailable" | "provider-timeout" | "refund-refused">;
 }
 
 declare module 'tradewind/internal/services/payments/service.ts' {
   import type { PortDefinition } from 'tradewind/internal/declaration/part.ts';
   import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
-  import { type Port } from 'tradewind';
-  import type { PaymentProvider, ProviderAdapter } from 'tradewind/internal/services/payments/provider/port.ts';
-  /**
-   * The port to the simulated provider. No money moves in either adapter: it keeps its records in its own database, or in
-   * memory.
-   */
-  export const provider: Port<PaymentProvider>;
-  /** The service that charges and refunds orders through a payment provider, as their sagas ask. */
-  const _default: DeclaredService;
-  export default _default;
+  import type { ProviderAdapter } from 'tradewind/internal/services/payments/provider/port.ts';
   /** Builds the payments service with a provider of your own. The simulation and tests still get the simulated one. */
   export function paymentsThrough({ uses, open, }: Pick<PortDefinition<ProviderAdapter>, 'uses' | 'open'>): DeclaredService;
 }
@@ -10852,7 +7957,6 @@ declare module 'tradewind/internal/simulation/client/clients.ts' {
   import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
   import type { Simulation } from 'tradewind/internal/simulation/runtime/simulation.ts';
   import { GatewayClient, type GatewayReply } from 'tradewind/internal/simulation/client/gateway-client.ts';
-  export const OPERATOR = "operator:admin";
   /** The simulated users and human operators of one run. The run has not settled while one of them has work. */
   export class Clients {
     #private;
@@ -10932,8 +8036,6 @@ declare module 'tradewind/internal/simulation/client/gateway-client.ts' {
     sendOnce(asked: GatewayRequest): Promise<GatewayReply | undefined>;
     happens(probability: number): boolean;
   }
-  /** Returns a webhook's request as its provider sends it. */
-  export function toRawContent(body: string | Uint8Array, headers: Record<string, string>): NonNullable<GatewayRequest['raw']>;
 }
 
 declare module 'tradewind/internal/simulation/faults/active-faults.ts' {
@@ -11026,8 +8128,6 @@ declare module 'tradewind/internal/simulation/faults/poison-records.ts' {
     /** Called with the machine that reads the first poisoned record. */
     onRead: ((machine: string, hit: Aim) => void) | undefined;
   }
-  /** The message of the error that a poison of the kind `bug` throws. */
-  export const PLANTED_BUG = "the simulation plays a bug that hits this saga";
   /** Tracks the sagas and aggregates whose records a service cannot handle at the moment. */
   export class PoisonRecords {
     #private;
@@ -11252,7 +8352,6 @@ declare module 'tradewind/internal/simulation/plan/faults.ts' {
     /** The first recovery is killed after its nth write. */
     interruptedAt?: number;
   }
-  export function isDisaster(fault: Fault): fault is Fault & Disaster;
   /**
    * A fault with its start time. `at` is in milliseconds after the set-up. With `afterDeadlineMs`, the fault then picks a timer
    * of its replica's service, and starts that long after the timer is due.
@@ -11284,16 +8383,10 @@ declare module 'tradewind/internal/simulation/plan/faults.ts' {
   }
   export type FaultKind = Fault['kind'];
   export type RebuildAction = 'from-scratch' | 'back' | 'discard' | 'drop-old';
-  /**
-   * Returns when the last fault ends, in ms after the set-up. A fault that still waits for its port call by then is
-   * dropped.
-   */
-  export function lastFaultEndsAt(faults: readonly Fault[]): number;
 }
 
 declare module 'tradewind/internal/simulation/plan/plan.ts' {
   import type { Fault, ReplicaId } from 'tradewind/internal/simulation/plan/faults.ts';
-  import type { FaultTargets } from 'tradewind/internal/simulation/plan/targets.ts';
   /** A user's action, at a time in ms after the set-up. It is plain data, so that a plan can be shrunk. */
   export interface Step {
     at: number;
@@ -11350,25 +8443,10 @@ declare module 'tradewind/internal/simulation/plan/plan.ts' {
     /** Set by shrinking, to run the same steps with other latencies. */
     timing?: number;
   }
-  export function createPlan(seed: number, { targets, driver }: {
-    targets: FaultTargets;
-    driver: Planner;
-  }): Plan;
-  /** Creates the plan of a seed in the scenario `restores`: a disaster, and a third of the faults that the seed usually has. */
-  export function createRestorePlan(seed: number, system: {
-    targets: FaultTargets;
-    driver: Planner;
-  }): Plan;
 }
 
 declare module 'tradewind/internal/simulation/plan/targets.ts' {
-  import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
-  import type { Port } from 'tradewind/internal/declaration/part.ts';
-  import type { System } from 'tradewind/internal/declaration/system.ts';
   import type { OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
-  export const GATEWAY = "gateway";
-  /** Stands for the server that has the databases of all services. No service can have this name. */
-  export const ALL_DATABASES = "store:*";
   /** The database of a service: `store` has an event store, `model` has none. */
   type Database = `store:${string}` | `model:${string}`;
   /** A dependency that a port connects to, and that a fault can take down. */
@@ -11405,9 +8483,6 @@ declare module 'tradewind/internal/simulation/plan/targets.ts' {
       path: string;
     }[];
   }
-  export function faultTargetsOf({ services }: System, manifest: Manifest): FaultTargets;
-  export function leadsOutside({ database }: Port): boolean;
-  export function databaseOf(service: string, hasStore: boolean): Database;
   export {};
 }
 
@@ -11562,22 +8637,6 @@ declare module 'tradewind/internal/simulation/runtime/port-operation.ts' {
     /** Creates the error for a call that may have taken effect. */
     unknownOutcomeError(): Error;
   }
-  export const simulationErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"port-unavailable" | "port-timeout">;
-  /** The errors that a dependency's caller gets when a call is refused, and when its answer is lost. */
-  export interface CallErrors {
-    refused(): Error;
-    lost(): Error;
-  }
-  /**
-   * Creates the operations of one dependency, by method.
-   * @param methods `changing` are those that have an effect
-   */
-  export function portOperations<Method extends string>(target: Dependency, { reading, changing }: {
-    reading: Method[];
-    changing: Method[];
-  }, errors?: CallErrors): Record<Method, PortOperation>;
-  /** Describes a single port operation that has an effect. */
-  export function portOperation(target: Dependency, method: string, given?: CallErrors): PortOperation;
 }
 
 declare module 'tradewind/internal/simulation/runtime/process.ts' {
@@ -11587,8 +8646,6 @@ declare module 'tradewind/internal/simulation/runtime/process.ts' {
   import type { Scheduler } from 'tradewind/internal/simulation/time/scheduler.ts';
   import type { ActiveFaults } from 'tradewind/internal/simulation/faults/active-faults.ts';
   import type { Trace } from 'tradewind/internal/simulation/runtime/trace.ts';
-  /** A simulation begins at 2026-01-01T00:00:00Z, unless its driver says otherwise. */
-  export const SIMULATION_EPOCH_MS: number;
   /** The simulated machine on which a process runs. */
   export interface Machine {
     readonly name: string;
@@ -11679,8 +8736,6 @@ declare module 'tradewind/internal/simulation/runtime/replica.ts' {
 
 declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
   import type { EventStore } from 'tradewind/event-store/port.ts';
-  /** Limit on the jumps to ticks, so that a frequent schedule does not make a long wait take minutes. */
-  export const MOST_TICKS = 2000;
   /** Holds back the ticks of all schedules once no visit needs them, since a run could never come to rest otherwise. */
   export class SimulatedSchedules {
     #private;
@@ -11799,15 +8854,6 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
 
 declare module 'tradewind/internal/simulation/runtime/trace.ts' {
   import type { Moment } from 'tradewind/internal/simulation/story/moment.ts';
-  /** Pseudo-processes that stand as the source of trace lines which no real process writes. */
-  export const faultSource: {
-    name: string;
-    index: number;
-  };
-  export const clientSource: {
-    name: string;
-    index: number;
-  };
   /**
    * Records what happens in a run, in order: always as a hash and, on request, as text lines and as moments for the
    * failure report.
@@ -11922,7 +8968,6 @@ declare module 'tradewind/internal/simulation/story/moment.ts' {
 
 declare module 'tradewind/internal/simulation/story/shared-stories.ts' {
   import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
-  import type { CommitMoment } from 'tradewind/internal/simulation/story/moment.ts';
   type Append = Pick<PlannedAppend, 'writes' | 'effects'>;
   /** Remembers the steps of shared commits, so that a story tells them in their order, and not store by store. */
   export class SharedStories {
@@ -11931,8 +8976,6 @@ declare module 'tradewind/internal/simulation/story/shared-stories.ts' {
     /** Returns the steps to tell for a store's part of a shared commit: all for the first part, and none for the others. */
     stepsOf(append: Append): readonly Append[] | undefined;
   }
-  /** @param store the service whose store has made the append. A step of a shared commit may be another service's. */
-  export function toCommitMoment(append: Append, store: string): CommitMoment | undefined;
   export {};
 }
 
@@ -11954,10 +8997,9 @@ declare module 'tradewind/internal/simulation/time/scheduler.ts' {
 }
 
 declare module 'tradewind/internal/tables/definition.ts' {
-  import type { PartContext, Port } from 'tradewind/internal/declaration/part.ts';
+  import type { Port } from 'tradewind/internal/declaration/part.ts';
   import type { Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
   import type pg from 'pg';
-  import type { TableStore } from 'tradewind/internal/tables/port.ts';
   export interface TablesDefinition<Db = unknown, StandIn = unknown> {
     /** A folder of `.sql` files, or their texts by name. Each runs once, in the order of the names. */
     migrations?: URL | Readonly<Record<string, string>>;
@@ -11985,9 +9027,6 @@ declare module 'tradewind/internal/tables/definition.ts' {
   }>, Pick<Transactional<Db, StandIn>, 'begin'> {
     readonly definition: TablesDefinition<Db, StandIn>;
   }
-  export function isTables(part: unknown): part is Tables;
-  /** Returns the database of a service's tables; undefined in a simulation, which runs no SQL. */
-  export function storeOf<Db>(context: Pick<PartContext, 'use'>, tables: Tables<Db>): TableStore<Db> | undefined;
 }
 
 declare module 'tradewind/internal/tables/orm-statements.ts' {
@@ -12005,97 +9044,6 @@ declare module 'tradewind/internal/tables/orm-statements.ts' {
   } | {
     execute(text: string): PromiseLike<unknown>;
   };
-  /** Sends a statement with the parameters `$1`, `$2` and so on. It resolves to the rows, or to `{ rows }`. */
-  export type SendStatement = (text: string, values: string[]) => PromiseLike<unknown>;
-  /** Returns the function that sends our own statements through a library's object; undefined for an unknown library. */
-  export function senderOf(given: unknown): SendStatement | undefined;
-  /** Returns the rows of a result that is a list, or has one as `rows`. */
-  export function rowsIn(result: unknown): unknown[] | undefined;
-  /** Whether a value is a statement that Kysely has built. Unlike those of the others, it does not run when it is awaited. */
-  export function isUnsent(value: unknown): boolean;
-}
-
-declare module 'tradewind/internal/tables/port.ts' {
-  import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
-  import type { OpenTransaction } from 'tradewind/internal/declaration/workers/transactional.ts';
-  import type { ProjectionState, StoredState } from 'tradewind/internal/tables/projection/state.ts';
-  /** A `step` writes too, and its code may answer a conflict with another transaction itself. */
-  export type Purpose = 'read' | 'write' | 'step';
-  /** A service's own tables in PostgreSQL. Each method may throw CodedError `tables-unavailable` (canRetry). */
-  export interface TableStore<Db = unknown> {
-    readonly kind: 'database';
-    /** Begins a transaction, which the caller must `end`. One that reads sees one snapshot. */
-    begin(purpose: Purpose): Promise<TableTransaction<Db>>;
-    /** Runs `work` in a transaction, and commits unless it throws. */
-    transact<Result>(purpose: Purpose, work: (transaction: TableTransaction<Db>) => Promise<Result>): Promise<Result>;
-    /** Returns the progress of a projection, as a transaction sees it, or else as it is committed. */
-    progressOf(projection: string, transaction?: TableTransaction<Db>): Progress;
-    /** Returns the tables as a whole, as a transaction sees them. */
-    contentsIn(transaction: TableTransaction<Db>): Contents;
-    /** Identifies the open transactions of all processes that may write the tables. */
-    writers(): Promise<string[]>;
-    ping(): Promise<void>;
-    close(): Promise<void>;
-  }
-  export interface TableTransaction<Db = unknown> extends Required<OpenTransaction> {
-    /**
-     * Runs the user's code, which reaches the rows of this tenant only. Its deferred constraints are checked when it returns.
-     * @param through wraps the connection on which the code's statements are sent.
-     */
-    runFor<Result>(tenant: string | undefined, work: (db: Db) => Result | PromiseLike<Result>, through?: (connection: Connection) => Connection): Promise<Result>;
-  }
-  /** What is stored about one projection. */
-  export interface Progress {
-    /** Reads the states of the service's other projections, and keeps the writers of all waiting until the transaction ends. */
-    lockOthers(): Promise<{
-      name: string;
-      state: ProjectionState;
-    }[]>;
-    /** Stores the first state, unless there is one. */
-    create(state: ProjectionState): Promise<void>;
-    read(): Promise<StoredState | undefined>;
-    /** Reads the state, and keeps all other writers of the projection waiting until the transaction ends. */
-    lock(): Promise<StoredState>;
-    /** Stores the state under the next revision, with the new versions of streams. The version 0 deletes a stream's row. */
-    save(state: ProjectionState, streams?: ReadonlyMap<string, number>): Promise<void>;
-    /** Returns the last folded version of each of these streams that has one. */
-    versionsOf(streams: string[]): Promise<Map<string, number>>;
-    /** Returns those of these people whose erasure has reached the projection. */
-    erasedAmong(subjects: string[]): Promise<Set<string>>;
-    addErasure(subject: string): Promise<void>;
-    /** Records the columns in which an erased person's data has stayed, as `TABLE.COLUMN`. */
-    noteRemnants(subject: string, columns: string[]): Promise<void>;
-    /** Deletes the versions of streams and the remnants. The erasures stay. */
-    reset(): Promise<void>;
-  }
-  /** A column in which some of a person's values were found. */
-  export interface Remnant {
-    table: string;
-    column: string;
-    rows: number;
-    /** Whether those rows also have the person's id. Otherwise they may be a namesake's. */
-    namesPerson: boolean;
-  }
-  export interface Contents {
-    /** Says why a projection cannot fill these tables. @param adopted those of them that it has filled before. */
-    findUnfit(tables: readonly string[], adopted: readonly string[]): Promise<string | undefined>;
-    /** Deletes the rows of all tenants. */
-    empty(tables: readonly string[]): Promise<void>;
-    /** Counts the rows of all tenants. The count of a large table is the server's estimate. */
-    count(tables: readonly string[]): Promise<number>;
-    /** Lists the tables that the user's code has written to in this transaction. */
-    written(): Promise<string[]>;
-    /** Lists the tables that this transaction has read. One that was truncated or rewritten since its snapshot `isReplaced`. */
-    read(): Promise<{
-      name: string;
-      isReplaced: boolean;
-    }[]>;
-    /** Searches all rows of a tenant for texts. */
-    search(tenant: string | undefined, person: {
-      id: string;
-      texts: string[];
-    }): Promise<Remnant[]>;
-  }
 }
 
 declare module 'tradewind/internal/tables/projection/definition.ts' {
@@ -12163,9 +9111,6 @@ declare module 'tradewind/internal/tables/projection/definition.ts' {
     }[];
     readonly topics: readonly string[];
   }
-  export function isProjection(part: {
-    kind: string;
-  }): part is Projection;
   export {};
 }
 
@@ -12178,61 +9123,6 @@ declare module 'tradewind/internal/tables/projection/projection.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function projection<Db, C extends Contract, Name extends EventName<C>>(name: string, definition: ProjectionDefinition<Db, C, Name>): Projection<Db>;
-}
-
-declare module 'tradewind/internal/tables/projection/state.ts' {
-  import type { Position } from 'tradewind/internal/views/store/port.ts';
-  /** How far the tables of a projection are filled. Times are in epoch milliseconds. */
-  export type Phase = 
-  /** The tables are about to be emptied. */
-  {
-    type: 'emptying';
-    startedAt: number;
-  }
-  /** The tables are incomplete until the positions reach `ends`, where the log ended when they were emptied. */
-   | {
-    type: 'filling';
-    startedAt: number;
-    ends: Position[];
-  } | {
-    type: 'whole';
-    startedAt: number;
-    endedAt: number;
-    records: number;
-  };
-  export interface ProjectionState {
-    /** The version of the projection whose processes may write. */
-    version: number;
-    /** How often the tables were emptied. */
-    build: number;
-    /** The tables that any release of the projection has filled, and that no other projection has adopted since. */
-    tables: readonly string[];
-    /** The events that had a handler when the tables were last emptied, by their wire types. */
-    handled?: readonly string[];
-    /** Whether a build began after events had gone. A stored state may lack this, or have it for another build. */
-    lack?: {
-      build: number;
-      lacksEvents: boolean;
-    };
-    positions: Position[];
-    phase: Phase;
-  }
-  export interface StoredState {
-    /** Each change of the state raises it by one. */
-    revision: number;
-    state: ProjectionState;
-  }
-  export function firstState(version: number, now: number): ProjectionState;
-  /** Returns the next offset to fold in a partition. */
-  export function positionIn(positions: Position[], place: Omit<Position, 'next'>): number;
-  /** Counts the records from some positions up to others. */
-  export function countBehind(positions: Position[], ends: Position[]): number;
-  /** Begins a rebuild by a version of the projection. */
-  export function askRebuild(state: ProjectionState, version: number, now: number): ProjectionState;
-  /** Returns the state of tables that have just been emptied, while the log has these ends. */
-  export function emptied(state: ProjectionState, ends: Position[], now: number): ProjectionState;
-  /** Moves the positions forward, and ends a rebuild that has reached its ends. */
-  export function advance(state: ProjectionState, reached: Position[], now: number): ProjectionState;
 }
 
 declare module 'tradewind/internal/tables/query/definition.ts' {
@@ -12399,23 +9289,7 @@ declare module 'tradewind/internal/tasks/memory/queue.ts' {
 }
 
 declare module 'tradewind/internal/tasks/memory/tasks.ts' {
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
-  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
-  import type { Random } from 'tradewind/internal/chassis/random.ts';
-  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
-  import { type Tasks, type TasksFeatures } from 'tradewind/tasks/port.ts';
-  import { DurableTasks } from 'tradewind/internal/tasks/memory/durable.ts';
-  export interface MemoryTasksOptions {
-    clock: Clock;
-    random: Random;
-    /** The state that an earlier client left behind, or that several clients share. */
-    durable?: DurableTasks;
-    /** Wakeups between the clients that share `durable`, which has its own by default. */
-    wakeup?: Wakeup;
-    logger?: Logger;
-    /** A client without a heartbeat for this long counts as dead, and its messages are redelivered. Default 5 s. */
-    sessionMs?: number;
-  }
+  import { type Tasks } from 'tradewind/tasks/port.ts';
   export interface MemoryTasks extends Tasks {
     discard: NonNullable<Tasks['discard']>;
     /** Ends this client without notice, as a broken connection does: its messages are redelivered at once. */
@@ -12430,32 +9304,14 @@ declare module 'tradewind/internal/tasks/memory/tasks.ts' {
     /** Whether any handler is running. */
     busy(): boolean;
   }
-  export const memoryTasksFeatures: TasksFeatures;
-  /**
-   * Creates work queues in memory, as deterministic as their clock. Each operation is atomic; deliveries are timers of
-   * the clock. The other clients declare a client dead if its clock stops.
-   */
-  export function memoryTasks(options: MemoryTasksOptions): MemoryTasks;
 }
 
 declare module 'tradewind/internal/tasks/routing.ts' {
-  import type { Random } from 'tradewind/internal/chassis/random.ts';
-  import type { Binding, RetryPolicy, Topology } from 'tradewind/tasks/port.ts';
+  import type { Topology } from 'tradewind/tasks/port.ts';
   export type ExchangeKind = Topology['exchanges'][number]['kind'];
-  /** Queues whose bindings match, each once, in the order of the bindings. */
-  export function matchBindings(kind: ExchangeKind, bindings: Pick<Binding, 'queue' | 'pattern'>[], routingKey: string): string[];
-  /**
-   * Whether a pattern of words, `*` for exactly one and `#` for zero or more, fits a routing key. Dots separate words; an
-   * empty key has none. Takes at most as many steps as the pattern has words times those of the key.
-   */
-  export function topicMatches(pattern: string, routingKey: string): boolean;
-  /** Milliseconds until the `nth` retry: between half and all of what the policy says. */
-  export function retryDelay(policy: RetryPolicy, nth: number, random: Random): number;
 }
 
 declare module 'tradewind/internal/tasks/settlement.ts' {
-  import type { Random } from 'tradewind/internal/chassis/random.ts';
-  import type { Delivery, DeliveryOutcome, RetryPolicy } from 'tradewind/tasks/port.ts';
   /** The decision about a delivered message: done, retry or dead letter. */
   export type Settlement = {
     type: 'done';
@@ -12472,25 +9328,10 @@ declare module 'tradewind/internal/tasks/settlement.ts' {
     attempts: number;
     reason: string;
   };
-  /** How often a message has been tried. */
-  export interface AttemptCounts {
-    /** The number of the attempt, counted from 1, up to the policy's limit. */
-    attempt: number;
-    /** The number of retries so far, including those that used up no attempt. Delays grow with this number. */
-    retries: number;
-  }
-  /** Returns what a delivery says about the attempts that it has had. */
-  export function attemptsOf({ attempt, retries }: AttemptCounts): Pick<Delivery, 'attempt' | 'retriedUncounted'>;
-  /**
-   * Applies the queue's policy to a handler's outcome: after the last attempt, a retry means that the message is dead.
-   */
-  export function decideSettlement(outcome: DeliveryOutcome, { attempt, retries }: AttemptCounts, policy: RetryPolicy, random: Random): Settlement;
-  /** Returns the outcome of a handler that rejected. */
-  export function retryAfterError(error: unknown): DeliveryOutcome;
 }
 
 declare module 'tradewind/internal/tasks/topology.ts' {
-  import { type Binding, type QueueSpec, type RetryPolicy, type Topology } from 'tradewind/tasks/port.ts';
+  import { type Binding, type RetryPolicy } from 'tradewind/tasks/port.ts';
   import { type ExchangeKind } from 'tradewind/internal/tasks/routing.ts';
   export interface DeclaredExchange {
     kind: ExchangeKind;
@@ -12506,42 +9347,6 @@ declare module 'tradewind/internal/tasks/topology.ts' {
     exchanges: Map<string, DeclaredExchange>;
     queues: Map<string, DeclaredQueue>;
   }
-  /**
-   * Returns the part of a topology that does not exist yet.
-   * @param session may declare its own temporary queues again.
-   * @throws CodedError `topology-differs` · `exchange-unknown` and `queue-unknown` when a binding names what neither side
-   * has
-   */
-  export function findMissingTopology(known: DeclaredTopology, wanted: Topology, session: number): Topology;
-  export function describeRetryPolicy({ attempts, delayMs, factor, maxDelayMs }: RetryPolicy): string;
-  export function retryPolicyOf({ retry }: QueueSpec): RetryPolicy;
-  /**
-   * Queues that a message goes to: none, perhaps, from a topic or fanout exchange.
-   * @throws CodedError `exchange-unknown` · `unroutable`
-   */
-  export function routeToQueues(known: DeclaredTopology, exchange: string, routingKey: string): string[];
-  /**
-   * Looks up a queue.
-   * @throws CodedError `queue-unknown`
-   */
-  export function requireQueue<Queue>(known: {
-    queues: Map<string, Queue>;
-  }, name: string): Queue;
-  /**
-   * Checks that a session may use a queue.
-   * @throws CodedError `queue-unknown` for a temporary queue of another session
-   */
-  export function assertOwnQueue(name: string, { owner }: DeclaredQueue, session: number): void;
-  /**
-   * Returns a topology for each temporary queue, with its bindings. Temporary queues are deleted when their session ends,
-   * so each new session must declare them again.
-   */
-  export function splitTemporaryQueues({ queues, bindings }: Topology): Map<string, Topology>;
-  /** Channel of the wakeups that say that a queue may have messages. */
-  export const queueChannel: (queue: string) => string;
-  export function exchangeUnknownError(name: string): Error;
-  export function queueUnknownError(name: string, why?: string): Error;
-  export function topologyDiffersError(how: string): Error;
 }
 
 declare module 'tradewind/internal/testing/aggregate-scenario.ts' {
@@ -12789,15 +9594,6 @@ declare module 'tradewind/internal/views/declared-view.ts' {
     /** The cursor of the next page; absent on the last page. */
     nextCursor?: string;
   }
-  export function isView(part: {
-    kind: string;
-  }): part is View;
-  /** Returns the consumer group of one version of a view. Its records are parked under the same name. */
-  export function groupOf(service: string, view: {
-    name: string;
-    storedAs?: string;
-    version: number;
-  }): string;
   export {};
 }
 
@@ -12873,96 +9669,12 @@ declare module 'tradewind/internal/views/definition.ts' {
       [N in Name]: HandlerOf<Schema, DataNamed<C, N>>;
     };
   }
-  /** A view's definition without its type parameters. */
-  export interface AnyDefinition extends Renamable {
-    from: readonly Contract[];
-    row: z.ZodObject;
-    key: string | ((data: never, event: ViewedEvent) => unknown);
-    by?: readonly string[];
-    sort?: readonly string[];
-    search?: readonly string[];
-    totals?: Record<string, TotalsDefinition>;
-    sql?: boolean;
-    version?: number;
-    expiresWith?: ExpiresWith | 'never';
-    on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
-  }
   export {};
 }
 
-declare module 'tradewind/internal/views/fold/changes.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { Fold, Step } from 'tradewind/internal/views/fold/fold.ts';
-  /** The change that a log record implies for a view, worked out before any row is loaded. */
-  export interface Intent {
-    /** The event's stream, as `streamOf` names it, and its version there. */
-    stream: string;
-    version: number;
-    /** The event's effect on its row; undefined if the view skips the event. */
-    step: Step | undefined;
-    /** For a notice of retention: the rows to delete, and the streams whose versions to forget. */
-    expired?: {
-      keys: string[];
-      streams: string[];
-    };
-  }
-  /** The loaded rows by scoped key, and the last folded version of each stream. Anything missing here does not exist. */
-  export interface Known {
-    rows: Map<string, string>;
-    streams: Map<string, number>;
-  }
-  /** A value before and after a batch. A store applies the change only if the stored value still equals `before`. */
-  export interface Change<Value> {
-    key: string;
-    before: Value;
-    after: Value;
-  }
-  export interface Folded {
-    rows: Change<string | undefined>[];
-    streams: Change<number>[];
-    /** How many of the intents are done. If that is not all of them, the next one failed with `error`. */
-    count: number;
-    error?: unknown;
-    /** The number of events that a handler ran for, and of duplicates that had been folded before. */
-    applied: number;
-    duplicates: number;
-  }
-  /** Returns a stream's name qualified by its topic and tenant, so that it is unique among all services and scopes. */
-  export function streamOf(topic: string, stream: string, tenant: string | undefined): string;
-  /**
-   * Works out what a record means for a view. A skipped event still advances its stream's version, because a read may
-   * wait for that version.
-   * @returns undefined if nothing is to be remembered of the record
-   */
-  export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined;
-  /** Returns the streams that a notice of retention declares deleted, as `streamOf` names them. */
-  export function streamsExpiredBy({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): string[];
-  /** Returns an event's place. One that the relay derived has no version, and counts as a stream of its own, by its id. */
-  export function streamVersionOf({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Omit<Intent, 'step'>;
-  /** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
-  export function foldIntents(intents: readonly (Intent | undefined)[], known: Known): Folded;
-  /**
-   * Folds records into rows that are kept in memory, as a view does into its store: for tests and audits.
-   * @returns `known`, which it has changed
-   * @throws what the first event that cannot be folded throws; `known` then has the events before it
-   */
-  export function foldRecords(fold: Fold, records: readonly Pick<LogRecord, 'topic' | 'envelope'>[], known?: Known): Known;
-  /** Returns the scoped keys of the rows that a record changes. */
-  export function keysOfIntent(intent: Intent | undefined): string[];
-}
-
 declare module 'tradewind/internal/views/fold/fold.ts' {
-  import type { AnyDefinition } from 'tradewind/internal/views/definition.ts';
-  import type { Fold, Step } from 'tradewind/internal/views/fold/step.ts';
-  export type { Fold, Step };
-  /** The longest row key. It must fit into an entry of a PostgreSQL index, and into a URL. */
-  export const MAX_KEY_LENGTH = 256;
-  /**
-   * Compiles a view's definition into its fold.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function createFold(view: string, definition: AnyDefinition): Fold;
-  export function isKey(text: string): boolean;
+  import type { Fold } from 'tradewind/internal/views/fold/step.ts';
+  export type { Fold };
 }
 
 declare module 'tradewind/internal/views/fold/step.ts' {
@@ -13006,7 +9718,6 @@ declare module 'tradewind/internal/views/fold/step.ts' {
 }
 
 declare module 'tradewind/internal/views/indexes/indexes.ts' {
-  import type { AnyDefinition } from 'tradewind/internal/views/definition.ts';
   import { type Column } from 'tradewind/internal/views/indexes/kinds.ts';
   /** The indexes that a view declares besides `by`. */
   export interface Indexes {
@@ -13020,19 +9731,9 @@ declare module 'tradewind/internal/views/indexes/indexes.ts' {
     by: Column[];
     sum: readonly string[];
   }
-  export function indexesOf({ row, sort, search, totals }: AnyDefinition): Indexes;
-  /** Names an index with all that decides its entries. Two versions of a view can read each other's index of one name. */
-  export const indexName: {
-    sort: (column: Column) => string;
-    search: (fields: string[]) => string;
-    totals: ({ name, by, sum }: Grouping) => string;
-  };
-  /** Returns the names of all indexes, sorted. */
-  export function indexNamesOf({ sort, search, totals }: Indexes): string[];
 }
 
 declare module 'tradewind/internal/views/indexes/kinds.ts' {
-  import { z } from 'zod';
   /** What a field of a row holds besides null. `texts` is a list of texts, and `json` is anything else. */
   export type Kind = 'integer' | 'number' | 'text' | 'instant' | 'date' | 'boolean' | 'texts' | 'json';
   /** A field of a row, with its kind. */
@@ -13040,198 +9741,6 @@ declare module 'tradewind/internal/views/indexes/kinds.ts' {
     field: string;
     kind: Kind;
   }
-  /** Reads the kinds of fields from the schema of a row. */
-  export function columnsOf(row: z.ZodObject, fields: readonly string[]): Column[];
-  /** Returns the schema of a field's values, without what makes the field optional. */
-  export function unwrapped(field: unknown): unknown;
-}
-
-declare module 'tradewind/internal/views/store/port.ts' {
-  import type { Change, Known } from 'tradewind/internal/views/fold/changes.ts';
-  import type { Column } from 'tradewind/internal/views/indexes/kinds.ts';
-  /**
-   * Keeps the views of one service. Each version of a view has a catalogue, which names its generations; a generation
-   * has rows, an index, the versions of streams, and positions in the log. A method that takes a `Scope` is for that one:
-   * the others take and give the scoped keys of all.
-   * Every method may throw CodedError `view-unavailable` (canRetry).
-   */
-  export interface ViewStore {
-    /** The catalogues of all versions of a view, the highest version first. */
-    catalogues(view: string): Promise<StoredCatalogue[]>;
-    /**
-     * Stores a catalogue if it is still at `revision`, which is 0 for a new one. Once this resolves, no commit changes a
-     * generation that the catalogue does not list as writable.
-     * @returns whether it was stored
-     */
-    saveCatalogue(of: ViewVersion, catalogue: Catalogue, revision: number): Promise<boolean>;
-    /** Loads the wanted rows and stream versions from one consistent snapshot. Missing ones are left out. */
-    load(generation: string, wanted: {
-      keys: string[];
-      streams: string[];
-    }): Promise<Known>;
-    /** Applies all changes or none. */
-    commit(to: ViewVersion & Target, changes: Changes): Promise<CommitResult>;
-    /**
-     * Returns a generation's log positions, sorted by topic and partition. A partition that is not listed stands at 0.
-     */
-    positions(generation: string): Promise<Position[]>;
-    /** @param upTo the count stops at this number. */
-    countRows(generation: string, upTo?: number): Promise<number>;
-    /**
-     * Looks at a generation's next `limit` rows of all scopes, in an order of the store's, and finds those without a term.
-     * @param after `last` of the call before.
-     * @returns `last` is undefined once the generation has no further rows
-     */
-    findWithout(generation: string, page: {
-      term: string;
-      after: string | undefined;
-      limit: number;
-    }): Promise<{
-      rows: StoredRow[];
-      last: string | undefined;
-    }>;
-    /** Deletes some or all of a generation that is no longer writable. @returns whether to call it again */
-    purge(generation: string): Promise<boolean>;
-    /**
-     * Reads rows of one scope of the live generation, in the order of their keys.
-     * @returns undefined if the version has no live generation
-     */
-    read(of: Scope, query: RowQuery): Promise<StoredRow[] | undefined>;
-    /**
-     * Reads rows of one scope of the live generation, in the order of their terms and then of their keys.
-     * @returns undefined if the version has no live generation
-     */
-    scan(of: Scope, scan: Scan): Promise<(StoredRow & Entry)[] | undefined>;
-    /** Counts the index entries in each range, and stops at `most`. */
-    countEntries(of: Scope, ranges: TermRange[], most: number): Promise<number[]>;
-    /**
-     * Reads the totals of groups, in the order of their terms.
-     * @returns undefined if the version has no live generation
-     */
-    totals(of: Scope, range: TermRange, limit: number): Promise<StoredTotal[] | undefined>;
-    /** The last version of a stream that the live generation has folded; 0 if there is none. */
-    streamVersion(of: ViewVersion, stream: string): Promise<number>;
-    /** Opens a snapshot of a generation, which later commits do not change. */
-    snapshot(generation: string): Promise<Snapshot>;
-    /**
-     * Makes a version's live rows readable by SQL under the view's name, or with `undefined` ends that. A store without SQL
-     * does nothing.
-     * @param first the tenant that owns the rows without a tenant.
-     */
-    publish(of: ViewVersion, columns: Column[] | undefined, first?: string): Promise<void>;
-    ping(): Promise<void>;
-    close(): Promise<void>;
-  }
-  export interface ViewVersion {
-    view: string;
-    version: number;
-  }
-  /** The data of one tenant in a view, or the data without a tenant. */
-  export interface Scope extends ViewVersion {
-    tenant?: string | undefined;
-  }
-  /**
-   * The generation that a commit is for, with the role that its writer assumes. A retired generation can come back in
-   * another role.
-   */
-  export interface Target {
-    generation: string;
-    isLive: boolean;
-  }
-  export interface Catalogue {
-    /** The generation that serves reads. */
-    live: string | undefined;
-    /** The generations that take commits. */
-    writable: string[];
-    /** Opaque JSON that the store keeps with the catalogue. */
-    notes: unknown;
-  }
-  export interface StoredCatalogue extends Catalogue {
-    version: number;
-    revision: number;
-  }
-  /** The next offset to fold in one partition. */
-  export interface Position {
-    topic: string;
-    partition: number;
-    next: number;
-  }
-  export interface Changes {
-    positions: (Position & {
-      from: number;
-    })[];
-    streams: Change<number>[];
-    /** The changed rows. `terms` are a row's index terms after the change. */
-    rows: (Change<string | undefined> & {
-      terms: string[];
-    })[];
-    totals?: TotalChange[];
-  }
-  /** The totals of one group. A group without rows is not stored. */
-  export interface StoredTotal {
-    term: string;
-    /** The values that form the group, as JSON text. */
-    fields: string;
-    count: number;
-    /** Whole numbers of any size, as text. */
-    sums: string[];
-  }
-  /** What a commit adds to the totals of a group. `key` is the group's term as a scoped key. */
-  export type TotalChange = Omit<StoredTotal, 'term'> & {
-    key: string;
-  };
-  /**
-   * The result of a commit. `closed`: the generation is not writable, or has another role. `overtaken`: a position is not
-   * at its `from`. `conflict`: a row or a stream is not as it was `before`.
-   */
-  export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
-  /** One row by its key, or the rows after a key that have all of the terms. The index of the first term is used. */
-  export type RowQuery = {
-    key: string;
-  } | {
-    terms: string[];
-    afterKey: string;
-    limit: number;
-  };
-  /** The terms from `from` on, and before `to`, in the order of `compareKeys`. */
-  export interface TermRange {
-    from: string;
-    to: string;
-  }
-  /** An entry of the index. */
-  export interface Entry {
-    term: string;
-    key: string;
-  }
-  /** A walk through a range of the index. A row with several terms in the range counts once, under the first. */
-  export interface Scan {
-    range: TermRange;
-    /** A row must also have a term in each of these ranges. */
-    having: TermRange[];
-    /** A term of `by` that the ranges imply, if there is one. It tells which changes can concern the result. */
-    filter: string | undefined;
-    descending: boolean;
-    /** The entry of the range after which the walk begins. */
-    after: Entry | undefined;
-    limit: number;
-  }
-  export interface StoredRow {
-    key: string;
-    /** The row as JSON text. */
-    row: string;
-  }
-  export interface Snapshot {
-    readonly generation: string;
-    /** The rows are the fold of the log up to here, without the records that are parked or dropped. */
-    readonly positions: Position[];
-    /** All rows, or those with the given keys, in the order of `compareKeys`. They are fetched a page at a time. */
-    rows(keys?: string[]): AsyncIterable<StoredRow>;
-    close(): Promise<void>;
-  }
-  /** Compares row keys by their bytes in UTF-8. */
-  export function compareKeys(a: string, b: string): number;
-  export function isInRange(term: string, { from, to }: TermRange): boolean;
-  export function partitionName({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string;
 }
 
 declare module 'tradewind/internal/views/view.ts' {

@@ -5,7 +5,7 @@ import { addImportOptions, type ImportOptions } from './options.ts';
 
 /** `tradewind import`: sends each row of a file through a route, once. */
 export function importFile(program: Command, context: CommandContext): void {
-  // Earlier releases left this name to a system's own commands, so such a command keeps it.
+  // A system's own command `import` takes the place of this one.
   if (program.commands.some((each) => [each.name(), ...each.aliases()].includes('import'))) return;
   const command = addCommand(program, 'import', {
     summary: 'send each row of a file through a route',

@@ -69,7 +69,7 @@ function findOperation(document: OpenApiDocument, method: string, path: string) 
   return { template: entry.path, params, operation };
 }
 
-/** Reads the service's IDEMPOTENCY_KEYS_KEPT from the header's description, where released services have it too. */
+/** Reads the service's IDEMPOTENCY_KEYS_KEPT from the header's description. */
 function keysKeptBy({ parameters }: Operation): number {
   const { description = '' } = parameters.find(({ name }) => name === 'Idempotency-Key') ?? {};
   return readDuration(/For (\d\S*),/.exec(description)?.[1] ?? DEFAULT_KEYS_KEPT) ?? 0;
