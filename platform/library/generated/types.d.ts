@@ -5403,7 +5403,7 @@ declare module 'tradewind/internal/platform/cli/terminal.ts' {
     /** Returns a signal that aborts at Ctrl-C. A command that uses it must then end by itself, with INTERRUPTED. */
     interrupted(): AbortSignal;
   }
-  /** The system that applies when no other is named: for `start`, for platforms of earlier releases, and in a cluster. */
+  /** The system that applies when no other is named: for `start`, for a platform that names no file, and in a cluster. */
   export interface DefaultSystem {
     name: string;
     file: string;
