@@ -149,7 +149,8 @@ function hideInErrors(route: Route, known: KnownValues): Route {
   return { ...route, handle };
 }
 
-async function declareBrokers(
+/** Creates the topics, exchanges and queues of a service that are missing. */
+export async function declareBrokers(
   declared: DeclaredService,
   { log, tasks, partitions }: ServicePorts,
   retry: NonNullable<Parameters<Service['start']>[0]>,

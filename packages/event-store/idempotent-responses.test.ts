@@ -101,27 +101,6 @@ test('keys of another scope, and other keys, are others', async () => {
   expect(worked).toBe(3);
 });
 
-const quoted = { ...key, alias: '"k"' };
-/** The idempotency key as releases up to 0.2.0 store it for the header value `"k"`: with the quotes. */
-const quotedAsReleased = { ...key, key: '"k"' };
-
-test.each([
-  ['bare, then quoted', key, quoted],
-  ['quoted, then bare', quoted, key],
-  ['quoted, before and after an upgrade', quotedAsReleased, quoted],
-  ['quoted, before and after a rollback', quoted, quotedAsReleased],
-])('a key that is sent %s has one effect', async (_, first, second) => {
-  const answers = await Promise.all([first, second].map((each) => place(new IdempotentResponses(store), each)));
-  expect(answers.map(({ body }) => body)).toEqual([{ id: 1 }, { id: 1 }]);
-  await expectStream(store, 's', [1]);
-});
-
-test('where a release has answered both spellings, each still gets its own answer', async () => {
-  const once = new IdempotentResponses(store);
-  for (const each of [key, quotedAsReleased]) await place(once, each);
-  expect([(await place(once, key)).body, (await place(once, quoted)).body]).toEqual([{ id: 1 }, { id: 2 }]);
-});
-
 test('work that fails leaves the key free', async () => {
   const once = new IdempotentResponses(store);
   await expect(once.respondOnce(key, clock.now(), () => Promise.reject(new Error('no')))).rejects.toThrow('no');

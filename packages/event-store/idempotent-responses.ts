@@ -67,18 +67,15 @@ export class IdempotentResponses {
   }
 
   /** Throws if the key has a response. Within `work`, that makes `respondOnce` return this response. */
-  async checkUnused({ scope, key, alias }: IdempotencyKey): Promise<void> {
-    for (const each of alias === undefined ? [key] : [alias, key])
-      if (await this.#store.findResponse(scope, each)) throw storeErrors.error('key-used');
+  async checkUnused({ scope, key }: IdempotencyKey): Promise<void> {
+    if (await this.#store.findResponse(scope, key)) throw storeErrors.error('key-used');
   }
 
   async #findResponse(
-    { scope, key, alias, fingerprint }: IdempotencyKey,
+    { scope, key, fingerprint }: IdempotencyKey,
     remake: RemakeResponse | undefined,
   ): Promise<RouteResponse | undefined> {
-    // An earlier release may have stored one response under the quoted key (`alias`) and another under the plain key.
-    const ofAlias = alias === undefined ? undefined : await this.#store.findResponse(scope, alias);
-    const answer = ofAlias ?? (await this.#store.findResponse(scope, key));
+    const answer = await this.#store.findResponse(scope, key);
     if (!answer) return undefined;
     if (!answersRequest(answer, fingerprint))
       throw new Problem('idempotency-key-reused', 'This Idempotency-Key belongs to another request.');

@@ -234,8 +234,6 @@ export interface OutgoingTask {
 export interface StoredResponse {
   scope: string;
   key: string;
-  /** A second key to store the response under. Both must be unused. `findResponse` does not return it. */
-  alias?: string;
   /** A hash of the request, to detect a different request under the same key. */
   fingerprint: string;
   /**

@@ -53,7 +53,7 @@ function namesOf({ inbox, response, tasks = [], timers = {}, levels = [] }: Appe
   const { set = [], clear = [] } = timers;
   return [
     ...(inbox ? [inbox.consumer, inbox.messageId] : []),
-    ...(response ? [response.scope, response.key, response.alias ?? response.key, response.fingerprint] : []),
+    ...(response ? [response.scope, response.key, response.fingerprint] : []),
     ...tasks.flatMap(({ exchange, routingKey }) => [exchange, routingKey]),
     ...set.map((timer) => timer.id),
     ...clear,
@@ -78,10 +78,7 @@ function invalid(detail: string): Error {
   return storeErrors.error('event-invalid', detail);
 }
 
-/** Returns the rows of a response: one for its key, and one for its alias. */
-export function rowsOf(response: StoredResponse | undefined): StoredResponse[] {
-  if (!response) return [];
-  const { scope, key, alias, fingerprint, status, headers, body, at } = response;
-  const row = { scope, key, fingerprint, status, headers, body, at };
-  return alias === undefined ? [row] : [row, { ...row, key: alias }];
+/** Returns the fields of a response that are stored. */
+export function rowOf({ scope, key, fingerprint, status, headers, body, at }: StoredResponse): StoredResponse {
+  return { scope, key, fingerprint, status, headers, body, at };
 }

@@ -12,7 +12,7 @@ import { databasesConfigOf } from './declared-config.ts';
 import { exitWithError } from './exit-with-error.ts';
 import { retryUntilOpen, createRetryWindow, type StartupRetryWindow } from './startup-retry.ts';
 import { admit } from './postgres/admission.ts';
-import { checkDatabase } from './postgres/check-database.ts';
+import { checkFormat } from './postgres/pass-fence.ts';
 import type { RunOptions } from './run.ts';
 import { hasClosures, migrateClosures } from './tenants/closures.ts';
 
@@ -21,7 +21,7 @@ const settingsSchema = z.object({ LOG_LEVEL, START_WITHIN_MS });
 
 /**
  * Migrates the databases of one service ahead of its start. Without this, the service migrates them when it starts.
- * Processes that migrate at the same time wait for each other. The process also waits for a server that does not
+ * It stops before the fence, so an earlier release goes on serving. Processes that migrate at the same time wait for each other. The process also waits for a server that does not
  * answer: SIGTERM ends that wait, but never a migration in flight. On failure, one line on standard error says why:
  * exit code 2 if another attempt would not help, otherwise 1.
  */
@@ -57,7 +57,7 @@ export function migrateService(
   const { clock, logger } = retryWindow;
   return admit({ declared, opener: 'migration', url, clock, logger, retry }, async () => {
     for (const { variable, migrate } of migrationsOf(declared, retryWindow)) {
-      await retry(() => checkDatabase(url(variable)));
+      await retry(async () => void (await checkFormat(url(variable))));
       await migrate(url(variable));
     }
   });

@@ -26,7 +26,7 @@ export interface StorageOptions {
   adapters?: ReadonlyMap<Port, unknown> | undefined;
   /** Set if all services are in this process, so that the store need not wake other processes. */
   embedded?: boolean;
-  /** Set for a tool that opens the storage in the place of the service. It does not mark the database as the service's. */
+  /** Set for a tool that opens the storage in the place of the service, and for a rehearsal of its start. It does not mark the database as the service's. */
   isTool?: boolean;
   /** The brokers, if they are in PostgreSQL: the store then reaches their consumers in this process directly. */
   near?: ({ log: PostgresLog; layout: LogLayout } & Pick<PostgresEventStoreOptions, 'queues'>) | undefined;

@@ -2,9 +2,11 @@ import { watchConnections, type WatchConnections } from '@tradewind/chassis/conn
 import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
+import { Registry } from 'prom-client';
 import { retryUntilOpen, type StartupRetryWindow } from './startup-retry.ts';
 import { awaitMove } from './postgres/await-move.ts';
 import { checkDatabase } from './postgres/check-database.ts';
+import { passFence } from './postgres/pass-fence.ts';
 
 interface Closable {
   close(): unknown;
@@ -77,6 +79,16 @@ export class ServiceResources {
   async awaitMove(url: string): Promise<void> {
     await this.retry('PostgreSQL', () => awaitMove(url, this.#retryWindow));
     this.#answering.add(url);
+  }
+
+  /**
+   * Raises the fences of databases that an earlier release may still write to, once `rehearse` has opened what the
+   * service needs. Its resources and metrics are not those of the process.
+   * @throws as `passFence`
+   */
+  async passFence(urls: string[], rehearse: (resources: ServiceResources) => Promise<void>): Promise<void> {
+    const trial = new ServiceResources(this.name, { ...this.runtime, metrics: new Registry() }, this.#retryWindow);
+    await passFence(urls, () => rehearse(trial).finally(() => trial.close()), this.#retryWindow);
   }
 
   /** Closes every adapter, even if one fails. @throws the first error */

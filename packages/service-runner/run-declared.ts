@@ -3,7 +3,7 @@ import { accessOf } from '@tradewind/declaration/access.ts';
 import { announceRoutes } from '@tradewind/declaration/public-route.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { createService } from '@tradewind/engine/create-service.ts';
+import { createService, declareBrokers } from '@tradewind/engine/create-service.ts';
 import { isSameDatabase } from '@tradewind/event-store/continuity/examine.ts';
 import { asCanary } from './canary.ts';
 import {
@@ -41,6 +41,9 @@ export function runDeclared(
       name: declared.name,
       config: configOf(declared),
       async open(config, resources) {
+        await resources.passFence(fencedUrlsOf(declared, config as Config), (trial) =>
+          rehearse(declared, config as Config, trial),
+        );
         const { pendingWork, ...ports } = await openPorts(declared, config as Config, resources);
         const isCanary = config.TRADEWIND_CANARY === 'true';
         const runtime = await restWithoutWork(resources, pendingWork);
@@ -58,10 +61,29 @@ export function runDeclared(
   );
 }
 
+/** Returns the URLs of the service's database, and of the brokers if they are in PostgreSQL. */
+function fencedUrlsOf(declared: DeclaredService, config: Config): string[] {
+  const { log, tasks } = accessOf(declared);
+  const urls = [
+    config['DATABASE_URL'],
+    log && config.LOG === 'postgres' && config.LOG_DATABASE_URL,
+    tasks && config.TASKS === 'postgres' && config.TASKS_DATABASE_URL,
+  ];
+  return urls.filter((url) => typeof url === 'string');
+}
+
+/** Does what a start does before the service takes work. Unlike a start, it needs an answer of each broker. */
+async function rehearse(declared: DeclaredService, config: Config, resources: ServiceResources): Promise<void> {
+  const ports = await openPorts(declared, config, resources, true);
+  createService(declared, ports, resources.runtime, config);
+  await declareBrokers(declared, ports, (what, step) => resources.retry(what, step));
+}
+
 async function openPorts(
   declared: DeclaredService,
   config: Config,
   resources: ServiceResources,
+  isRehearsal = false,
 ): Promise<ServicePorts & Storage> {
   const access = accessOf(declared);
   const hasPeers = access.calls.some((service) => config[peerVariable(service)] !== undefined);
@@ -70,9 +92,11 @@ async function openPorts(
   const inPostgres = access.log && config.LOG === 'postgres' ? await openLogInPostgres(config, resources) : undefined;
   const moves = Object.keys(access.databases).map((variable) => resources.awaitMove(url(variable)));
   const near = inPostgres && { log: inPostgres, layout: undefined };
-  const opening = Promise.all(moves).then(() => openStorage(declared, { url, settings: config, near }, resources));
+  const opening = Promise.all(moves).then(() =>
+    openStorage(declared, { url, settings: config, near, isTool: isRehearsal }, resources),
+  );
   const hasSameDatabase = () =>
-    opening.then(({ continuity }) => continuity !== undefined && isSameDatabase(continuity));
+    opening.then(({ continuity }) => !isRehearsal && continuity !== undefined && isSameDatabase(continuity));
   const [storage, log, tasks] = await Promise.all([
     opening,
     access.log && (inPostgres ?? openLog(config, resources, hasSameDatabase)),

@@ -7,6 +7,7 @@ import { Semaphore } from '@tradewind/chassis/postgres/shared/semaphore.ts';
 import type { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
+import { accessOf } from '@tradewind/declaration/access.ts';
 import { SagaDirectory } from '@tradewind/declaration/runtime/saga-directory.ts';
 import { SharedProcess } from '@tradewind/declaration/runtime/shared-process.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -17,10 +18,12 @@ import { admissionConfig, databaseWaitOf, toGatewaySettings } from '@tradewind/g
 import { gateway } from '@tradewind/gateway/service.ts';
 import { openUpstreams } from '@tradewind/gateway/upstreams/system/open.ts';
 import type { Log } from '@tradewind/log/port.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import type { Environment } from '@tradewind/running-system/local-config.ts';
 import type { StorageOptions } from '@tradewind/service-runner/open-storage.ts';
+import { passFence } from '@tradewind/service-runner/postgres/pass-fence.ts';
 import type { TracerOptions } from '@tradewind/tracing/open-tracer.ts';
-import type { Registry } from 'prom-client';
+import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { createAdminHandler } from './admin.ts';
 import type { AmongOthers } from './among-others.ts';
@@ -53,6 +56,8 @@ export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
   adapters?: StorageOptions['adapters'];
   /** Set if other processes run the same services on the same database. */
   amongOthers?: AmongOthers;
+  /** Checks that the caller could serve, before an upgrade stops the processes of an earlier release. */
+  beforeFence?: (() => Promise<void>) | undefined;
 }
 
 /** The services and the gateway of a process, from one start to their stop. */
@@ -61,34 +66,10 @@ export type Assembly = Awaited<ReturnType<typeof assemble>>;
 /** Starts all services of a system, and its gateway, in this process. The caller decides how requests reach the gateway. */
 export function assemble(options: AssemblyOptions) {
   return openStoppable(async (closing) => {
-    const { system, env, databases, tokens, logger, rest, amongOthers, collect, adapters } = options;
-    const admission = readConfig(z.object(admissionConfig), env);
-    const limits = {
-      ...toGatewaySettings(admission),
-      databaseWaitMs: databaseWaitOf(admission, env),
-      starts: readStartLimits(system, env),
-    };
-    const clock = rest?.clock ?? systemClock;
-    const stir = () => (amongOthers ?? rest)?.stir();
+    const { system, logger, rest, amongOthers } = options;
     for (const warning of listWarnings(options)) logger.warn({ code: 'declaration-doubtful' }, warning);
-    const runtimes = createRuntimes(
-      { clock, rest, logger, env, holder: amongOthers?.holder, ...(collect && { collect }) },
-      closing,
-    );
-    const brokers = await openBrokers({ ...options, clock, stir }, closing);
-    limits.starts.isBehind = watchBacklog(system, brokers.tasks);
-    const calls = (options.openCalls ?? createDirectCalls)(closing);
-    const ofProcess = { sagaDirectory: new SagaDirectory(), sharedProcess: new SharedProcess() };
-    const shared = { ...brokers, ...ofProcess, calls, databases, env, amongOthers, adapters };
-    const compose = async (each: DeclaredService) =>
-      composeService(each, await runtimes.open(each.name), shared, closing);
-    const services = await composeAll(options, compose);
-
-    const runtime = await runtimes.open('gateway');
-    const upstreams = await openUpstreams(system, env, runtime);
-    closing.push(upstreams.close);
-    const ports = { http: calls.openClient(runtime), tokens, upstreams, wakeup: brokers.wakeup };
-    const door = gateway(manifestOf(system), ports, runtime, limits);
+    await upgrade(options);
+    const { services, brokers, door, runtime, runtimes, stir } = await open(options, closing);
     await amongOthers?.untilAwake();
     const running = await startAll([services.map(({ component }) => component), door], logger);
     closing.push(running.stop, () => door.interruptWaits?.());
@@ -105,6 +86,56 @@ export function assemble(options: AssemblyOptions) {
       readMetrics: joinMetrics(served, options.metrics),
     };
   });
+}
+
+/** Raises the fences of all databases together, if an earlier release may still write to them. */
+async function upgrade(options: AssemblyOptions): Promise<void> {
+  const { system, databases, logger, amongOthers, beforeFence } = options;
+  // The brokers come first, since an earlier release can take no work without them.
+  const names = ['brokers', ...system.services.flatMap((each) => accessOf(each).databases['DATABASE_URL'] ?? [])];
+  const rehearse = async () => {
+    const { stop } = await openStoppable((closing) => open({ ...options, metrics: new Registry() }, closing, true));
+    await stop();
+    await beforeFence?.();
+  };
+  const noRetry = { clock: systemClock, logger, until: 0, signal: new AbortController().signal };
+  await passFence(
+    names.map((name) => requireDatabaseUrl(databases, name)),
+    rehearse,
+    amongOthers?.retryWindow ?? noRetry,
+  );
+}
+
+/** Opens the adapters, and creates the services and the gateway. It starts none of them. */
+async function open(options: AssemblyOptions, closing: Closing, isRehearsal = false) {
+  const { system, env, databases, tokens, logger, rest, amongOthers, collect, adapters } = options;
+  const admission = readConfig(z.object(admissionConfig), env);
+  const limits = {
+    ...toGatewaySettings(admission),
+    databaseWaitMs: databaseWaitOf(admission, env),
+    starts: readStartLimits(system, env),
+  };
+  const clock = rest?.clock ?? systemClock;
+  const stir = () => (amongOthers ?? rest)?.stir();
+  const runtimes = createRuntimes(
+    { clock, rest, logger, env, holder: amongOthers?.holder, ...(collect && { collect }) },
+    closing,
+  );
+  const brokers = await openBrokers({ ...options, clock, stir }, closing);
+  limits.starts.isBehind = watchBacklog(system, brokers.tasks);
+  const calls = (options.openCalls ?? createDirectCalls)(closing);
+  const ofProcess = { sagaDirectory: new SagaDirectory(), sharedProcess: new SharedProcess() };
+  const shared = { ...brokers, ...ofProcess, calls, databases, env, amongOthers, adapters, isRehearsal };
+  const compose = async (each: DeclaredService) =>
+    composeService(each, await runtimes.open(each.name), shared, closing);
+  const services = await composeAll(options, compose);
+
+  const runtime = await runtimes.open('gateway');
+  const upstreams = await openUpstreams(system, env, runtime);
+  closing.push(upstreams.close);
+  const ports = { http: calls.openClient(runtime), tokens, upstreams, wakeup: brokers.wakeup };
+  const door = gateway(manifestOf(system), ports, runtime, limits);
+  return { services, brokers, door, runtime, runtimes, stir };
 }
 
 /** Starts the job of retention. Its timer must not rest, and what it writes ends a rest, so that the views read its notices. */

@@ -37,6 +37,8 @@ interface SharedPorts {
   databases: Record<string, string>;
   env: Environment;
   adapters?: StorageOptions['adapters'];
+  /** Set if the service is not going to start. */
+  isRehearsal?: boolean | undefined;
   /**
    * Set if other processes run the same services on the same storage. The start then waits for a database that does not
    * answer.
@@ -48,7 +50,19 @@ interface SharedPorts {
 export async function composeService(
   declared: DeclaredService,
   runtime: ServiceRuntime,
-  { log, tasks, sharedCommits, wakeup, calls, databases, env, adapters, amongOthers, ...ofProcess }: SharedPorts,
+  {
+    log,
+    tasks,
+    sharedCommits,
+    wakeup,
+    calls,
+    databases,
+    env,
+    adapters,
+    amongOthers,
+    isRehearsal = false,
+    ...ofProcess
+  }: SharedPorts,
   closing: Closing,
 ) {
   const access = accessOf(declared);
@@ -64,7 +78,11 @@ export async function composeService(
     ? { queues: tasks.inCommit, sharedCommits }
     : { sharedCommits: shareWithinService(declared, runtime, env) };
   const near = access.log ? ({ log, layout, queues: reach.queues } as const) : undefined;
-  const storage = await openStorage(declared, { url, settings, embedded: !amongOthers, near, adapters }, resources);
+  const storage = await openStorage(
+    declared,
+    { url, settings, embedded: !amongOthers, near, adapters, isTool: isRehearsal },
+    resources,
+  );
   const http = access.calls.length > 0 ? calls.openClient(runtime) : undefined;
   const ports = {
     ...storage,

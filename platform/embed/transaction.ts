@@ -3,6 +3,7 @@ import { lockOf } from '@tradewind/running-system/one-database/locks.ts';
 import type { OneDatabase } from '@tradewind/running-system/one-database/open.ts';
 import { encodeWakeup } from '@tradewind/running-system/one-database/session.ts';
 import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
+import { FORMAT, FORMAT_SETTING } from '@tradewind/chassis/postgres/standard.ts';
 import type { PreparedStart } from '@tradewind/sagas/deferred/deferred-starts.ts';
 import { rowsIn, type SendStatement } from '@tradewind/tables/orm-statements.ts';
 import { encodeTask } from '@tradewind/tasks/message.ts';
@@ -14,7 +15,7 @@ const PLACE = `pg_catalog.current_database() || ' ' || extract(epoch from pg_cat
 
 /**
  * Creates the function that stores a prepared start in an application's transaction. That transaction reads no table and
- * changes no setting, so any isolation level will do. It inserts one row, and shares the lock that each transaction of a
+ * changes no setting but the fence's pass, so any isolation level will do. It inserts one row, and shares the lock that each transaction of a
  * service holds: only a command that stops all services waits for it, so `tradewind move` leaves no start behind.
  * The function throws CodedError `transaction-invalid`, RequestFailed `service-unavailable`, or the driver's error.
  */
@@ -27,12 +28,13 @@ export function createEnqueue({ schema, session, reach }: OneDatabase) {
   const look = `
     select ${PLACE} as place, (select id::text from ${tasks}.queues where name = $1) as queue,
       exists (select from platform where moved is not null) as moved`;
-  // Outside a transaction each statement has an id of its own, and nothing is inserted.
+  // Outside a transaction each statement has an id of its own, and nothing is inserted. The lateral join sets the pass first.
   const insert = `
     with stored as (
       insert into ${tasks}.messages (queue, task)
       select $1::text::int, $2::text::json where pg_catalog.pg_current_xact_id()::text = $3::text returning 1)
-    select pg_catalog.pg_notify($4::text, $5::text)::text from stored`;
+    select pg_catalog.pg_notify($4::text, $5::text)::text
+    from pg_catalog.set_config('${FORMAT_SETTING}', '${FORMAT}', true) as pass, lateral (select from stored where pass is not null offset 0) as one`;
 
   return async (send: SendStatement, { queue, envelope }: PreparedStart): Promise<void> => {
     const task = encodeTask({ exchange: '', routingKey: queue, envelope });

@@ -9,8 +9,8 @@ const SEARCHED = { first: 11_000, count: 19_000 };
  * Checks, before anything starts, that a port is free.
  * @throws Error in one line for a user.
  */
-export async function assertPortAvailable(port: number): Promise<void> {
-  if (!(await isFree(port)))
+export async function assertPortAvailable(port: number, host?: string): Promise<void> {
+  if (!(await isFree(port, host)))
     throw new Error(`port ${port} is in use by another program, or is reserved; choose another with PORT= or --port`);
 }
 
@@ -30,10 +30,10 @@ export async function findFreePorts(count: number): Promise<number[]> {
   return found;
 }
 
-async function isFree(port: number): Promise<boolean> {
+async function isFree(port: number, host = '127.0.0.1'): Promise<boolean> {
   const probe = createServer();
   try {
-    await once(probe.listen(port, '127.0.0.1'), 'listening');
+    await once(probe.listen(port, host), 'listening');
   } catch {
     return false;
   }

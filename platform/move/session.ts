@@ -1,5 +1,6 @@
 import type { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
+import { FENCE_PASS } from '@tradewind/chassis/postgres/standard.ts';
 import { checkDatabase } from '@tradewind/service-runner/postgres/check-database.ts';
 import { ALL_TENANTS } from '@tradewind/tables/postgres/tenants/row-security.ts';
 import type pg from 'pg';
@@ -16,6 +17,7 @@ const SETTINGS = Object.entries({
   bytea_output: 'hex',
   row_security: 'on',
   [ALL_TENANTS]: 'on',
+  ...FENCE_PASS,
   synchronous_commit: 'on',
   jit: 'off',
   standard_conforming_strings: 'on',

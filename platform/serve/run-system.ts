@@ -31,7 +31,10 @@ import { startServices, type Services, type ServicesOptions } from './start-serv
 import { Supervisor } from './supervisor.ts';
 import { Watch } from './watch.ts';
 
-export interface RunSystemOptions extends Pick<ServicesOptions, 'collect' | 'deferralSecret' | 'adapters'> {
+export interface RunSystemOptions extends Pick<
+  ServicesOptions,
+  'collect' | 'deferralSecret' | 'adapters' | 'beforeFence'
+> {
   system: System;
   /** The variables of the database, the gateway and the services. */
   env: Environment;

@@ -11,6 +11,7 @@ import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { closeAll, type Closing } from '@tradewind/host/close-all.ts';
+import { assertPortAvailable } from '@tradewind/host/ports.ts';
 import { databaseWaitOf, identityConfig } from '@tradewind/gateway/config.ts';
 import { frontOf, graceOf } from '@tradewind/gateway/express/front.ts';
 import { createTokenVerifier } from '@tradewind/gateway/tokens/system/open.ts';
@@ -63,7 +64,18 @@ export async function serveSystem(system: System, env: Environment, options: Ser
   try {
     const admin = await openAdminPort(own, health, config, metrics);
     closing.push(() => admin?.stop());
-    const running = await runSystem({ system, env, tokens, logger, metrics, signal, collect: console?.collect });
+    // The port may still belong to the process that this one is to replace. After the first start, it is this one's.
+    const beforeFence = async () => (own.running ? undefined : assertPortAvailable(config.PORT, config.HOST));
+    const running = await runSystem({
+      system,
+      env,
+      tokens,
+      logger,
+      metrics,
+      signal,
+      collect: console?.collect,
+      beforeFence,
+    });
     own.running = running;
     closing.push(() => running.stop(clock.elapsed() - drainEndsAt));
     if (signal.aborted) return;

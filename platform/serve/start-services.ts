@@ -12,7 +12,7 @@ const PEERS_WAKE_WITHIN_MS = 750;
 
 export interface ServicesOptions extends Pick<
   AssemblyOptions,
-  'system' | 'env' | 'tokens' | 'logger' | 'metrics' | 'collect' | 'adapters'
+  'system' | 'env' | 'tokens' | 'logger' | 'metrics' | 'collect' | 'adapters' | 'beforeFence'
 > {
   database: OneDatabase;
   watch: Watch;

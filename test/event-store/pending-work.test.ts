@@ -8,8 +8,7 @@ import { gate, messages } from '@tradewind/log/conformance/harness.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { done, task } from '@tradewind/tasks/conformance/harness.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import pg from 'pg';
-import { testDatabase } from '../harness/database.ts';
+import { connectTo, testDatabase } from '../harness/database.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 
 const closing: (() => Promise<void>)[] = [];
@@ -20,9 +19,8 @@ afterEach(async () => {
 describe.each(['a database of its own', 'a schema'])('an adapter in %s', (place) => {
   async function setUp() {
     const database = await testDatabase();
-    const client = new pg.Client({ connectionString: database.url });
+    const client = await connectTo(database.url);
     closing.push(database.drop, () => client.end());
-    await client.connect();
     await client.query('create schema brokers');
     const hasWork = async (source: PendingWork) => {
       const { condition, values } = toWorkQuestion([source], clock.now());

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
 import { text as readText } from 'node:stream/consumers';
-import { askHost } from '@tradewind/chassis/postgres/client.ts';
+import { applySessionSettings, askHost } from '@tradewind/chassis/postgres/client.ts';
 import { splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
 import { findPrimary } from '@tradewind/chassis/postgres/primary.ts';
+import { FENCE_PASS } from '@tradewind/chassis/postgres/standard.ts';
 import pg from 'pg';
 
 /** Returns the URL of the tests' server, which the first call of a run starts. */
@@ -26,7 +27,7 @@ export async function testDatabase(): Promise<{ url: string; drop(): Promise<voi
 }
 
 /**
- * Opens a connection, to the primary if the URL lists several hosts. The server may end while the connection is open,
+ * Opens a connection that passes the fence, to the primary if the URL lists several hosts. The server may end while the connection is open,
  * which only the next statement reports.
  */
 export async function connectTo(url: string | undefined): Promise<pg.Client> {
@@ -34,6 +35,7 @@ export async function connectTo(url: string | undefined): Promise<pg.Client> {
   const connectionString = hosts.length > 1 ? (await findPrimary(hosts, askHost)).url : url;
   const client = new pg.Client({ connectionString }).on('error', () => undefined);
   await client.connect();
+  await applySessionSettings(client, FENCE_PASS);
   return client;
 }
 

@@ -285,11 +285,11 @@ test.each([undefined, '', 'two words', 'é', 'x'.repeat(129), `"${'x'.repeat(129
   },
 );
 
-test.each<[string, { key: string; alias?: string }]>([
+test.each<[string, { key: string }]>([
   ['q1', { key: 'q1' }],
-  ['"q1"', { key: 'q1', alias: '"q1"' }],
-  ['"q1";v=2', { key: 'q1', alias: '"q1";v=2' }],
-  [String.raw`"a\"b\\c"`, { key: String.raw`a"b\c`, alias: String.raw`"a\"b\\c"` }],
+  ['"q1"', { key: 'q1' }],
+  ['"q1";v=2', { key: 'q1' }],
+  [String.raw`"a\"b\\c"`, { key: String.raw`a"b\c` }],
   ['"two words"', { key: 'two words' }],
   [`"${'x'.repeat(128)}"`, { key: 'x'.repeat(128) }],
   ['"q1', { key: '"q1' }],

@@ -27,8 +27,8 @@ export function hasKey(
  * @throws Problem `idempotency-key-missing`
  */
 export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest, body: unknown): IdempotencyKey {
-  const spellings = parseKey(raw.headers['idempotency-key'] ?? '');
-  if (!spellings)
+  const key = parseKey(raw.headers['idempotency-key'] ?? '');
+  if (key === undefined)
     throw new Problem(
       'idempotency-key-missing',
       'Send one Idempotency-Key of 1 to 128 visible ASCII characters, bare or in double quotes.',
@@ -37,18 +37,18 @@ export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest
   const fingerprint = createHash('sha256').update(content).digest('base64url');
   return {
     scope: `${identityOf(caller) ?? 'anonymous'} ${route.keyScope ?? route.operationId}`,
-    ...spellings,
+    key,
     fingerprint,
   };
 }
 
-function parseKey(header: string): Pick<IdempotencyKey, 'key' | 'alias'> | undefined {
+function parseKey(header: string): string | undefined {
   const key = QUOTED_KEY.exec(header)?.[1]?.replaceAll(/\\(.)/g, '$1');
   const fitsBare = BARE_KEY.test(header);
-  if (key === undefined) return fitsBare ? { key: header } : undefined;
-  // A key that itself begins with a quote keeps its outer quotes. Otherwise it could equal another key's `alias`.
-  if (key.startsWith('"')) return { key: fitsBare ? header : JSON.stringify(key) };
-  return fitsBare ? { key, alias: header } : { key };
+  if (key === undefined) return fitsBare ? header : undefined;
+  if (!key.startsWith('"')) return key;
+  // Responses are stored under such a key with its outer quotes.
+  return fitsBare ? header : JSON.stringify(key);
 }
 
 /**

@@ -70,8 +70,6 @@ export interface IdempotencyKey {
   scope: string;
   /** The key, without the quotes that the header may have. */
   key: string;
-  /** The header's raw value, if it had quotes. Releases up to 0.2.0 store and look up that form. */
-  alias?: string;
   fingerprint: string;
 }
 

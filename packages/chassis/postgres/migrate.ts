@@ -3,12 +3,13 @@ import { fileURLToPath } from 'node:url';
 import pg from 'pg';
 import type { PostgresClient } from './client.ts';
 import type { Connection } from './connection.ts';
+import { awaitOpenTransactions, guardTables, installFence, listUnguarded, readFormat } from './fence.ts';
 import { StandardPool } from './pool.ts';
-import { schemaOf } from './schema.ts';
+import { renameSchemas, schemaOf } from './schema.ts';
 import { advanceSequences } from './sequences.ts';
 import { SharedPool } from './shared/pool.ts';
 import { StandardClient } from './standard-client.ts';
-import { SILENCE_LIMIT_MS } from './standard.ts';
+import { FORMAT, SILENCE_LIMIT_MS } from './standard.ts';
 
 export interface Migrations {
   url: string;
@@ -18,10 +19,15 @@ export interface Migrations {
   table: string;
   /** The schemas that the files create, as in `PostgresClientOptions`. */
   schemas?: readonly string[];
+  /**
+   * Only for Tradewind's own adapters: the tables that its fence guards. A file named `*.fenced.sql`, and those after
+   * it, run only once the fence is up.
+   */
+  guarded?: readonly string[];
 }
 
 /** Where the migrations of a folder are recorded. */
-interface History extends Pick<Migrations, 'folder' | 'table'> {
+interface History extends Pick<Migrations, 'folder' | 'table' | 'guarded'> {
   schema: string;
 }
 
@@ -33,8 +39,8 @@ const SETTINGS = { synchronous_commit: 'on', idle_session_timeout: '0' };
 const AS_A_GUEST = { 'tradewind.guest': 'on' };
 
 /**
- * Selects the first schema of the `search_path`, unless that has tables and `public` has the table of migrations, as 0.3.0
- * and earlier left it.
+ * Selects the first schema of the `search_path`, unless that has tables and `public` has the table of migrations, as the
+ * databases of the first formats do.
  */
 const SCHEMA_OF_TABLE = `
   select case
@@ -43,6 +49,8 @@ const SCHEMA_OF_TABLE = `
     then 'public' else current_schema() end as schema
   where current_schema() is not null`;
 
+const FENCED = '.fenced.sql';
+
 const silent = { info: () => undefined, warn: () => undefined, error: () => undefined };
 
 /**
@@ -50,33 +58,57 @@ const silent = { info: () => undefined, warn: () => undefined, error: () => unde
  * own connection, because it would return before its own is closed, and an error on that would then end the process.
  * @throws the driver's error
  */
-export async function migrate({ url, folder, table, schemas }: Migrations): Promise<void> {
+export async function migrate({ url, schemas, guarded, ...files }: Migrations): Promise<void> {
   const own = schemaOf(url);
-  if (own !== undefined && (await isUpToDateByPool(url, { schema: own, table, folder }))) return;
-  const dbClient = new StandardClient({ url, queryTimeoutMs: 0, schemas });
+  const history = { ...files, ...(guarded && { guarded: guarded.map(renameSchemas(url, schemas)) }) };
+  if (own !== undefined && (await isUpToDateByPool(url, { ...history, schema: own }))) return;
+  const client = new StandardClient({ url, queryTimeoutMs: 0, schemas });
   try {
-    await dbClient.openSession(own === undefined ? SETTINGS : { ...SETTINGS, ...AS_A_GUEST });
+    await client.openSession(own === undefined ? SETTINGS : { ...SETTINGS, ...AS_A_GUEST });
     // The migrations of a port may convert times, which must go by the zone that its other statements have.
-    await dbClient.query('reset timezone');
-    const migrationsSchema = own ?? (await findSchemaOfTable(dbClient, table, schemas));
-    if (await isUpToDate(dbClient, { schema: migrationsSchema, table, folder })) return;
-    // The library is slow to load, and Jest cannot load it for a user's test that only imports a view.
-    const { runner } = await import('node-pg-migrate');
-    // A process that hangs between two statements loses the lock that all starting processes wait for.
-    await dbClient.query(`set idle_session_timeout = ${SILENCE_LIMIT_MS}`);
-    await runner({
-      dbClient,
-      migrationsSchema,
-      createMigrationsSchema: own !== undefined && !(await hasSchema(dbClient)),
-      dir: fileURLToPath(folder),
-      migrationsTable: table,
-      direction: 'up',
-      advisoryLockMode: 'wait',
-      logger: silent,
-    });
+    await client.query('reset timezone');
+    const found = { ...history, schema: own ?? (await findSchemaOfTable(client, files.table, schemas)) };
+    if (await isUpToDate(client, found)) return;
+    if (own !== undefined) await createSchema(client, own);
+    await (guarded ? runWithFence(client, found) : run(client, found));
   } finally {
-    await dbClient.end();
+    await client.end();
   }
+}
+
+/** Runs the files that only add, and guards the tables. The other files follow if the fence is up. */
+async function runWithFence(client: PostgresClient, history: History): Promise<void> {
+  const { guarded = [] } = history;
+  await installFence(client);
+  const behindFence = fromFenced(await listPending(client, history));
+  await run(client, history, behindFence);
+  await guardTables(client, guarded);
+  if (behindFence.length === 0 || (await readFormat(client)) < FORMAT) return;
+  // A transaction of an earlier release may have passed the fence just before it went up.
+  await awaitOpenTransactions(client);
+  await run(client, history);
+  await guardTables(client, guarded);
+}
+
+async function run(
+  dbClient: PostgresClient,
+  { schema, table, folder }: History,
+  leftOut: string[] = [],
+): Promise<void> {
+  // The library is slow to load, and Jest cannot load it for a user's test that only imports a view.
+  const { runner } = await import('node-pg-migrate');
+  // A process that hangs between two statements loses the lock that all starting processes wait for.
+  await dbClient.query(`set idle_session_timeout = ${SILENCE_LIMIT_MS}`);
+  await runner({
+    dbClient,
+    migrationsSchema: schema,
+    dir: fileURLToPath(folder),
+    ignorePattern: `(${['\\..*', ...leftOut].join('|')})`,
+    migrationsTable: table,
+    direction: 'up',
+    advisoryLockMode: 'wait',
+    logger: silent,
+  });
 }
 
 /** Finds the schema for the table of migrations, which belongs beside the tables that they create. */
@@ -90,8 +122,13 @@ async function findSchemaOfTable(
   return (await client.query<{ schema: string }>(SCHEMA_OF_TABLE, [table])).rows[0]?.schema ?? 'public';
 }
 
-async function hasSchema(client: PostgresClient): Promise<boolean> {
-  return (await client.query('select where current_schema() is not null')).rowCount === 1;
+/** A role that may not create schemas would be refused even with `if not exists`, so this asks first. */
+async function createSchema(client: PostgresClient, schema: string): Promise<void> {
+  if ((await client.query('select where current_schema() is null')).rowCount === 0) return;
+  const name = pg.escapeIdentifier(schema);
+  await client.query(
+    `select pg_advisory_xact_lock(hashtext(${pg.escapeLiteral(name)})); create schema if not exists ${name}`,
+  );
 }
 
 /** Asks the process's shared pool, if it has one: opening a connection costs more than all the rest of the check. */
@@ -102,13 +139,33 @@ async function isUpToDateByPool(url: string, history: History): Promise<boolean>
   return pool.withConnection((connection) => isUpToDate(connection, history)).catch(() => false);
 }
 
-/** Whether all files have run, in their order. */
-async function isUpToDate(connection: Connection, { schema, table, folder }: History): Promise<boolean> {
+/** Whether all files that may run have run, and all tables are guarded. */
+async function isUpToDate(connection: Connection, history: History): Promise<boolean> {
+  const [pending, { guarded }] = [await listPending(connection, history), history];
+  if (!guarded) return pending.length === 0;
+  const waitsForFence = async () => pending[0]?.endsWith(FENCED) && (await readFormat(connection)) < FORMAT;
+  return (
+    (pending.length === 0 || Boolean(await waitsForFence())) && (await listUnguarded(connection, guarded)).length === 0
+  );
+}
+
+/** Lists the files from the first one that has not run in its place. */
+async function listPending(connection: Connection, { schema, table, folder }: History): Promise<string[]> {
+  const files = (await readdir(folder)).sort();
   const name = [schema, table].map((part) => pg.escapeIdentifier(part)).join('.');
   const found = await connection.query({ text: 'select where to_regclass($1) is not null', values: [name] });
-  if (found.rowCount !== 1) return false;
+  if (found.rowCount !== 1) return files;
   // The table numbers its rows. After a move that copied no sequences, the next row would collide.
   await advanceSequences(connection, [{ table: name, column: 'id' }]);
   const { rows } = await connection.query<{ name: string }>(`select name from ${name} order by run_on, id`);
-  return (await readdir(folder)).sort().every((file, at) => file === `${rows[at]?.name}.sql`);
+  return from(files, (file, at) => file !== `${rows[at]?.name}.sql`);
+}
+
+function fromFenced(files: string[]): string[] {
+  return from(files, (file) => file.endsWith(FENCED));
+}
+
+function from(files: string[], isFirst: (file: string, at: number) => boolean): string[] {
+  const first = files.findIndex(isFirst);
+  return first < 0 ? [] : files.slice(first);
 }

@@ -4,7 +4,7 @@ import { parameterOf } from './hosts.ts';
 import type { MigrationWatch } from './migration-watch.ts';
 import { OwnConnections, type Connections, type PostgresPoolOptions } from './own-connections.ts';
 import { SharedPool } from './shared/pool.ts';
-import { standardTypes } from './standard.ts';
+import { FENCE_PASS, standardTypes } from './standard.ts';
 
 export { CONFLICTS, type PostgresPoolOptions } from './own-connections.ts';
 
@@ -18,12 +18,14 @@ const OLDER = Symbol('the database lacks migrations');
  */
 export class PostgresPool<Note = unknown> {
   readonly #connections: Connections<Note>;
+  readonly #url: string;
   readonly #migrations: MigrationWatch | undefined;
   /** How many connections had been opened when the database was last found to have its migrations. */
   #checkedAt = 0;
 
   constructor(options: PostgresPoolOptions<Note>) {
     this.#connections = SharedPool.of(options.url)?.lane(options) ?? new OwnConnections(options);
+    this.#url = options.url;
     this.#migrations = options.migrations;
   }
 
@@ -75,7 +77,7 @@ export class PostgresPool<Note = unknown> {
         (this.#connections.countOpened() === this.#checkedAt ? work : checkFirst)(connection, note),
       );
       if (result !== OLDER) return result;
-      await migrations.migrate();
+      await migrations.migrate(this.#url);
     }
   }
 }
@@ -91,7 +93,7 @@ export class StandardPool<Note = unknown> extends PostgresPool<Note> {
       types: standardTypes,
       ...options,
       isStandard: true,
-      settings: { transaction_timeout: String(limitMs), ...settings },
+      settings: { transaction_timeout: String(limitMs), ...FENCE_PASS, ...settings },
     });
   }
 }

@@ -10,6 +10,15 @@ export type SessionSettings = Record<string, string>;
 /** The server ends a session whose client holds locks and is silent for this long. The manual promises this time. */
 export const SILENCE_LIMIT_MS = 8_000;
 
+/** The format of the databases that this release writes. Raise it with each change that the release before cannot bear. */
+export const FORMAT = 16;
+
+/** The setting by which a session tells the fence its format. */
+export const FORMAT_SETTING = 'tradewind.format';
+
+/** The setting that takes a session or a transaction past the fence. */
+export const FENCE_PASS: SessionSettings = { [FORMAT_SETTING]: String(FORMAT) };
+
 /**
  * The settings that the platform's SQL relies on, whatever the server, the database or the role have as defaults.
  * Statements have their time limits in the client. `default_transaction_read_only` is left alone, since that is how a
@@ -48,7 +57,13 @@ export async function applyStandardSettings(connection: Connection, own: Session
 
 /** Returns all settings of a session of the platform's, with these above the standard ones. */
 export function withStandardSettings(own: SessionSettings): SessionSettings {
-  return { default_transaction_isolation: 'read committed', ...STATEMENT_SETTINGS, ...CONNECTION_SETTINGS, ...own };
+  return {
+    default_transaction_isolation: 'read committed',
+    ...STATEMENT_SETTINGS,
+    ...CONNECTION_SETTINGS,
+    ...FENCE_PASS,
+    ...own,
+  };
 }
 
 type Parser = (text: string) => unknown;

@@ -10,11 +10,10 @@ import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { versions } from '@tradewind/messages/versions.ts';
-import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { testDatabase } from '../../../test/harness/database.ts';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { createFeedCursor } from './cursor.ts';
@@ -175,8 +174,7 @@ describe('on PostgreSQL', () => {
     const { url } = (database = await testDatabase());
     while (logs.length < 3) logs.push(await openPostgresLog({ url, clock, random, wakeup: localWakeup() }));
     await logs[0]!.ensureTopics([{ name: TOPIC, partitions: 4 }]);
-    const admin = new pg.Client({ connectionString: url });
-    await admin.connect();
+    const admin = await connectTo(url);
     // Some transactions commit long after they got their offsets.
     await admin.query(`
       create function dawdle() returns trigger language plpgsql as $$

@@ -48,21 +48,6 @@ export function appendEffects(open: OpenStore): void {
       await expectStream(store, 't', []);
     });
 
-    test('an answer with an alias takes both keys, or neither if one is used', async () => {
-      const { store } = fixture;
-      const append = (stream: string, key: string, alias?: string) => {
-        const response = { ...storedResponse(key, { body: stream }), ...(alias && { alias }) };
-        return outcome(store.append([{ stream, expected: 0, events: [newEvent(1)] }], { response }));
-      };
-      expect(await append('first', 'a', '"a"')).toBe('ok');
-      const later = [append('s-1', 'a'), append('s-2', '"a"'), append('s-3', 'a', 'b'), append('s-4', 'c', '"a"')];
-      expect(await Promise.all(later)).toEqual(later.map(() => 'key-used'));
-      expect(await append('first', 'd', '"d"')).toBe('stream-conflict');
-      for (const key of ['a', '"a"'])
-        expect(await store.findResponse('POST /things', key)).toEqual(storedResponse(key, { body: 'first' }));
-      for (const key of ['b', 'c', 'd', '"d"']) expect(await store.findResponse('POST /things', key)).toBeUndefined();
-    });
-
     test('a response that is recovered from its event takes its key until it is pruned, and no other key', async () => {
       const [store, other] = [fixture.store, await fixture.another()];
       const append = (stream: string, key: string, more = {}) => {
@@ -78,11 +63,9 @@ export function appendEffects(open: OpenStore): void {
         await store.append([], { response });
 
       expect(await append('alone', 'k')).toBe('key-used');
-      expect(await append('quoted', 'k', { alias: '"k"' })).toBe('key-used');
       const together = [...keys.map((key) => append(`again ${key}`, key)), append('new', 'k', { scope: 'other' })];
       expect(await Promise.all(together)).toEqual([...keys.map(() => 'key-used'), 'ok']);
       expect(await store.findResponse('POST /things', 'k')).toMatchObject({ body: { stream: 'first k', version: 1 } });
-      expect(await store.findResponse('POST /things', '"k"')).toBeUndefined();
       await expectStream(store, 'alone', []);
 
       await store.prune({ inbox: 0, answers: Date.parse(newEvent().time) + 1 });
@@ -100,7 +83,7 @@ export function appendEffects(open: OpenStore): void {
         Array.from({ length: 24 }, (_, n) =>
           outcome(
             stores[n % 2]!.append([{ stream: `s-${n}`, expected: 0, events: [newEvent(n)] }], {
-              response: { ...storedResponse('k', { body: n }), ...(n % 3 === 0 && { alias: '"k"' }) },
+              response: storedResponse('k', { body: n }),
             }),
           ),
         ),

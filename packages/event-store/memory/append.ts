@@ -10,7 +10,7 @@ import {
   type Timer,
   type Version,
 } from '../port.ts';
-import { checkNames, rowsOf, storableJson, storableMessageJson } from '../storable.ts';
+import { checkNames, rowOf, storableJson, storableMessageJson } from '../storable.ts';
 import type { DurableState } from './durable.ts';
 import { deepFreeze } from './deep-freeze.ts';
 import { changeLevels } from './levels.ts';
@@ -22,7 +22,7 @@ const keyDigests = new KeyDigests('memory');
 interface CopiedAppend {
   writes: { stream: string; expected: Version | 'any'; events: NewEvent[] }[];
   inbox?: string;
-  answers: StoredResponse[];
+  answer?: StoredResponse;
   tasks: OutgoingTask[];
   clear: string[];
   set: Timer[];
@@ -63,7 +63,8 @@ export function checkAppend(durable: DurableState, { writes, effects, now, enque
       durable.outbox.tasks.set(durable.position, { row: { id: durable.position, lane: 'tasks', ...task }, at: now });
     }
     if (copied.inbox) durable.inbox.set(copied.inbox, now);
-    for (const answer of copied.answers) durable.responses.set(responseKey(answer.scope, answer.key), answer);
+    const { answer } = copied;
+    if (answer) durable.responses.set(responseKey(answer.scope, answer.key), answer);
     for (const id of copied.clear) durable.timers.delete(id);
     for (const timer of copied.set) durable.timers.set(timer.id, timer);
     for (const level of levels) durable.levels.set(level.name, level);
@@ -93,7 +94,7 @@ function copy(writes: StreamWrite[], effects: AppendEffects): CopiedAppend {
       events: events.map((event): NewEvent => JSON.parse(storableMessageJson(event, event.type))),
     })),
     ...(inbox && { inbox: JSON.stringify([inbox.consumer, inbox.messageId]) }),
-    answers: rowsOf(response).map((row) => deepFreeze<StoredResponse>(JSON.parse(storableJson(row, 'answer')))),
+    ...(response && { answer: deepFreeze<StoredResponse>(JSON.parse(storableJson(rowOf(response), 'answer'))) }),
     tasks: tasks.map((task) => deepFreeze<OutgoingTask>(JSON.parse(storableMessageJson(task, task.envelope.type)))),
     clear: timers?.clear ?? [],
     set: (timers?.set ?? []).map((timer) => deepFreeze<Timer>(JSON.parse(storableJson(timer, 'timer')))),
@@ -101,9 +102,9 @@ function copy(writes: StreamWrite[], effects: AppendEffects): CopiedAppend {
   };
 }
 
-function check(durable: DurableState, { writes, inbox, answers }: CopiedAppend): void {
+function check(durable: DurableState, { writes, inbox, answer }: CopiedAppend): void {
   if (inbox && durable.inbox.has(inbox)) throw storeErrors.error('already-handled');
-  if (answers.some(({ scope, key }) => findResponse(durable, scope, key))) throw storeErrors.error('key-used');
+  if (answer && findResponse(durable, answer.scope, answer.key)) throw storeErrors.error('key-used');
   if (writes.some(({ stream, events }) => events.length > 0 && durable.tombstones.has(stream)))
     throw storeErrors.error('stream-conflict', 'a stream of this append has expired');
   const conflicts = writes.filter(({ stream, expected }) => expected !== 'any' && expected !== durable.version(stream));

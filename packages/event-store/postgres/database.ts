@@ -6,6 +6,7 @@ import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { advanceSequences, findLaggingSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { toPrefaceExpression } from '@tradewind/chassis/postgres/shared/preface.ts';
+import { FENCE_PASS } from '@tradewind/chassis/postgres/standard.ts';
 import type pg from 'pg';
 import type { Continuity } from '../continuity/port.ts';
 import { storeErrors } from '../port.ts';
@@ -49,8 +50,7 @@ export interface Database {
 /**
  * Session settings. Commits are durable whatever the database's default. Index
  * scans are forced, since each plan is made once, before there are statistics, and must not be remade for each array
- * parameter. The `tradewind.*` settings tell SQL code that this release, unlike earlier ones, updates levels together
- * with events, has a relay that can track its progress by a position instead of outbox rows, reads a log that a store holds, and tells deleted data from lost.
+ * parameter. The fence's pass is for appends in a transaction of the user's.
  */
 const SETTINGS = {
   synchronous_commit: 'on',
@@ -60,9 +60,7 @@ const SETTINGS = {
   enable_hashjoin: 'off',
   jit: 'off',
   'tradewind.keeps_levels': 'on',
-  'tradewind.knows_position': 'on',
-  'tradewind.knows_log': 'on',
-  'tradewind.knows_deletion': 'on',
+  ...FENCE_PASS,
 };
 
 const UNPINNED = { 'tradewind.events_table': '' };

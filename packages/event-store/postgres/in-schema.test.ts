@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { withParameters } from '@tradewind/chassis/postgres/hosts.ts';
 import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import pg from 'pg';
-import { testDatabase } from '../../../test/harness/database.ts';
+import type pg from 'pg';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { eventStoreConformance } from '../conformance/event-store.conformance.ts';
 import { newEvent, TOPIC } from '../conformance/harness.ts';
 import { migrate } from './migrate.ts';
@@ -22,8 +22,7 @@ const open = (schema: string) =>
 
 beforeAll(async () => {
   database = await testDatabase();
-  admin = new pg.Client({ connectionString: database.url });
-  await admin.connect();
+  admin = await connectTo(database.url);
   // The application has a table of the same name as the store's.
   await admin.query('create table public.events (title text)');
   pool = new SharedPool({ url: database.url, sessionUrl: database.url, connections: 5 });

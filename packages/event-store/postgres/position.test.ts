@@ -1,25 +1,12 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import pg from 'pg';
-import { testDatabase } from '../../../test/harness/database.ts';
+import type pg from 'pg';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { newEvent, newEvents, task, TOPIC, waiting } from '../conformance/harness.ts';
 import type { Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
 import { openPostgresEventStore } from './store.ts';
-
-/** Simplified versions of the statements that relays of 0.1.0 and 0.2.0 send. */
-const RELEASED = {
-  lead: `update relay_leases set holder = 'released', epoch = epoch + 1, expires_at = '-infinity' returning epoch`,
-  step: `
-    with leader as materialized (select from relay_leases where lane = 'log' and epoch = $1 for share),
-    removed as (delete from outbox_log where id = any($2::bigint[]) and exists (select from leader))
-    select o.id, e.stream || '@' || e.version as name from outbox_log o join events e on e.position = o.id
-    where o.id <> all($2::bigint[]) order by o.id`,
-  append: `
-    with stored as (insert into events (stream, version, envelope) values ($1, $2, '{}') returning position)
-    insert into outbox_log (id) select position from stored`,
-};
 
 let database: { url: string; drop(): Promise<void> };
 let admin: pg.Client;
@@ -31,23 +18,28 @@ let epoch: number;
 beforeAll(async () => {
   database = await testDatabase();
   store = await openPostgresEventStore({ url: database.url, topic: TOPIC, name: 'test', clock, notify: false });
-  admin = new pg.Client({ connectionString: database.url });
-  slow = new pg.Client({ connectionString: database.url });
-  await Promise.all([admin.connect(), slow.connect()]);
+  [admin, slow] = await Promise.all([connectTo(database.url), connectTo(database.url)]);
 });
 
 beforeEach(lead);
 
 afterEach(async () => {
   await slow.query('rollback');
-  await admin.query('delete from events; delete from outbox_log; update relay_mode set allows_position = true');
-  await admin.query(RELEASED.lead);
+  await admin.query('delete from events; delete from outbox_log');
+  await forgetPosition();
 });
 
 afterAll(async () => {
   await Promise.all([store.close(), admin.end(), slow.end()]);
   await database.drop();
 });
+
+/** Leaves the store as a new one is, or one of the first formats: without a position. */
+async function forgetPosition(): Promise<void> {
+  await admin.query(`
+    delete from published_ahead; update relay_mode set follows_position = false;
+    update relay_position set position = null, ahead = '{}', awaited = null, writers = '{}'`);
+}
 
 async function lead(): Promise<void> {
   epoch = (await store.acquireLease('log', 'today', 60_000))!;
@@ -105,10 +97,6 @@ async function kept(): Promise<unknown> {
   return rows[0];
 }
 const NOTHING = { rows: 0, ahead: 0, spilled: 0 };
-
-async function scanAsReleased(): Promise<string[]> {
-  return (await admin.query<{ name: string }>(RELEASED.step, [null, []])).rows.map(({ name }) => name);
-}
 
 describe('the position of the relay', () => {
   test('events get no rows, whichever statement appends them', async () => {
@@ -192,59 +180,16 @@ describe('the position of the relay', () => {
   });
 });
 
-describe('beside a released relay', () => {
-  test('the commit that gives it the lease gives rows to exactly the events that wait, and to all later ones', async () => {
-    await append('refused');
-    await append('a');
-    await publish('refused');
-    await append('b');
-    await admin.query(RELEASED.lead);
-    await append('single', 0);
-    await append('grouped');
-    expect(await scanAsReleased()).toEqual(['refused@1', 'b@1', 'single@1', 'grouped@1']);
-    expect(await store.removePublished('log', epoch, [])).toBe(false);
-  });
-
-  test('an append that is open when it takes the lease gets a row too', async () => {
-    await appendWithoutCommit('late');
-    await appendAndPublish('a');
-    await expect(admin.query(RELEASED.lead)).rejects.toMatchObject({ code: '55P03' });
-    const led = waitUntil('it leads', () => admin.query(RELEASED.lead).then(Boolean, () => false));
-    await slow.query('commit');
-    await led;
-    expect(await scanAsReleased()).toEqual(['late@1']);
-  });
-
-  test('a relay that takes the lease back publishes what it left, and nothing that it published', async () => {
-    const [released] = (await admin.query<{ epoch: number }>(RELEASED.lead)).rows;
-    await append('a');
-    await admin.query(RELEASED.step, [released?.epoch, (await waiting(store, 'log')).map(({ id }) => id)]);
-    await appendWithoutCommit('late');
-    await append('b');
-    await lead();
-    await append('b');
-    expect(await waitingNames()).toEqual(['b@1', 'b@2']);
-    await publish();
-    await slow.query('commit');
-    expect(await waitingNames()).toEqual(['late@1']);
-  });
-
-  test('once it has lost the lease, it cannot scan the rows that released processes still write', async () => {
-    await append('a');
-    await admin.query(RELEASED.append, ['a', 2]);
-    await expect(scanAsReleased()).rejects.toThrow('a relay of a later release leads');
-    expect(await waitingNames()).toEqual(['a@1', 'a@2']);
-    await publish();
-    expect(await kept()).toEqual(NOTHING);
-  });
-
-  test('an operator can ask for rows, which holds from the next renewal of the lease', async () => {
-    await append('a');
-    await admin.query('update relay_mode set allows_position = false');
-    await lead();
-    await append('b');
-    expect(await scanAsReleased()).toEqual(['a@1', 'b@1']);
-    await publish();
-    expect(await waitingNames()).toEqual([]);
-  });
+test('a store without a position gives its events rows, which the first relay publishes with those after them', async () => {
+  await forgetPosition();
+  await append('a');
+  await appendWithoutCommit('late');
+  await append('b');
+  await lead();
+  await append('b');
+  expect(await kept()).toEqual({ ...NOTHING, rows: 2 });
+  expect(await waitingNames()).toEqual(['a@1', 'b@1', 'b@2']);
+  await publish();
+  await slow.query('commit');
+  expect(await waitingNames()).toEqual(['late@1']);
 });

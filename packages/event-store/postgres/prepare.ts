@@ -1,6 +1,6 @@
 import type { EncodedTask } from '@tradewind/tasks/postgres/claims.ts';
 import type { AppendEffects, LevelChange, StreamWrite } from '../port.ts';
-import { checkNames, rowsOf, storableJson, storableMessageJson } from '../storable.ts';
+import { checkNames, rowOf, storableJson, storableMessageJson } from '../storable.ts';
 
 /** An append that overlaps others takes a lock for each event, and the server has room for only some thousands. */
 const MAX_OVERLAPPING_EVENTS = 256;
@@ -14,8 +14,7 @@ export interface PreparedAppend {
   /** Versions that the streams are known to have reached: see stream-heads.ts. */
   heads: Map<string, number>;
   inbox?: string;
-  /** The stored response, repeated for each of its idempotency keys. */
-  responses: string[];
+  response?: string;
   tasks: string[];
   /** The same tasks with their destinations. */
   routes: EncodedTask[];
@@ -54,7 +53,7 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects): Pr
       keys: events.map((event) => event.partitionkey),
     })),
     ...(inbox && { inbox: JSON.stringify({ consumer: inbox.consumer, id: inbox.messageId }) }),
-    responses: rowsOf(response).map((row) => storableJson(row, 'answer')),
+    ...(response && { response: storableJson(rowOf(response), 'answer') }),
     tasks: routes.map(({ line }) => line),
     routes,
     timers: [...clear.map((id) => JSON.stringify({ id })), ...set.map((timer) => storableJson(timer, 'timer'))],
@@ -75,7 +74,7 @@ function prepareLevelChange({ expected, ...change }: LevelChange): PreparedLevel
 function keysOf(writes: StreamWrite[], { inbox, response, timers, levels = [] }: AppendEffects): string[] {
   const keys = writes.map((write) => `stream ${write.stream}`);
   if (inbox) keys.push(`inbox ${JSON.stringify([inbox.consumer, inbox.messageId])}`);
-  for (const { scope, key } of rowsOf(response)) keys.push(`answer ${JSON.stringify([scope, key])}`);
+  if (response) keys.push(`answer ${JSON.stringify([response.scope, response.key])}`);
   const { set = [], clear = [] } = timers ?? {};
   const checked = levels.filter(({ expected }) => expected !== 'any');
   return [
@@ -99,7 +98,7 @@ export function createGroupParameters(group: PreparedAppend[], now: number): unk
     writes.flatMap((write, at) => write.envelopes.map(() => at + 1)),
     writes.flatMap((write) => write.envelopes.map((_, place) => place + 1)),
     list(withOwner(group, (append) => (append.inbox === undefined ? [] : [append.inbox]))),
-    list(withOwner(group, (append) => append.responses)),
+    list(withOwner(group, (append) => (append.response === undefined ? [] : [append.response]))),
     list(withOwner(group, (append) => append.timers)),
     list(withOwner(group, (append) => (append.isQueued ? [] : append.tasks))),
     now,

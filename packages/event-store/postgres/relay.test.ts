@@ -3,10 +3,10 @@ import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
-import pg from 'pg';
+import type pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../../test/harness/database.ts';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { newEvent, task, TOPIC, waiting } from '../conformance/harness.ts';
 import { relayConformance } from '../conformance/relay.conformance.ts';
 import { outboxChannel, type Outbox } from '../outbox.ts';
@@ -19,8 +19,7 @@ let admin: pg.Client;
 
 beforeAll(async () => {
   database = await testDatabase();
-  admin = new pg.Client({ connectionString: database.url });
-  await admin.connect();
+  admin = await connectTo(database.url);
 });
 
 afterAll(async () => {

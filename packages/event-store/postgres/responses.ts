@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { KeyDigests, RECOVERED_SCOPE } from '../key-digest.ts';
 import { storeErrors, type EventStore, type StoredResponse } from '../port.ts';
-import { rowsOf } from '../storable.ts';
+import { rowOf } from '../storable.ts';
 import type { Database } from './database.ts';
 
 const SECRET = { name: 'key-digest-secret', text: 'select secret from key_digest_secret' };
@@ -65,7 +65,7 @@ export class PostgresResponses {
   }
 
   #remember(response: StoredResponse): void {
-    const json = JSON.stringify(rowsOf(response)[0]);
+    const json = JSON.stringify(rowOf(response));
     if (json.length <= MAX_RECENT_LENGTH) this.#turnRecent().newer.set(nameOf(response.scope, response.key), json);
   }
 

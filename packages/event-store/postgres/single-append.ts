@@ -30,8 +30,7 @@ export class SingleAppendStatements {
    * @returns undefined if its shape is not supported.
    */
   build(append: PreparedAppend, now: number): SingleAppend | undefined {
-    const { writes, inbox, tasks, levels } = append;
-    const [response] = append.responses;
+    const { writes, inbox, response, tasks, levels } = append;
     const [timer] = append.timers;
     const counts = writes.map((write) => write.envelopes.length);
     if (!isSupported(append)) return undefined;
@@ -60,10 +59,10 @@ export class SingleAppendStatements {
   }
 }
 
-function isSupported({ writes, responses, timers, levels }: PreparedAppend): boolean {
+function isSupported({ writes, timers, levels }: PreparedAppend): boolean {
   const counts = writes.map((write) => (write.expected === null ? 0 : write.envelopes.length));
   const isSmall = counts.length > 0 && !counts.includes(0) && total(counts) <= MAX_EVENTS;
-  return isSmall && responses.length <= 1 && timers.length <= 1 && levels.every(({ isPlain }) => isPlain);
+  return isSmall && timers.length <= 1 && levels.every(({ isPlain }) => isPlain);
 }
 
 function total(counts: number[]): number {
@@ -79,8 +78,8 @@ interface EffectFlags {
   levels: boolean;
 }
 
-function effectsOf({ inbox, responses, timers, tasks, levels }: PreparedAppend): EffectFlags {
-  const [response, timer] = [responses.length > 0, timers.length > 0];
+function effectsOf({ inbox, timers, tasks, levels, ...append }: PreparedAppend): EffectFlags {
+  const [response, timer] = [append.response !== undefined, timers.length > 0];
   return { inbox: !!inbox, response, timer, tasks: tasks.length > 0, levels: levels.length > 0 };
 }
 

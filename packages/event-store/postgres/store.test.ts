@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import pg from 'pg';
-import { testDatabase } from '../../../test/harness/database.ts';
+import type pg from 'pg';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { newEvent, TOPIC } from '../conformance/harness.ts';
 import { eventStoreConformance } from '../conformance/event-store.conformance.ts';
 import type { Outbox } from '../outbox.ts';
@@ -17,8 +17,7 @@ beforeAll(async () => {
   database = await testDatabase();
   const open = () => openPostgresEventStore({ url: database.url, topic: TOPIC, name: 'test', clock: systemClock });
   stores = await Promise.all([open(), open()]);
-  admin = new pg.Client({ connectionString: database.url });
-  await admin.connect();
+  admin = await connectTo(database.url);
 });
 
 afterAll(async () => {

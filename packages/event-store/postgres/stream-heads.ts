@@ -18,8 +18,8 @@ export function shareHeads(from: PreparedAppend, to: PreparedAppend): void {
  * Detects a conflict without asking the server. Streams only grow, so an append that expects a version below the known
  * head must conflict. An append with a response to store is still sent, since a used idempotency key takes precedence.
  */
-export function findConflict({ writes, heads, responses }: PreparedAppend): string | undefined {
-  if (responses.length > 0) return undefined;
+export function findConflict({ writes, heads, response }: PreparedAppend): string | undefined {
+  if (response !== undefined) return undefined;
   const conflicts = writes.filter(({ stream, expected }) => expected !== null && expected < (heads.get(stream) ?? 0));
   if (conflicts.length === 0) return undefined;
   return conflicts.map(({ stream, expected }) => `${stream} is past version ${expected}`).join('; ');

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import pg from 'pg';
-import { testDatabase } from '../../../test/harness/database.ts';
+import type pg from 'pg';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { messages, until } from '../conformance/harness.ts';
 import type { Log } from '../port.ts';
 import { openPostgresLog } from './log.ts';
@@ -17,8 +17,7 @@ beforeAll(async () => {
   log = await openPostgresLog({ url: database.url, clock: systemClock, random: systemRandom, wakeup: localWakeup() });
   await log.ensureTopics([{ name: 't', partitions: 2 }]);
   await log.publish('t', messages(4));
-  admin = new pg.Client({ connectionString: database.url });
-  await admin.connect();
+  admin = await connectTo(database.url);
 });
 
 afterAll(async () => {

@@ -3,8 +3,8 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import fc from 'fast-check';
-import pg from 'pg';
-import { testDatabase } from '../../../test/harness/database.ts';
+import type pg from 'pg';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { message, messageNumber, messages, until } from '../conformance/harness.ts';
 import { encodeMessage } from '../message.ts';
 import type { Log, LogRecord, Message } from '../port.ts';
@@ -21,8 +21,7 @@ beforeAll(async () => {
   database = await testDatabase();
   const clock = { ...systemClock, elapsed: () => elapsed };
   log = await openPostgresLog({ url: database.url, clock, random, wakeup: localWakeup(), lingerMs: 0 });
-  sql = new pg.Client({ connectionString: database.url });
-  await sql.connect();
+  sql = await connectTo(database.url);
 });
 
 afterAll(async () => {

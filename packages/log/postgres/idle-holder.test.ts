@@ -1,9 +1,8 @@
 import { expect, test } from '@jest/globals';
-import pg from 'pg';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { testDatabase } from '../../../test/harness/database.ts';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { messages } from '../conformance/harness.ts';
 import { openPostgresLog } from './log.ts';
 
@@ -13,13 +12,12 @@ test('a client that sits idle on a partition is cut off, and publishing goes on 
   await log.ensureTopics([{ name: 't', partitions: 1 }]);
   await log.publish('t', messages(3));
 
-  const idler = new pg.Client({ connectionString: url });
+  const idler = await connectTo(url);
   const cutOff = new Promise<string | undefined>((resolve) => {
     idler.on('error', (error: Error & { code?: string }) => {
       if (error.code) resolve(error.code);
     });
   });
-  await idler.connect();
   await idler.query('begin');
   await idler.query(`select log.publish('{1}', '{1}', '{"key":"lost"}', '{1}', '{0}')`);
   const began = Date.now();

@@ -13,7 +13,11 @@ const SETTINGS = {
   jit: 'off',
   transaction_timeout: String(QUERY_TIMEOUT_MS),
 };
-const toStartupError = mapTransientErrors(startupErrors, 'server-unreachable');
+
+/** Throws an error of the driver or the server as `server-unreachable`, if a retry may help. */
+export function rethrowAsStartupError(error: unknown): never {
+  throw mapTransientErrors(startupErrors, 'server-unreachable')(error);
+}
 
 /**
  * Runs `work` on a connection of its own.
@@ -25,7 +29,7 @@ export async function withConnection<T>(url: string, work: (connection: Connecti
     await applyStandardSettings(client, SETTINGS);
     return await work(client);
   } catch (error) {
-    throw toStartupError(error);
+    return rethrowAsStartupError(error);
   } finally {
     await client.end();
   }
@@ -38,7 +42,5 @@ export async function withConnection<T>(url: string, work: (connection: Connecti
 export async function withAnyConnection<T>(url: string, work: (connection: Connection) => Promise<T>): Promise<T> {
   if (!SharedPool.of(url)) return withConnection(url, work);
   const options = { url, schemas: ['views'], connections: 1, settings: SETTINGS, queryTimeoutMs: QUERY_TIMEOUT_MS };
-  return new StandardPool(options).withConnection(work).catch((error: unknown) => {
-    throw toStartupError(error);
-  });
+  return new StandardPool(options).withConnection(work).catch(rethrowAsStartupError);
 }

@@ -30,7 +30,12 @@ export function hasClosures(declared: DeclaredService): boolean {
 }
 
 export function migrateClosures(url: string): Promise<void> {
-  return migrate({ url, folder: new URL('./migrations', import.meta.url), table: 'closed_tenants_migrations' });
+  return migrate({
+    url,
+    folder: new URL('./migrations', import.meta.url),
+    table: 'closed_tenants_migrations',
+    guarded: ['closed_tenants'],
+  });
 }
 
 /** Opens the closures in a service's database, after migrating it. @throws CodedError `store-unavailable` */

@@ -13,6 +13,11 @@ export function progressSchemaOf(url: string): string {
   return schemaNamed(url, 'projections');
 }
 
+/** Returns the tables of that schema that the fence guards. */
+export function progressTablesIn(schema: string): string[] {
+  return ['states', 'streams', 'erasures'].map((name) => `${schema}.${name}`);
+}
+
 /** Returns the migrations of that schema. Their names begin with a slash, as no name of the user's files does. */
 export function progressMigrations(schema: string): Migration[] {
   const first = `

@@ -8,6 +8,9 @@ export async function migrateTasks(url: string): Promise<void> {
     folder: new URL('./migrations', import.meta.url),
     table: 'tasks_migrations',
     schemas: ['tasks'],
+    guarded: ['exchanges', 'sessions', 'queues', 'bindings', 'topology', 'messages', 'waiting', 'dead'].map(
+      (name) => `tasks.${name}`,
+    ),
   }).catch((error: unknown) => {
     throw asTasksError(error);
   });

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import pg from 'pg';
-import { testDatabase } from '../../../test/harness/database.ts';
+import type pg from 'pg';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { openTasksDatabase, type TasksDatabase } from './database.ts';
 import { migrateTasks } from './migrate.ts';
@@ -18,8 +18,7 @@ let session: TasksDatabase;
 beforeEach(async () => {
   database = await testDatabase();
   await migrateTasks(database.url);
-  admin = new pg.Client({ connectionString: database.url });
-  await admin.connect();
+  admin = await connectTo(database.url);
   session = openTasksDatabase(database.url, 1);
 });
 

@@ -1,11 +1,10 @@
 import { configErrors } from '@tradewind/chassis/config.ts';
-import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import { migrate } from '@tradewind/chassis/postgres/migrate.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
-import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
+import { rethrowAsStartupError, withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
 import type { Environment } from '../local-config.ts';
 import { checkServer } from './check-server.ts';
 import { platformUrlOf, readOneDatabaseConfig, schemaFor, type OneDatabaseConfig } from './config.ts';
@@ -54,7 +53,7 @@ export async function readServedSystem({ name }: System, config: OneDatabaseConf
 export async function adoptDatabase(system: System, config: OneDatabaseConfig): Promise<void> {
   const url = platformUrlOf(config);
   await migrate({ url, folder: new URL('./migrations', import.meta.url), table: 'platform_migrations' }).catch(
-    (error: unknown) => Promise.reject(mapTransientErrors(startupErrors, 'server-unreachable')(error)),
+    rethrowAsStartupError,
   );
   await withConnection(url, (connection) =>
     connection.query({

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import pg from 'pg';
-import { testDatabase } from '../../../../test/harness/database.ts';
+import { connectTo, testDatabase } from '../../../../test/harness/database.ts';
 import { recordAt, parkingLotConformance } from '../conformance/lot.conformance.ts';
 import { openPostgresParkingLot } from './lot.ts';
 
@@ -36,8 +35,7 @@ test('a claim that a clock gave which was hours ahead is free', async () => {
   await lot.redrive('g');
   const claim = (holder: string) => lot.claim('g', holder, { ttlMs: 60_000, limit: 1 });
   expect([(await claim('dead')).length, (await claim('next')).length]).toEqual([1, 0]);
-  const admin = new pg.Client({ connectionString: url });
-  await admin.connect();
+  const admin = await connectTo(url);
   await admin.query(`update parking.keys set held_until = held_until + interval '3 hours'`);
   await admin.end();
   expect(await claim('next')).toHaveLength(1);

@@ -8,6 +8,7 @@ export async function migrate(url: string): Promise<void> {
     folder: new URL('./migrations', import.meta.url),
     table: 'parking_migrations',
     schemas: ['parking'],
+    guarded: ['parking.groups', 'parking.keys', 'parking.records'],
   }).catch((error: unknown) => {
     throw toParkingError(error);
   });

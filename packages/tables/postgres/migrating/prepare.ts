@@ -1,12 +1,13 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
+import { guardTables, hasFence } from '@tradewind/chassis/postgres/fence.ts';
 import { schemaNamed, schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type { OpenContext } from '@tradewind/declaration/part.ts';
 import type { TablesDefinition } from '../../definition.ts';
 import { tableErrors } from '../../errors.ts';
 import { toTablesError } from '../held-connection.ts';
-import { progressSchemaOf } from '../progress.ts';
+import { progressSchemaOf, progressTablesIn } from '../progress.ts';
 import { Inventory } from '../tenants/inventory.ts';
 import type { Keeping } from '../tenants/review.ts';
 import { chooseRole } from '../tenants/row-security.ts';
@@ -50,12 +51,19 @@ export async function prepareTables(definition: TablesDefinition, destination: D
     reportLeftOut(definition, files, keeping);
     const session = { client, keeping, hasTenants: Boolean(tenants), isDatabaseShared: schemaOf(url) !== undefined };
     await migratePatiently({ ...session, lockTimeoutMs: LOCK_TIMEOUT_MS.first }, files, destination);
+    await guardProgress(client, url, own);
     return keeping;
   } catch (error) {
     throw toTablesError(error);
   } finally {
     await client.end();
   }
+}
+
+/** A service with projections has a parking lot, whose migration has put the fence into the service's own schema. */
+async function guardProgress(client: StandardClient, url: string, own: string): Promise<void> {
+  await client.query(`set search_path to ${schemaOf(url) ?? 'default'}`);
+  if (await hasFence(client)) await guardTables(client, progressTablesIn(own));
 }
 
 /** Tries until no lock is in the way. Between two attempts, a process of the running release can start. */

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { applySessionSettings } from '@tradewind/chassis/postgres/client.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
-import pg from 'pg';
-import { testDatabase } from '../../../../test/harness/database.ts';
+import type pg from 'pg';
+import { connectTo, testDatabase } from '../../../../test/harness/database.ts';
 import { snapshotInDatabase } from '../../audit.ts';
 import { billing, takings } from '../../conformance/hotel.ts';
 import { viewStoreConformance } from '../../conformance/store.conformance.ts';
@@ -19,8 +19,7 @@ let stores: [ViewStore, ViewStore];
 beforeAll(async () => {
   database = await testDatabase();
   stores = await Promise.all([openPostgresViewStore(database), openPostgresViewStore(database)]);
-  admin = new pg.Client({ connectionString: database.url });
-  await admin.connect();
+  admin = await connectTo(database.url);
 });
 afterAll(async () => {
   await Promise.all([admin.end(), ...stores.map((store) => store.close())]);

@@ -38,6 +38,7 @@ export function migrateViews(url: string): Promise<void> {
     folder: new URL('./migrations', import.meta.url),
     table: 'view_migrations',
     schemas: ['views'],
+    guarded: ['catalogues', 'positions', 'streams', 'rows', 'terms', 'totals'].map((name) => `views.${name}`),
   }).catch(rethrow);
 }
 
