@@ -134,8 +134,8 @@ module.exports = {
     forbid('sources-need-no-tests', { path: WORKSPACE, pathNot: TESTS }, { path: ['^test/', TESTS] }),
     forbid(
       'clients-of-releases-know-no-code',
-      { path: '^compat/behaviour/clients/' },
-      { path: '^(packages|services|platform|operator|test|compat/behaviour/harness)/' },
+      { path: '^compat/data/clients/' },
+      { path: '^(packages|services|platform|operator|test|compat/harness)/' },
     ),
   ],
   options: {

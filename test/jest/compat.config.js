@@ -1,12 +1,9 @@
 import base from '../../jest.config.js';
 
-/** The short run leaves out the file that starts two replicas of each service. */
-const leftOut = process.env.COMPAT_SHORT === '1' ? ['!**/extension-attributes.compat.ts'] : [];
-
-/** Runs the releases and today's code, for `make compat-behaviour` and `make compat-rolling`. */
+/** Runs the releases and today's code, for `make compat`. */
 export default {
   ...base,
-  testMatch: ['<rootDir>/compat/behaviour/**/*.compat.ts', ...leftOut],
+  testMatch: ['<rootDir>/compat/**/*.compat.ts'],
   testPathIgnorePatterns: ['/node_modules/'],
   globalSetup: undefined,
   globalTeardown: undefined,

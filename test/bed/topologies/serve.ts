@@ -53,10 +53,10 @@ export class ServedSystem extends RunningSystem<ServeOptions> {
     await this.processes[replica]!.start();
   }
 
-  /** Starts each new process before it stops an old one, as Kubernetes does. */
-  async roll(): Promise<void> {
+  /** Starts each new process before it stops an old one, as Kubernetes does. @param project as for `add` */
+  async roll(project = this.project): Promise<void> {
     for (let left = this.processes.length; left > 0; left -= 1) {
-      await this.add();
+      await this.add(project);
       await sleep(OVERLAP_MS);
       await this.processes.shift()?.stop();
     }

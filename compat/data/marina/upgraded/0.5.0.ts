@@ -1,0 +1,3 @@
+import { system } from 'tradewind';
+
+export default system('marina', { services: ['../berths.ts', '../office.ts'], roles: ['warden', 'platform'], tenants: true, platformRole: 'platform' });

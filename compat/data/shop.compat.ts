@@ -1,0 +1,196 @@
+import { expect, test } from '@jest/globals';
+import { verifyLedger } from '@tradewind/shop/demo/crash/verify-ledger.ts';
+import { today, versionOf, type Version } from '../../test/bed/versions.ts';
+import { sql } from '../../test/harness/database.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
+import type { Release } from '../releases.ts';
+import { header, Shop, type Order } from './clients/shop.ts';
+import { holdAppends } from '../harness/hold-appends.ts';
+import { GROUPS, listDeadLetters, POISONED_QUEUE, publishPoison, waitForParked } from '../harness/poison.ts';
+import { say } from '../harness/progress.ts';
+import { startVersion, type RunningVersion } from '../harness/running-version.ts';
+import { startedReleases } from '../harness/scope.ts';
+
+const NOTIFICATIONS_QUEUE = 'notifications.orders';
+/**
+ * The accepted outcomes of an order that was in flight. Its saga may time out while the new platform starts, which is
+ * as correct as a confirmation.
+ */
+const FULFILLED = /^(confirmed|step-timed-out)$/;
+const NAMES_NO_CALLER = ['0.1.0', '0.2.0'];
+
+type Notifications = { items: { orderId: string }[] };
+type Written = Awaited<ReturnType<typeof writeDataFolder>>;
+
+const withId = (orderId: string) => ({ orderId, customerId: Shop.customerId });
+const outcomeOf = ({ status, reason }: Order) => reason ?? status;
+
+/**
+ * The run of each release. They run concurrently, each awaited by a test: with `test.concurrent`, jest would refuse
+ * every dynamic import once the first test has ended.
+ */
+const runs = new Map<Release, Promise<void>>();
+
+test.each(startedReleases)("a data folder of $version opens on today's and settles", async (release) => {
+  if (runs.size === 0) for (const each of startedReleases) runs.set(each, upgradeDataFolder(each));
+  await Promise.allSettled(runs.values());
+  await runs.get(release);
+});
+
+async function upgradeDataFolder(release: Release): Promise<void> {
+  say(`${release.version} writes a data folder`);
+  const written = await writeDataFolder(await versionOf(release));
+  say(`The data folder of ${release.version} opens on today's`);
+  const running = await startVersion(today, { folder: written.folder });
+  try {
+    const shop = await Shop.enter(running);
+    await expectSameHistory(shop, written, release);
+    await expectSagasToEnd(shop);
+    await resolveDeadLetters(shop, written);
+    await resolveParkedRecords(shop, written);
+    expect(await shop.waitForSaga((await shop.place()).body.orderId)).toMatchObject({ status: 'confirmed' });
+    await expectStockToMatchOrders(shop);
+    const report: string[] = [];
+    const acknowledged = new Set([...written.acknowledged, ...shop.acknowledged]);
+    const holds = await verifyLedger(written.folder, acknowledged, (line) => report.push(line));
+    expect(holds || report.join('\n')).toBe(true);
+  } finally {
+    await running.stop();
+  }
+}
+
+/**
+ * Runs a release until it has unfinished work of each kind, and kills it.
+ * @returns the release's responses, to compare with today's
+ */
+async function writeDataFolder(version: Version) {
+  const running = await startVersion(version);
+  try {
+    const shop = await Shop.create(running);
+    const allowNotification = await refuseNotification(running, 'untold');
+    await shop.place(withId('untold'));
+    const answer = await shop.place({}, 'before-the-upgrade');
+    const settled = await shop.waitForSaga(answer.body.orderId);
+    const parked = await parkAnOrder(shop, running);
+    const deadLetters = await waitForDeadLetters(shop, running);
+    await allowNotification();
+    const trail = (await shop.customer.get<{ items: { actor: string }[] }>(`/orders/${settled.orderId}/events`)).body;
+    await killWithSagasInFlight(shop, running);
+    return { folder: running.folder, acknowledged: shop.acknowledged, answer, settled, trail, parked, deadLetters };
+  } finally {
+    await running.stop();
+  }
+}
+
+/**
+ * Makes a valid notification fail until it becomes a dead letter, so that a redrive has a visible effect.
+ * @returns a function that repairs the cause
+ */
+async function refuseNotification(running: RunningVersion, orderId: string) {
+  const url = running.databaseUrl('notifications');
+  await sql(url, `alter table notifications add constraint refused check (order_id <> '${orderId}')`);
+  return () => sql(url, 'alter table notifications drop constraint refused');
+}
+
+/**
+ * Parks a real order behind a record that cannot be handled.
+ * @returns the parked records of each group
+ */
+async function parkAnOrder(shop: Shop, running: RunningVersion) {
+  await publishPoison(running, 'parked');
+  await shop.place(withId('parked'));
+  const lots = GROUPS.map(async (group) => {
+    const records = await waitForParked(shop, group, ({ length }) => length === 2);
+    expect(records).toMatchObject([{ code: 'message-from-the-future' }, { code: 'waits-behind' }]);
+    return { group, records };
+  });
+  return Promise.all(lots);
+}
+
+async function waitForDeadLetters(shop: Shop, running: RunningVersion) {
+  // The database is polled directly, since running the command line for many seconds would cost a core.
+  const count = async () => (await sql(running.databaseUrl('brokers'), 'select from tasks.dead')).length;
+  await waitUntil('two dead letters', async () => (await count()) >= 2, { everyMs: 500 });
+  const letters = await listDeadLetters(shop);
+  expect(letters.map(({ queue }) => queue)).toEqual([NOTIFICATIONS_QUEUE, POISONED_QUEUE]);
+  return letters;
+}
+
+/**
+ * Kills the platform with sagas in flight. Locks keep the participants from answering, so that no saga can end before
+ * the kill.
+ */
+async function killWithSagasInFlight(shop: Shop, running: RunningVersion): Promise<void> {
+  const holds = [await holdAppends(running.databaseUrl('payments'))];
+  try {
+    for (const orderId of ['paying', 'cancelling']) {
+      await shop.place(withId(orderId));
+      await shop.waitForSaga(orderId, 'taking-payment');
+    }
+    holds.push(await holdAppends(running.databaseUrl('customers')));
+    expect(await shop.operator.post('/orders/cancelling/cancel')).toMatchObject({ status: 202 });
+    await shop.waitForSaga('cancelling', 'compensating');
+    await shop.place(withId('reserving'));
+    await shop.waitForSaga('reserving', 'reserving-credit');
+    await running.stop('SIGKILL');
+  } finally {
+    await Promise.all(holds.map((release) => release()));
+  }
+}
+
+async function expectSameHistory(shop: Shop, { answer, settled, trail }: Written, { version }: Release): Promise<void> {
+  const again = await shop.place({}, 'before-the-upgrade');
+  expect(again.body).toEqual(answer.body);
+  expect(again.headers).toMatchObject({ location: header(answer, 'location'), 'idempotent-replay': 'true' });
+  expect((await shop.customer.get(header(answer, 'location'))).body).toMatchObject({
+    ...settled,
+    updatedAt: expect.any(String),
+  });
+  // Releases up to 0.2.0 named the customer as the actor, no matter who had sent the request; today's code says `unknown`.
+  const correct = (actor: string) =>
+    NAMES_NO_CALLER.includes(version) ? actor.replace(/^customer:.*/, 'unknown') : actor;
+  const items = trail.items.map((item) => ({ ...item, actor: correct(item.actor) }));
+  expect((await shop.customer.get(`/orders/${settled.orderId}/events`)).body).toMatchObject({ ...trail, items });
+}
+
+async function expectSagasToEnd(shop: Shop): Promise<void> {
+  expect(outcomeOf(await shop.waitForSaga('reserving'))).toMatch(FULFILLED);
+  expect(outcomeOf(await shop.waitForSaga('paying'))).toMatch(FULFILLED);
+  expect(outcomeOf(await shop.waitForSaga('cancelling'))).toBe('requested-by-customer');
+}
+
+async function resolveDeadLetters(shop: Shop, { deadLetters }: Written): Promise<void> {
+  expect(await listDeadLetters(shop)).toMatchObject(deadLetters.map((letter) => ({ ...letter })));
+  const isTold = ({ items }: Notifications) => items.some(({ orderId }) => orderId === 'untold');
+  await shop.customer.poll<Notifications>('/notifications', (page) => !isTold(page));
+  const ids = deadLetters.filter(({ queue }) => queue === NOTIFICATIONS_QUEUE).map(({ id }) => id);
+  expect(await shop.json('dead-letters', 'redrive', NOTIFICATIONS_QUEUE, ...ids)).toMatchObject({ redriven: 1 });
+  await shop.customer.poll('/notifications', isTold);
+}
+
+async function resolveParkedRecords(shop: Shop, { parked }: Written): Promise<void> {
+  for (const { group, records } of parked) {
+    // A new release tries the first record once more, which changes only what is known of its last attempt.
+    const retried = {
+      attempts: expect.any(Number),
+      lastAt: expect.any(String),
+      reason: expect.stringContaining('placed.v99'),
+    };
+    expect((await shop.operator.get(`/parked/${group}`)).body).toMatchObject({
+      records: [{ ...records[0], ...retried }, ...records.slice(1)],
+    });
+    const body = { reason: 'sent by hand' };
+    const dropped = await shop.operator.post(`/parked/${group}/${records[0]?.id}/drop`, { body });
+    expect(dropped).toMatchObject({ status: 200, body: { state: 'dropped' } });
+    await shop.json('parked', 'redrive', group, '--all');
+  }
+  expect(await shop.waitForSaga('parked')).toMatchObject({ status: 'confirmed' });
+  for (const group of GROUPS) await waitForParked(shop, group, ({ length }) => length === 0);
+}
+
+/** Asserts on the stock as the API shows it, which a migration may have to compute. The ledger reads only events. */
+async function expectStockToMatchOrders({ operator }: Shop): Promise<void> {
+  const sold = 2 * (await operator.get<{ items: Order[] }>('/orders?status=confirmed')).body.items.length;
+  const { body } = await operator.get(`/products/${Shop.productId}`);
+  expect(body).toMatchObject({ received: 1_000, available: 1_000 - sold, reserved: 0, sold });
+}
