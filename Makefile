@@ -21,7 +21,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak test-orms e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-programs compat-images compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak test-orms e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-programs compat-images compat-data compat-rollout lint docs schemas bench figures clean
 
 COMMON := demo|start|up|down|up-compose|simulate|test|lint|docs|e2e|bench|help-all
 LIST = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -157,7 +157,7 @@ examples/insights/.venv/installed: examples/insights/requirements.txt examples/i
 	@cd examples/insights && python3 -m venv --clear .venv && .venv/bin/pip install --quiet --no-compile --disable-pip-version-check --requirement requirements-dev.txt
 	@touch $@
 
-compat: compat-programs compat-behaviour ## check that programs written for earlier releases still work: docs/reference/compatibility.md
+compat: compat-programs compat-data compat-rollout ## check what an upgrade promises: docs/reference/compatibility.md
 
 compat-programs: ## check the code and the names that 0.8.0 documented against the packed package (needs the git history)
 	@./scripts/install complete
@@ -167,13 +167,13 @@ compat-images: ## build and start the Dockerfiles and the chart that 0.8.0 gener
 	@./scripts/install complete
 	@npm run --silent test:programs -- compat/programs/images
 
-compat-behaviour: ## run each release's clients and data folders against the current code (needs the git history; COMPAT_SHORT=1 COMPAT_LONG=1)
+compat-data: ## let each release store data, and open it with the current code (needs the git history; COMPAT_SHORT=1 takes only the newest release, TOPOLOGY=compose real brokers)
 	@./scripts/install complete
-	@$(NODE) compat/behaviour/main.ts --testPathIgnorePatterns=/behaviour/rolling/
+	@$(NODE) compat/main.ts $(if $(filter compose,$(TOPOLOGY)),compat/data/shop,compat/data/)
 
-compat-rolling: ## under load, roll from the newest release to the current code and back, and add a step to the saga (LOAD=n)
+compat-rollout: ## under load, upgrade the newest release under `serve`, or with TOPOLOGY=compose as services on Kafka and RabbitMQ (needs the git history)
 	@./scripts/install complete
-	@$(NODE) compat/behaviour/main.ts --runInBand compat/behaviour/rolling/
+	@COMPAT_SHORT=1 $(NODE) compat/main.ts compat/rollout/$(if $(filter compose,$(TOPOLOGY)),services,one-database)
 
 e2e: CHOSEN = $(subst /, ,$(ONLY))
 e2e: EXPERIMENT = $(wildcard e2e/experiments/$(firstword $(CHOSEN)).ts)

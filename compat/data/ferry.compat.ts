@@ -62,7 +62,7 @@ async function writeDataFolder(version: Version) {
       await ferry.order('reserving');
       await ferry.cancel('freeing');
       await ferry.waitForRow('freeing', 'refunded');
-      await running.stop('SIGKILL');
+      await running.kill();
     } finally {
       await release();
     }

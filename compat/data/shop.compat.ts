@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { verifyLedger } from '@tradewind/shop/demo/crash/verify-ledger.ts';
+import { withBed } from '../../test/bed/bed.ts';
 import { today, versionOf, type Version } from '../../test/bed/versions.ts';
 import { sql } from '../../test/harness/database.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
@@ -8,44 +9,43 @@ import { header, Shop, type Order } from './clients/shop.ts';
 import { holdAppends } from '../harness/hold-appends.ts';
 import { GROUPS, listDeadLetters, POISONED_QUEUE, publishPoison, waitForParked } from '../harness/poison.ts';
 import { say } from '../harness/progress.ts';
-import { startVersion, type RunningVersion } from '../harness/running-version.ts';
+import { isCompose, reserveServers, startVersion, type RunningVersion } from '../harness/running-version.ts';
 import { startedReleases } from '../harness/scope.ts';
 
 const NOTIFICATIONS_QUEUE = 'notifications.orders';
-/**
- * The accepted outcomes of an order that was in flight. Its saga may time out while the new platform starts, which is
- * as correct as a confirmation.
- */
-const FULFILLED = /^(confirmed|step-timed-out)$/;
 const NAMES_NO_CALLER = ['0.1.0', '0.2.0'];
 
 type Notifications = { items: { orderId: string }[] };
-type Written = Awaited<ReturnType<typeof writeDataFolder>>;
+type Written = Awaited<ReturnType<typeof writeData>>;
 
 const withId = (orderId: string) => ({ orderId, customerId: Shop.customerId });
+const isAbout = (id: string) => (page: Notifications) => page.items.some(({ orderId }) => orderId === id);
 const outcomeOf = ({ status, reason }: Order) => reason ?? status;
 
 /**
- * The run of each release. They run concurrently, each awaited by a test: with `test.concurrent`, jest would refuse
- * every dynamic import once the first test has ended.
+ * The run of each release. Without containers they run concurrently, each awaited by a test: with `test.concurrent`, jest
+ * would refuse every dynamic import once the first test has ended.
  */
 const runs = new Map<Release, Promise<void>>();
 
-test.each(startedReleases)("a data folder of $version opens on today's and settles", async (release) => {
-  if (runs.size === 0) for (const each of startedReleases) runs.set(each, upgradeDataFolder(each));
+test.each(startedReleases)("what the shop of $version has left opens on today's, and settles", async (release) => {
+  if (isCompose) return withBed('servers', async (bed) => upgrade(release, await reserveServers(bed)));
+  if (runs.size === 0) for (const each of startedReleases) runs.set(each, upgrade(each));
   await Promise.allSettled(runs.values());
   await runs.get(release);
 });
 
-async function upgradeDataFolder(release: Release): Promise<void> {
-  say(`${release.version} writes a data folder`);
-  const written = await writeDataFolder(await versionOf(release));
-  say(`The data folder of ${release.version} opens on today's`);
-  const running = await startVersion(today, { folder: written.folder });
+async function upgrade(release: Release, settings: NodeJS.ProcessEnv = {}): Promise<void> {
+  say(`${release.version} writes its data`);
+  // The shop of 0.8.0 stores its data as a system without the option `defaults` does.
+  const written = await writeData(await versionOf(release), { ...settings, TRADEWIND_DEFAULTS: '0.7' });
+  say(`The data of ${release.version} opens on today's`);
+  const running = await startVersion(today, { folder: written.folder, settings });
   try {
     const shop = await Shop.enter(running);
     await expectSameHistory(shop, written, release);
     await expectSagasToEnd(shop);
+    await shop.customer.poll('/notifications', isAbout('retried'));
     await resolveDeadLetters(shop, written);
     await resolveParkedRecords(shop, written);
     expect(await shop.waitForSaga((await shop.place()).body.orderId)).toMatchObject({ status: 'confirmed' });
@@ -63,19 +63,23 @@ async function upgradeDataFolder(release: Release): Promise<void> {
  * Runs a release until it has unfinished work of each kind, and kills it.
  * @returns the release's responses, to compare with today's
  */
-async function writeDataFolder(version: Version) {
-  const running = await startVersion(version);
+async function writeData(version: Version, settings: NodeJS.ProcessEnv) {
+  const running = await startVersion(version, { settings });
   try {
     const shop = await Shop.create(running);
     const allowNotification = await refuseNotification(running, 'untold');
     await shop.place(withId('untold'));
     const answer = await shop.place({}, 'before-the-upgrade');
     const settled = await shop.waitForSaga(answer.body.orderId);
-    const parked = await parkAnOrder(shop, running);
-    const deadLetters = await waitForDeadLetters(shop, running);
+    // Parked records are in PostgreSQL, whichever log they came from.
+    const parked = isCompose ? [] : await parkAnOrder(shop, running);
+    const deadLetters = await waitForDeadLetters(shop);
     await allowNotification();
+    const allowRetry = await refuseNotification(running, 'retried');
+    await shop.waitForSaga((await shop.place(withId('retried'))).body.orderId);
     const trail = (await shop.customer.get<{ items: { actor: string }[] }>(`/orders/${settled.orderId}/events`)).body;
     await killWithSagasInFlight(shop, running);
+    await allowRetry();
     return { folder: running.folder, acknowledged: shop.acknowledged, answer, settled, trail, parked, deadLetters };
   } finally {
     await running.stop();
@@ -83,7 +87,7 @@ async function writeDataFolder(version: Version) {
 }
 
 /**
- * Makes a valid notification fail until it becomes a dead letter, so that a redrive has a visible effect.
+ * Makes a valid notification fail, so that it waits for a retry, and then becomes a dead letter.
  * @returns a function that repairs the cause
  */
 async function refuseNotification(running: RunningVersion, orderId: string) {
@@ -107,12 +111,14 @@ async function parkAnOrder(shop: Shop, running: RunningVersion) {
   return Promise.all(lots);
 }
 
-async function waitForDeadLetters(shop: Shop, running: RunningVersion) {
-  // The database is polled directly, since running the command line for many seconds would cost a core.
-  const count = async () => (await sql(running.databaseUrl('brokers'), 'select from tasks.dead')).length;
-  await waitUntil('two dead letters', async () => (await count()) >= 2, { everyMs: 500 });
+async function waitForDeadLetters(shop: Shop) {
+  const queues = isCompose ? [NOTIFICATIONS_QUEUE] : [NOTIFICATIONS_QUEUE, POISONED_QUEUE];
+  // Each look starts the command line, so they are rare.
+  await waitUntil('dead letters', async () => (await listDeadLetters(shop)).length >= queues.length, {
+    everyMs: 8_000,
+  });
   const letters = await listDeadLetters(shop);
-  expect(letters.map(({ queue }) => queue)).toEqual([NOTIFICATIONS_QUEUE, POISONED_QUEUE]);
+  expect(letters.map(({ queue }) => queue)).toEqual(queues);
   return letters;
 }
 
@@ -132,7 +138,7 @@ async function killWithSagasInFlight(shop: Shop, running: RunningVersion): Promi
     await shop.waitForSaga('cancelling', 'compensating');
     await shop.place(withId('reserving'));
     await shop.waitForSaga('reserving', 'reserving-credit');
-    await running.stop('SIGKILL');
+    await running.kill();
   } finally {
     await Promise.all(holds.map((release) => release()));
   }
@@ -154,14 +160,14 @@ async function expectSameHistory(shop: Shop, { answer, settled, trail }: Written
 }
 
 async function expectSagasToEnd(shop: Shop): Promise<void> {
-  expect(outcomeOf(await shop.waitForSaga('reserving'))).toMatch(FULFILLED);
-  expect(outcomeOf(await shop.waitForSaga('paying'))).toMatch(FULFILLED);
+  expect(outcomeOf(await shop.waitForSaga('reserving'))).toBe('confirmed');
+  expect(outcomeOf(await shop.waitForSaga('paying'))).toBe('confirmed');
   expect(outcomeOf(await shop.waitForSaga('cancelling'))).toBe('requested-by-customer');
 }
 
 async function resolveDeadLetters(shop: Shop, { deadLetters }: Written): Promise<void> {
   expect(await listDeadLetters(shop)).toMatchObject(deadLetters.map((letter) => ({ ...letter })));
-  const isTold = ({ items }: Notifications) => items.some(({ orderId }) => orderId === 'untold');
+  const isTold = isAbout('untold');
   await shop.customer.poll<Notifications>('/notifications', (page) => !isTold(page));
   const ids = deadLetters.filter(({ queue }) => queue === NOTIFICATIONS_QUEUE).map(({ id }) => id);
   expect(await shop.json('dead-letters', 'redrive', NOTIFICATIONS_QUEUE, ...ids)).toMatchObject({ redriven: 1 });
@@ -184,7 +190,7 @@ async function resolveParkedRecords(shop: Shop, { parked }: Written): Promise<vo
     expect(dropped).toMatchObject({ status: 200, body: { state: 'dropped' } });
     await shop.json('parked', 'redrive', group, '--all');
   }
-  expect(await shop.waitForSaga('parked')).toMatchObject({ status: 'confirmed' });
+  if (parked.length > 0) expect(await shop.waitForSaga('parked')).toMatchObject({ status: 'confirmed' });
   for (const group of GROUPS) await waitForParked(shop, group, ({ length }) => length === 0);
 }
 

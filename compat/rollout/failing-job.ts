@@ -10,7 +10,8 @@ export function killHalfway(url: string, start: () => Launched): Promise<void> {
     await holder.query('begin; lock table timers in row exclusive mode');
     const job = start();
     const isHalfway = async () =>
-      (await sql(url, `select from pg_trigger where tgrelid = 'events'::regclass and tgname = 'tradewind_fence'`)).length > 0;
+      (await sql(url, `select from pg_trigger where tgrelid = 'events'::regclass and tgname = 'tradewind_fence'`))
+        .length > 0;
     await job.waitUntil('the migration has guarded the events', isHalfway);
     await job.stop('SIGKILL');
   });

@@ -13,5 +13,7 @@ const PAUSES = `
 export async function sayPause(url: string, since: Date): Promise<void> {
   const [found] = await sql<Record<'pause' | 'slowest' | 'slow' | 'all', number>>(url, PAUSES, [since]);
   const { pause = 0, slowest = 0, slow, all } = found ?? {};
-  say(`No saga ended for ${pause.toFixed(1)} s. The slowest took ${slowest.toFixed(1)} s, and ${slow} of ${all} streams over 3 s`);
+  say(
+    `No saga ended for ${pause.toFixed(1)} s. The slowest took ${slowest.toFixed(1)} s, and ${slow} of ${all} streams over 3 s`,
+  );
 }

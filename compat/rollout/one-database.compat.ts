@@ -60,7 +60,10 @@ test(`the hotel under \`serve\` is upgraded from ${release.name} under load, aft
   expect(await formats()).toEqual([FORMAT, FORMAT, FORMAT]);
   await phase(`A process of ${release.name} starts again`, async () => {
     const late = await released.with({ PORT: '0', START_WITHIN_MS: '5000' }).start('serve').ended;
-    expect(late).toMatchObject({ code: 1, err: expect.stringContaining('an earlier release of Tradewind cannot write') });
+    expect(late).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('an earlier release of Tradewind cannot write'),
+    });
   });
   const visits = await stopLoad();
 
@@ -69,11 +72,14 @@ test(`the hotel under \`serve\` is upgraded from ${release.name} under load, aft
   expect(verdict).toMatchObject({ holds: true, inFlight: 0, parkedRecords: [] });
   expect(JSON.parse(await current.tradewind('dead-letters', 'list', '--json'))).toEqual([]);
   const count = async (outcome: string) =>
-    (await sql(system.databaseUrl('bookings'), `select from events where envelope ->> 'type' ~ 'bookings.${outcome}'`)).length;
+    (await sql(system.databaseUrl('bookings'), `select from events where envelope ->> 'type' ~ 'bookings.${outcome}'`))
+      .length;
   const expired = visits.filter(({ stay }) => stay.card === 'expired').length;
   expect([await count('confirmed'), await count('cancelled')]).toEqual([visits.length - expired, expired]);
   say(`${visits.length} bookings; only the ${expired} with an expired card were cancelled`);
   const waits = guests.client.retried.filter(({ at }) => performance.timeOrigin + at > beganAt.getTime());
-  say(`${waits.length} requests were sent again during the rollout, after up to ${Math.max(0, ...waits.map(({ at, sentAt }) => Math.round(at - sentAt)))} ms`);
+  say(
+    `${waits.length} requests were sent again during the rollout, after up to ${Math.max(0, ...waits.map(({ at, sentAt }) => Math.round(at - sentAt)))} ms`,
+  );
   await sayPause(system.databaseUrl('bookings'), beganAt);
 }, 600_000);

@@ -56,14 +56,19 @@ test(
 
       await load.start();
       bed.defer(() => load.stop());
-      await phase('A migration is killed halfway', () => killHalfway(url('orders'), () => startToday('orders', 'migrate/main.ts')));
+      await phase('A migration is killed halfway', () =>
+        killHalfway(url('orders'), () => startToday('orders', 'migrate/main.ts')),
+      );
       await phase('The migrations run to their end', async () => {
-        for (const { name } of shop.services) expect(await startToday(name, 'migrate/main.ts').ended).toMatchObject({ code: 0 });
+        for (const { name } of shop.services)
+          expect(await startToday(name, 'migrate/main.ts').ended).toMatchObject({ code: 0 });
       });
       await phase("Today's orders cannot start, since Kafka refuses its password", async () => {
         expect(await startToday('orders', 'main.ts', { KAFKA_PASSWORD: 'mistyped' }).ended).toMatchObject({ code: 2 });
       });
-      await phase(`orders of ${release.name} restarts`, () => fleet.stop('orders', release).then(() => fleet.start('orders', release)));
+      await phase(`orders of ${release.name} restarts`, () =>
+        fleet.stop('orders', release).then(() => fleet.start('orders', release)),
+      );
       expect(await withClient(url('orders'), readFormat)).toBe(0);
 
       const beganAt = new Date();
@@ -93,7 +98,9 @@ test(
       expect(counts).toMatchObject({ refused: 0, lost: 0, unexpected: 0, twice: 0 });
       expect(verdict).toMatchObject({ holds: true, inFlight: 0, parkedRecords: [] });
       expect(await listDeadLetters(reach)).toEqual([]);
-      expect(await sql(url('orders'), `select from events where envelope -> 'data' ->> 'reason' = 'step-timed-out'`)).toEqual([]);
+      expect(
+        await sql(url('orders'), `select from events where envelope -> 'data' ->> 'reason' = 'step-timed-out'`),
+      ).toEqual([]);
     }),
   1_800_000,
 );
@@ -101,11 +108,17 @@ test(
 /** Starts the servers of compose, and the release's shop on them. */
 async function startShop(bed: Bed) {
   const { name: project, ports, folder } = await reserveCompose(new Project(bed, 'shop'));
-  await withComposeServers({ system: shop, data: path.dirname(folder), port: 0, project, ports, say }, async () => undefined);
+  await withComposeServers(
+    { system: shop, data: path.dirname(folder), port: 0, project, ports, say },
+    async () => undefined,
+  );
   const generated = await generateServerFiles({ ...shop, listeners: [] }, folder, Date.now());
   const access = createServerAccess(generated, ports);
   const servers = toServerConnections(access, generated, 'kafkajs');
-  return { ...(await prepareShop(bed, { run: RUN, versions: [release, today], servers })), reach: toConnectionInfo(shop, access) };
+  return {
+    ...(await prepareShop(bed, { run: RUN, versions: [release, today], servers })),
+    reach: toConnectionInfo(shop, access),
+  };
 }
 
 async function listDeadLetters(reach: ConnectionInfo): Promise<unknown[]> {

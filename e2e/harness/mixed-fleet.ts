@@ -1,7 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { serviceEnvironment, type FleetSettings, type ServerConnections } from '@tradewind/compose/fleet/environment.ts';
+import {
+  serviceEnvironment,
+  type FleetSettings,
+  type ServerConnections,
+} from '@tradewind/compose/fleet/environment.ts';
 import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';

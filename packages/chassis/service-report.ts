@@ -15,8 +15,8 @@ export interface ServiceReport {
   consumers: { name: string; behind: number; parked: number; partitions?: number }[];
   /** Messages that are stored and not published yet. `leads`: whether this process publishes them. */
   outbox: { lane: string; rows: number; oldestSeconds: number; leads?: boolean }[];
-  /** The workers with calls that should have returned by now. A process of an earlier release leaves it out. */
-  overdue?: { worker: string; calls: number }[];
+  /** The workers with calls that should have returned by now. */
+  overdue: { worker: string; calls: number }[];
 }
 
 export interface MissingPart {

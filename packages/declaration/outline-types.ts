@@ -13,9 +13,8 @@ export interface Outline {
   links: Link[];
   sagas: SagaOutline[];
   views: ViewOutline[];
-  /** An outline of release 0.3.0 lacks the schedules and reactions. */
-  schedules?: ScheduleOutline[];
-  reactions?: ReactionOutline[];
+  schedules: ScheduleOutline[];
+  reactions: ReactionOutline[];
 }
 
 export interface ServiceOutline {
@@ -88,8 +87,8 @@ export interface SagaOutline {
   /** The events that start the saga, as `SERVICE.NAME`. */
   startsOn: string[];
   cancelsOn: string[];
-  /** The steps that give up after some time, those of child sagas too. An outline of release 0.4.0 lacks them. */
-  limits?: TimeLimit[];
+  /** The steps that give up after some time, those of child sagas too. */
+  limits: TimeLimit[];
 }
 
 /** A command with a limited number of attempts, or a wait for an event with a deadline. */

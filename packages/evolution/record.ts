@@ -77,7 +77,7 @@ export const serviceRecord = z.object({
   questions: z.array(questionRecord).optional(),
   /** The parts that store data under their names. A record of 0.3.0 has none. */
   parts: z.array(partRecord).optional(),
-  /** The stored names of the sources. They are not among `parts`, where an earlier release would refuse them. */
+  /** The stored names of the sources. */
   sources: z.array(z.string()).optional(),
   /** The part of each command of the service's contract, by wire type. A record of 0.7.0 or earlier has none. */
   handling: z.record(z.string(), z.object({ part: z.string(), replaces: z.string().optional() })).optional(),

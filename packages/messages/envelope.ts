@@ -9,7 +9,7 @@ export interface Principal {
   authtype: (typeof authTypes)[number];
   /** The id of the customer, staff member or service. */
   authid?: string;
-  /** The roles of the system's own that the caller had, separated by commas. Releases up to 0.4.0 do not write it. */
+  /** The roles of the system's own that the caller had, separated by commas. Messages from before 0.5.0 lack it. */
   authroles?: string;
 }
 

@@ -30,7 +30,7 @@ export async function findForeignGroups(job: RetentionJob, log: Log): Promise<Fo
     positions ? 'seen' : 'unseen',
   );
   if (job.ignoresUnseenGroups) return { seen, doubts: [] };
-  // These are the rights that 0.6.0 asked for, so they only get a warning.
+  // With these rights, only a rule that denies a group can hide it, so they get a warning.
   if (listed === 'undenied')
     job.runtime.logger.warn(`Retention cannot see a group that a rule of Kafka hides from it: ${CURE}`);
   const doubts = unseen.map(({ group }) => `Kafka does not show how far ${group} has read: ${CURE}`);

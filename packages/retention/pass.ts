@@ -160,7 +160,7 @@ function holdBack(horizon: number, all: Blocker[], marginMs: number): Pick<PassR
   return { blockers, horizon: Math.max(0, Math.min(horizon, ...blockers.map(({ since }) => since - marginMs))) };
 }
 
-/** Until some data is old, a pass stores no horizon, and an earlier release can still run on the stores. */
+/** Until some data is old, a pass stores no horizon, so the option `retention` can still be taken out. */
 async function hasOldData(keepers: Keeper[], horizon: number, now: number): Promise<boolean> {
   for (const { store } of keepers)
     if ((await horizonLevel.read(store)).revision > 0 || (await readOldestTime(store, now)) < horizon) return true;

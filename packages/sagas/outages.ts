@@ -17,7 +17,7 @@ export interface OutlastedOutage {
 
 /** Finds the step of a saga that gives up first while the log, the work queue or a service is away. */
 export function findOutlastedOutage(
-  { service, name: saga, limits = [] }: SagaOutline,
+  { service, name: saga, limits }: SagaOutline,
   stepTimeoutMs = DEFAULT_STEP_TIMEOUT_MS,
 ): OutlastedOutage {
   const timed = limits.flatMap((each) => {

@@ -20,7 +20,6 @@ export async function mapAdminPorts<Result>(
   switch (place.type) {
     case 'folder': {
       const { admin } = place.platform;
-      if (!admin) throw new UserError('this platform was started by an earlier release; start it again');
       return Promise.all(Object.entries(admin).map(([process, origin]) => workAt(process, origin)));
     }
     case 'database':

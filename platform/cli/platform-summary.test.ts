@@ -10,6 +10,7 @@ const idle = {
   connections: [{ server: 'postgres', busy: 1, idle: 11, waiting: 0 }],
   calls: [{ service: 'orders', breaker: 'closed', replicas: 2, ejected: [] }],
   consumers: [],
+  overdue: [],
   outbox: [{ lane: 'log', rows: 0, oldestSeconds: 0, leads: true }],
 };
 

@@ -239,7 +239,7 @@ function listTroubles({
   pendingRetention,
 }: PlatformSummary): string[] {
   const reports = processes.flatMap((each) => ('error' in each ? [] : [each]));
-  const overdue = reports.flatMap((each) => each.overdue ?? []);
+  const overdue = reports.flatMap((each) => each.overdue);
   const counted = (count: number | null | undefined, noun: string) =>
     `${formatNumber(count ?? 0)} ${noun}${count === 1 ? '' : 's'}`;
   return [

@@ -58,15 +58,15 @@ export function requireSystemFile(given: string | undefined): string {
 }
 
 /**
- * Returns the file of the system that a platform runs; the default system's if the platform reports no file. If no
- * platform runs, `TRADEWIND_SYSTEM` and then the system's file in the current folder are preferred to the default.
+ * Returns the file of the system that a platform runs. If no platform runs,
+ * `TRADEWIND_SYSTEM` and then the system's file in the current folder are preferred to the default.
  */
 export function systemFileOf(
-  running: { system?: string; systemName?: string } | undefined,
+  running: { system: string; systemName: string } | undefined,
   { system: own }: CommandContext['edition'],
 ): string {
   if (!running) return chooseSystemFile(process.env.TRADEWIND_SYSTEM || undefined) ?? own.file;
-  return running.systemName === own.name ? own.file : (running.system ?? own.file);
+  return running.systemName === own.name ? own.file : running.system;
 }
 
 /** Loads the system that a platform runs. @throws Error in one line */

@@ -2,7 +2,7 @@ import type { Outline } from '@tradewind/declaration/outline-types.ts';
 import { describeNextTicks } from '@tradewind/sagas/schedules/ticks.ts';
 
 /** Lists the next ticks of each schedule with a cron, by `SERVICE.NAME`. Those of a period depend on when it began. */
-export function nextTicksOf({ schedules = [] }: Pick<Outline, 'schedules'>, now: number): Record<string, string[]> {
+export function nextTicksOf({ schedules }: Pick<Outline, 'schedules'>, now: number): Record<string, string[]> {
   return Object.fromEntries(
     schedules
       .filter(({ when, retired }) => !retired && !when.startsWith('every '))

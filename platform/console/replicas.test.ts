@@ -30,7 +30,7 @@ const orders = (): CalledService => ({
   refused: 12,
 });
 const sources: ConsoleSources = {
-  system: { name: 'sample', routes: [], services: [], links: [], sagas: [], views: [] },
+  system: { name: 'sample', routes: [], services: [], links: [], sagas: [], views: [], schedules: [], reactions: [] },
   brokers: () => Promise.reject(new Error('The replicas need no broker.')),
   status: () =>
     Promise.resolve({

@@ -24,7 +24,7 @@ export async function checkDeletions(
   const byService = new Map<string, Closure[]>();
   for (const { name } of services.filter(hasClosures)) {
     const table = `${old.places.get(databaseName(name))?.schema}.closed_tenants`;
-    // An older release has no such table, which the comparison of the two databases reports.
+    // A database that this release has not served may lack the table, which the comparison of the two databases reports.
     if ((await old.session.rows('select where to_regclass($1) is not null', table)).length > 0)
       byService.set(name, await old.session.rows<Closure>(`select tenant, state from ${table}`));
   }

@@ -63,17 +63,14 @@ export type Announcement = ConnectionInfo &
   Partners & {
     pid: number;
     gateway: string;
-    /**
-     * The absolute path of the file that declares the platform's system. Releases up to 0.2.0 run only the shop, and omit
-     * it.
-     */
-    system?: string;
+    /** The absolute path of the file that declares the platform's system. */
+    system: string;
     /** The name of the platform's system. */
-    systemName?: string;
+    systemName: string;
     /** The system's route that counts things by state. */
     counts?: string | undefined;
     /** The services that have a topic. */
     publishers?: string[];
     /** Origin of each process's admin port. */
-    admin?: Record<string, string>;
+    admin: Record<string, string>;
   };

@@ -31,7 +31,15 @@ test('the lock of a pid that belongs to another process by now is cleared', () =
 
 test('what was announced goes with the claim', () => {
   const held = lockDataFolder(folder, 'hotel');
-  held.announce({ topology: 'embedded', pid: process.pid, gateway: 'http://127.0.0.1:1', databases: {} });
+  held.announce({
+    topology: 'embedded',
+    pid: process.pid,
+    gateway: 'http://127.0.0.1:1',
+    databases: {},
+    system: 'system.ts',
+    systemName: 'inn',
+    admin: {},
+  });
   expect(existsSync(path.join(folder, 'platform.json'))).toBe(true);
   held.release();
   expect(existsSync(path.join(folder, 'platform.json'))).toBe(false);
@@ -61,7 +69,15 @@ test("a release's folder, which has no mark, is the shop's, and not that of a us
 test('a copy of a folder that is in use is free and announces nothing, unlike the folder under another name', () => {
   const at = (name: string) => path.join(folder, name);
   const held = lockDataFolder(at('original'), 'hotel');
-  held.announce({ topology: 'embedded', pid: process.pid, gateway: 'http://127.0.0.1:1', databases: {} });
+  held.announce({
+    topology: 'embedded',
+    pid: process.pid,
+    gateway: 'http://127.0.0.1:1',
+    databases: {},
+    system: 'system.ts',
+    systemName: 'inn',
+    admin: {},
+  });
   cpSync(at('original'), at('copy'), { recursive: true });
   expect(readAnnouncement(at('copy'))).toBeUndefined();
   lockDataFolder(at('copy'), 'hotel').release();

@@ -8,10 +8,7 @@ import type { Announcement } from './connection-info.ts';
 
 const ANNOUNCEMENT = 'platform.json';
 const LOCK = 'platform.lock';
-/**
- * A file that records which folder the lock was taken on, so that a copied lock is not honoured. It is not part of the
- * lock file, since earlier releases compare that file's whole content.
- */
+/** A file that records which folder the lock was taken on, so that a copied lock is not honoured. */
 const LOCKED_FOLDER = 'platform.lock.folder';
 /** The file in a data folder that names the system whose data it holds. */
 const MARK = 'system-name';

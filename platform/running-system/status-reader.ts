@@ -8,11 +8,6 @@ import { parks, readStatus, type StatusSources } from './read-status.ts';
 
 const COUNT_PARKED = "select count(*)::int as records from parking.records where state = 'parked' and group_name = $1";
 const READ_LEVEL = 'select data from levels where name = $1';
-/**
- * Tests whether a store has the table `relay_position`. One that was not migrated yet lacks it, and has a row in
- * `outbox_log` for each unpublished event.
- */
-const HAS_POSITION = `select from pg_class where oid = to_regclass('relay_position')`;
 
 /** Reads the status that the console shows, through connections separate from the services'. */
 export interface StatusReader {
@@ -62,9 +57,8 @@ export function openStatusReader(
 }
 
 async function countOutbox(pool: StandardPool): Promise<{ log: number; tasks: number }> {
-  const events = (await pool.query({ text: HAS_POSITION })).rowCount ? 'waiting_events(0, null)' : 'outbox_log';
   const { rows } = await pool.query<{ log: number; tasks: number }>({
-    text: `select (select count(*)::int from ${events}) as log, (select count(*)::int from outbox_tasks) as tasks`,
+    text: `select (select count(*)::int from waiting_events(0, null)) as log, (select count(*)::int from outbox_tasks) as tasks`,
   });
   return rows[0] ?? { log: 0, tasks: 0 };
 }

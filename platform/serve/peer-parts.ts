@@ -4,13 +4,12 @@ import type { PlatformSession } from '@tradewind/running-system/one-database/ses
 
 /** A part stays awake for longer than this, so it need not be woken more often. */
 const WAKE_EVERY_MS = 500;
-/** A process of an earlier release never answers, so it is asked only this often. */
+/** A process that is starting does not answer, so it is asked only this often. */
 const ASK_EVERY_MS = 1_000;
 
 /**
  * Keeps the resting parts of this process in step with the other processes. All parts stay awake beside a process that has not
- * said that it has started: one that starts must see the leases and rosters of the others, and a release before 0.8.0 wakes
- * no single service.
+ * said that it has started, since that process must see the leases and rosters of the others.
  */
 export class PeerParts {
   readonly #rest: Rest;

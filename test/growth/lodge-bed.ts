@@ -62,10 +62,6 @@ export class LodgeBed extends ServedBed {
     await this.running.stop();
     // A start compares the events of the last seconds with the log. This one leaves none for the start that is counted.
     await (await this.database.serve(lodge, this.env)).stop();
-    // A searchable view is walked ever more rarely. This one is made to look old, and just walked.
-    await this.sql(
-      `update tradewind_guests__views.catalogues set notes = jsonb_set(notes::jsonb, '{respelled,waitMs}', '604800000')`,
-    );
     // An index keeps the entries of dead rows, which would count for their first reader.
     await this.sql('vacuum (analyze, index_cleanup on)');
   }

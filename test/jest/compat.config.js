@@ -3,7 +3,7 @@ import base from '../../jest.config.js';
 /** Runs the releases and today's code, for `make compat`. */
 export default {
   ...base,
-  testMatch: ['<rootDir>/compat/**/*.compat.ts'],
+  testMatch: ['<rootDir>/compat/{data,rollout}/*.compat.ts'],
   testPathIgnorePatterns: ['/node_modules/'],
   globalSetup: undefined,
   globalTeardown: undefined,

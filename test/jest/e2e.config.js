@@ -5,7 +5,8 @@ const { ONLY: only = '', E2E_SHORT: short, SYSTEM: system } = process.env;
 /** `kafka-killed` is one test of kafka-down.test.ts. */
 const file = only.replace(/-(killed|stopped|restarted)$/, '-down');
 /** The files that know the shop: its services, its orders or its users. Some need no system at all. */
-const OF_THE_SHOP = '/e2e/(customers|inventory|new-step|notifications|order|payments|wrong-|disk-full|rabbitmq-killed-often)';
+const OF_THE_SHOP =
+  '/e2e/(customers|inventory|new-step|notifications|order|payments|wrong-|disk-full|rabbitmq-killed-often)';
 
 if (globSync(`e2e/{,hotel/}${file}*.test.ts`, { cwd: base.rootDir }).length === 0) {
   console.error(`ONLY=${only} names no file of e2e/experiments, and no test of e2e/. e2e/README.md lists both.`);

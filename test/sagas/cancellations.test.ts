@@ -2,8 +2,6 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { CommandWithdrawn, toCancelledNotice } from '@tradewind/declaration/commands/withdrawal.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
-import { receiptLevels } from '@tradewind/engine/commands/receipt-store.ts';
-import { Withdrawals } from '@tradewind/engine/commands/withdrawals.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { commandExchange } from '@tradewind/messages/names.ts';
 import { contract, get, handler, id, post, Refusal, saga, service, worker, z } from 'tradewind';
@@ -189,16 +187,4 @@ test.each([
   await store!.append([], { tasks: [{ exchange: commandExchange.name, routingKey: shop.Ship.queue, envelope }] });
   await bed.clock.sleep(2_000);
   expect((await store!.listLevels('receipt:', '', 10)).map(({ name }) => name)).toEqual(receipts);
-});
-
-test('a receiver that reads only the fields of 0.7.0 withdraws a command, unless it has a compensation', async () => {
-  const { store } = (await bed.start(declared)).ports;
-  const withdrawals = new Withdrawals({ store: store!, runtime: bed });
-  for (const [commandId, hasUndo] of [
-    ['plain', false],
-    ['undone', true],
-  ] as const)
-    await withdrawals.record(toCancelledNotice(shop.Ship.definition.type, { commandId, hasUndo, at: 0, unless: [] }));
-  const receipts = await receiptLevels.readAll(store!, ['plain', 'undone']);
-  expect(receipts.map(({ data }) => data.answer?.outcome)).toEqual(['rejected', undefined]);
 });

@@ -416,10 +416,7 @@ describe('in a service', () => {
     const { send, end } = await begin(tolerant, cartOf('a'));
     expect((await send('GET /sagas/buying/c1')).body).toMatchObject({
       waits: [{ step: 'slow.0', item: 'a', for: 'child', saga: 'slow a' }],
-      progress: [
-        { state: 'not-started', passed: 'skipped' },
-        { state: 'waiting', items: { done: 0, all: 1 } },
-      ],
+      progress: [{ state: 'skipped' }, { state: 'waiting', items: { done: 0, all: 1 } }],
     });
     const cancel = async (name: string) => (await send(`POST /sagas/${name}/cancellations`, { dryRun: false })).body;
     expect(await cancel('slow')).toEqual({
@@ -483,19 +480,6 @@ describe('in a service', () => {
     const { end } = await begin(after, cartOf('a', 'gone'));
     expect(await end()).toMatchObject({ outcome: 'confirmed' });
     expect([counted('done'), counted('called')]).toEqual([1, 1]);
-  });
-
-  test('a child starts only once no process has its saga without knowing of parents, as those of 0.3.0 do', async () => {
-    const late = buying.waitFor(box.Signed, { key: 'cartId' }).child(single, seats);
-    const { replica, send, end } = await begin(late, cartOf('a'));
-    const sagas = { single: { plan: single.definition.plan, knows: ['hold', 'release'], inputVersion: 1 } };
-    const data = { old: { since: 0, at: bed.clock.now(), sagas } };
-    const [roster] = await replica.ports.store!.findLevels(['sagas:roster']);
-    await replica.ports.store!.append([], { levels: [{ name: 'sagas:roster', expected: roster!.revision, data }] });
-    await bed.clock.sleep(3_000);
-    await send('POST /signatures', c);
-    expect(counted('held')).toBe(0);
-    expect(await end()).toMatchObject({ outcome: 'confirmed' });
   });
 
   test('a condition that a release adds counts once no process would ignore it, and never for sagas in flight', async () => {

@@ -46,9 +46,11 @@ describe.each([
 ])('in %s', (_, place) => {
   const url = () => place(database.url);
   const migrateAsEarlier = () => migrate({ url: url(), folder: folderWith(1), table: 'note_migrations' });
-  const migrateAsToday = () => migrate({ url: url(), folder: folderWith(4), table: 'note_migrations', guarded: ['notes'] });
+  const migrateAsToday = () =>
+    migrate({ url: url(), folder: folderWith(4), table: 'note_migrations', guarded: ['notes'] });
   const format = () => withClient(url(), readFormat);
-  const columns = async () => withClient(url(), async (client) => (await client.query('table notes')).fields.map(({ name }) => name));
+  const columns = async () =>
+    withClient(url(), async (client) => (await client.query('table notes')).fields.map(({ name }) => name));
 
   /** Connects as an earlier release does, which names no format. */
   async function connectAsEarlier(application_name = 'tradewind') {
@@ -84,7 +86,12 @@ describe.each([
     const earlier = await connectAsEarlier();
     await earlier.query({ name: 'prepared', text: 'insert into notes default values' });
     await Promise.all([raiseFence(url()), raiseFence(url())]);
-    const writes = [{ name: 'prepared', text: 'insert into notes default values' }, 'update notes set colour = null', 'delete from notes', 'truncate notes'];
+    const writes = [
+      { name: 'prepared', text: 'insert into notes default values' },
+      'update notes set colour = null',
+      'delete from notes',
+      'truncate notes',
+    ];
     for (const write of writes) {
       const error: unknown = await earlier.query(write).catch((thrown: unknown) => thrown);
       expect(error).toMatchObject({ code: 'TW020', message: expect.stringContaining(`format ${FORMAT}`) });

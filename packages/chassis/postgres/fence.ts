@@ -14,8 +14,8 @@ const FUNCTION = `to_regprocedure(quote_ident(current_schema()) || '.${NAME}()')
 const REFUSED = 'TW020';
 const LOCK = 1_702_260_402;
 const LOCK_NOT_AVAILABLE = '55P03';
-/** A request for a table's lock holds up the writers behind it. The later ones outlast the second after which autovacuum gives way. */
-const LOCK_TIMEOUT_MS = { first: 100, later: 1_500 };
+/** A request for a table's lock holds up the writers behind it. Every tenth outlasts the second after which autovacuum gives way. */
+const GUARDING = { timeoutMs: 100, longTimeoutMs: 1_500, pauseMs: 1_000 };
 const POLL_MS = 50;
 /** A transaction that was open for longer than this may have been followed by another long one. */
 const LONG_MS = 5_000;
@@ -61,9 +61,9 @@ export async function hasFence(session: Connection): Promise<boolean> {
 /** Gives tables the fence's trigger. Each has a transaction of its own, so that no writer can deadlock with it. */
 export async function guardTables(session: Connection, tables: readonly string[]): Promise<void> {
   for (const table of await listUnguarded(session, tables))
-    for (let timeoutMs = LOCK_TIMEOUT_MS.first; !(await tryToGuard(session, table, timeoutMs));) {
-      await sleep(timeoutMs);
-      timeoutMs = LOCK_TIMEOUT_MS.later;
+    for (let attempt = 1; ; attempt += 1) {
+      if (await tryToGuard(session, table, attempt % 10 === 0 ? GUARDING.longTimeoutMs : GUARDING.timeoutMs)) break;
+      await sleep(GUARDING.pauseMs);
     }
 }
 

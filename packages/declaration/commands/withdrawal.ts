@@ -15,7 +15,7 @@ export const { CommandWithdrawn } = contract('engine', {
       effect: z.enum(['done', 'none', 'unknown']),
       /** For a compensation: the command that it undoes. */
       undoes: z.object({ id: z.string(), type: z.string() }).optional(),
-      /** Set if the saga is cancelled. Releases up to 0.7.0 ignore it, and go by the fields above. */
+      /** Set if the saga is cancelled. The receiver then goes by this field and `commandType` alone. */
       cancelled: z
         .object({
           commandId: z.string(),
@@ -33,15 +33,7 @@ export const { CommandWithdrawn } = contract('engine', {
 export type Withdrawal = DataOf<typeof CommandWithdrawn>;
 export type Cancelled = NonNullable<Withdrawal['cancelled']>;
 
-/**
- * Returns the notice about a command of a cancelled saga. Release 0.7.0 would undo a begun command without finishing it
- * first, so for a command with a compensation it is given an id that no command has.
- */
+/** Returns the notice about a command of a cancelled saga. */
 export function toCancelledNotice(commandType: string, cancelled: Cancelled): Withdrawal {
-  return {
-    commandId: cancelled.hasUndo ? 'no-command' : cancelled.commandId,
-    commandType,
-    effect: 'unknown',
-    cancelled,
-  };
+  return { commandId: cancelled.commandId, commandType, effect: 'unknown', cancelled };
 }

@@ -92,7 +92,7 @@ export function declareRoute(
   return withWarnings(toPart(route), doubts);
 }
 
-/** Makes the id of a user's operation, such as `getRoomsByRoomId`. The runtime's own routes keep their released ids, which have a slash. */
+/** Makes the id of a user's operation, such as `getRoomsByRoomId`. The ids of the runtime's own routes have a slash. */
 export function operationIdOf(method: string, path: string): string {
   return method.toLowerCase() + pascalCase(path.slice(1).replaceAll('{', 'by-'));
 }

@@ -20,17 +20,14 @@ export type RecordedAnswer = Answer & {
 export interface Receipt {
   /** The command, if a worker has begun it and may have had an external effect, but has not answered yet. */
   begun?: WireMessage;
-  /**
-   * Set if every call for `begun` was confined to the transaction of its answer, and so has had no effect. A process of
-   * release 0.5.0 drops the mark when it begins a call.
-   */
+  /** Set if every call for `begun` was confined to the transaction of its answer, and so has had no effect. */
   confined?: true;
   /** When each process began a call for the command that has not ended, in epoch milliseconds by the process's id. */
   runners?: Record<string, number>;
   /** The wait after a failed call: for the command while it has no answer, and then for its compensation. */
   backoff?: Backoff | undefined;
   answer?: RecordedAnswer;
-  /** The part that has begun or answered the command. A process of a release up to 0.7.0 writes none, and drops it. */
+  /** The part that has begun or answered the command. A receipt that was stored before 0.8.0 has none. */
   by?: Handling | undefined;
   /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
   undone?: Record<string, RecordedAnswer>;
@@ -40,7 +37,7 @@ export interface Receipt {
   cancelledAt?: number;
   /** Set once it was reported that the command of a cancelled saga ran, and has no compensation. */
   reported?: true;
-  /** When a repeat was last answered, in epoch milliseconds by the id of the command or compensation. Releases up to 0.7.0 drop it. */
+  /** When a repeat was last answered, in epoch milliseconds by the id of the command or compensation. */
   answeredAgain?: Record<string, number>;
 }
 

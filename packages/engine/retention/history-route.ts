@@ -34,7 +34,7 @@ export type HistoryRequest = z.output<typeof requestSchema>;
 
 export interface HistoryAnswer {
   hasBegun: boolean;
-  /** A service of release 0.6.0 leaves this out. */
+  /** Set if the request names a fold. */
   isOutlived?: boolean;
   /** The events as they are stored, so with sealed personal values. */
   events: { position: number; event: Envelope }[];

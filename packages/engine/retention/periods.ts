@@ -17,10 +17,10 @@ export const graceLevel = new TypedLevels<Grace>('retentionGrace', {});
  */
 export async function planPeriod(store: EventStore, period: Duration | undefined, now: number) {
   const [started, stored] = await Promise.all([startedPeriod.read(store), graceLevel.read(store)]);
-  // Release 0.6.0 knows no wait, so a period by which it has deleted is in force.
+  // A store of 0.6.0 has no level for the wait, so a period by which data was deleted there is in force.
   const hasDeleted = stored.revision === 0 && (await horizonLevel.read(store)).revision > 0;
   const known = hasDeleted ? { inForce: started.data } : stored.data;
-  // A start of that release, or one without retention, leaves only `startedPeriod` to show that a period was taken back.
+  // A start without retention leaves only `startedPeriod` to show that a period was taken back.
   const isTakenBack = isLonger(started.data, known.pending?.period ?? known.inForce);
   const before = isTakenBack
     ? { inForce: isLonger(known.inForce, started.data) ? known.inForce : started.data }

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
 
-/** How far a source has read one partition. A process of 0.6.0 writes only `next`, and drops the other fields. */
+/** How far a source has read one partition. A position that 0.6.0 has stored has only `next`. */
 export interface SourcePosition {
   /** The next offset to read. */
   next?: number;

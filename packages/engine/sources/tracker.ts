@@ -8,7 +8,7 @@ import { sourceGauge } from './metrics.ts';
 import { advance, digestOf, hasOtherId, lagOf, reconcile } from './progress.ts';
 import type { Observed, Progress, SourceHistory, SourcePosition } from './progress.ts';
 
-/** A partition has two levels, since a process of 0.6.0 overwrites the one with the position. */
+/** A partition is stored as two levels: one with its position, and one with its history. */
 const levels = new TypedLevels<SourcePosition & SourceHistory>('sourcePosition', {});
 const GAP_SHOWN_MS = 24 * 3_600_000;
 

@@ -55,7 +55,7 @@ export interface Checkpoint {
   releasedAt?: number | undefined;
   /** Set if the log is in the same database. A restore then needs no recovery, and the service no bookmark. */
   hasLog?: true | undefined;
-  /** A process of a release before 0.7.0 drops these two, and a recovery then goes by the times of events. */
+  /** A checkpoint from before 0.7.0 lacks these two, and a recovery then goes by the times of events. */
   bookmark?: Bookmark | undefined;
   aside?: SetAside | undefined;
 }

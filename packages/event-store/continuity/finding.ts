@@ -12,9 +12,7 @@ export type Finding =
    * `store-unchecked`: it may have been replaced.
    */
   | { type: 'same-database' | 'store-unchecked'; detail: string }
-  /**
-   * The service's broker user may not read the service's own topic, as when its rights date from an earlier release.
-   */
+  /** The service's broker user may not read the service's own topic. */
   | { type: 'log-forbidden'; detail: string };
 
 /** The reason why a service refuses requests and messages. Each value is also an error code of the store. */

@@ -34,12 +34,12 @@ export const LEVEL_KINDS = {
     lives: 'for-good',
     isWrittenAtStart: true,
   },
-  // Releases up to 0.7.0 take this level for the shares of a worker that does not exist, and so know its field `key`.
   workerState: { name: 'limits:state:', schema: 'WorkerState', tenant: 'in-data', lives: 'for-good' },
   workerShares: { name: 'limits:', schema: 'Share[]', tenant: 'in-data', lives: 'with-processes' },
   slowCalls: { name: 'slow-calls', schema: 'SlowCalls', tenant: 'in-data', lives: 'with-processes' },
   roster: { name: 'sagas:roster', schema: 'Roster', tenant: 'none', lives: 'with-processes', isWrittenAtStart: true },
   sagaTimeouts: { name: 'sagas:timeouts:', schema: 'Timeouts', tenant: 'none', lives: 'for-good' },
+  // Nothing writes this level, but a store may have it.
   tenantsDeleted: { name: 'store:deleted:tenants', schema: 'object', tenant: 'none', lives: 'for-good' },
   owner: { name: 'store:owner', schema: 'Owner', tenant: 'none', lives: 'for-good', isWrittenAtStart: true },
   history: { name: 'store:declaration', schema: 'History', tenant: 'none', lives: 'for-good', isWrittenAtStart: true },
@@ -57,7 +57,6 @@ export const LEVEL_KINDS = {
     lives: 'for-good',
     isWrittenAtStart: true,
   },
-  // A level with the prefix `store:deleted:` keeps the processes of releases up to 0.5.0 from writing.
   horizon: { name: 'store:deleted:expiry', schema: 'Horizon', tenant: 'none', lives: 'for-good' },
   retentionProgress: { name: 'retention:progress', schema: 'RetentionProgress', tenant: 'in-data', lives: 'for-good' },
   retentionPeriod: {

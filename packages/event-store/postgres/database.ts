@@ -59,7 +59,6 @@ const SETTINGS = {
   enable_mergejoin: 'off',
   enable_hashjoin: 'off',
   jit: 'off',
-  'tradewind.keeps_levels': 'on',
   ...FENCE_PASS,
 };
 

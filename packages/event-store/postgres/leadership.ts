@@ -45,7 +45,7 @@ class Leadership {
   readonly leads = (lane: OutboxLane): boolean => this.#epochs.has(lane);
 }
 
-/** A command that the earlier leader has left may have been published, or else handled by a release before 0.7.0. */
+/** A command that the earlier leader has left may have been published. */
 function markLeft(row: OutboxRow, upTo: number): OutboxRow {
   return row.lane === 'tasks' && row.id <= upTo ? { ...row, redelivered: true } : row;
 }

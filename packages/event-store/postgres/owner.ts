@@ -2,7 +2,7 @@ import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import { LEVEL_KINDS } from '../levels/kinds.ts';
 
-/** The mark is a row of the store's own tables, so a dump or a move takes it along. Earlier releases ignore the row. */
+/** The mark is a row of the store's own tables, so a dump or a move takes it along. */
 const LEVEL = LEVEL_KINDS.owner.name;
 
 type Owner = { service: string };

@@ -2,7 +2,6 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type pg from 'pg';
 import { connectTo, testDatabase } from '../../../test/harness/database.ts';
-import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { newEvent, newEvents, task, TOPIC, waiting } from '../conformance/harness.ts';
 import type { Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';

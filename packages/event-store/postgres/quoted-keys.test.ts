@@ -24,12 +24,21 @@ test('a response of the first format is found under its key without the quotes, 
   cpSync(new URL('migrations/001_event-store.sql', import.meta.url), path.join(folder, '001_event-store.sql'));
   await run({ url, folder: pathToFileURL(folder), table: 'event_store_migrations' });
   const stored = ['both', ...Object.keys(KEYS)];
-  await sql(url, `insert into answers select 's', key, key, 200, '{}', null, at from unnest($1::text[]) with ordinality as k (key, at)`, [stored]);
+  await sql(
+    url,
+    `insert into answers select 's', key, key, 200, '{}', null, at from unnest($1::text[]) with ordinality as k (key, at)`,
+    [stored],
+  );
   await migrate(url);
   const rows = await sql<{ key: string; fingerprint: string }>(url, 'select key, fingerprint from answers');
   await drop();
   rmSync(folder, { recursive: true });
   expect(Object.fromEntries(rows.map(({ key, fingerprint }) => [key, fingerprint]))).toEqual(
-    Object.fromEntries(Object.entries(KEYS).flatMap(([before, now]) => [[before, before], [now, before]])),
+    Object.fromEntries(
+      Object.entries(KEYS).flatMap(([before, now]) => [
+        [before, before],
+        [now, before],
+      ]),
+    ),
   );
 });

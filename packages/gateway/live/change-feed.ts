@@ -79,7 +79,7 @@ export class ChangeFeed {
       cursor = page.cursor;
       if (this.#tell(page)) changedAt = clock.elapsed();
       // A change may have been hinted before the page named its channels.
-      if (expectation.listen(page.channels ?? [])) expectation.interrupt();
+      if (expectation.listen(page.channels)) expectation.interrupt();
       await Promise.all([clock.sleep(PAUSE.minMs, signal), this.#pause(clock.elapsed() - changedAt, expectation)]);
     }
   }

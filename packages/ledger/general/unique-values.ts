@@ -115,7 +115,7 @@ function judge(
       const owner = names.map((name) => owners.get(name)).find((each) => each !== undefined);
       for (const name of names) owners.set(name, owner ?? stream);
       if (owner) return `has the same ${field} as ${owner}`;
-      // Stored acknowledgements know a breach by this text, so it keeps its released words.
+      // Stored acknowledgements know a breach by this text, so its words must stay.
       return names.length > 0 && digests && !isReserved(stream, digests[key]) ? `has not claimed its ${field}` : [];
     };
     const faults = kind.entries.flatMap(({ field, keys }) => keys.flatMap((key) => findFault(field, key)).slice(0, 1));

@@ -6,22 +6,16 @@ import { FIND_TOMBSTONES } from '@tradewind/event-store/postgres/removal.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { StoreCursor, StoreProgress, StoreRow, StoreSource } from '../sources.ts';
 import { findHighWaterMark } from './high-water-mark.ts';
-import { firstRow, standardSnapshot, type Snapshot } from './snapshot.ts';
+import { standardSnapshot, type Snapshot } from './snapshot.ts';
 
 const RESPONSES = `
   select status, body, headers ->> '${AFTER_HEADER}' as after, at::float8 as at from answers
   where status between 200 and 299 and ($1::bigint is null or at >= $1)`;
-/**
- * Finds out whether the store has the tables `relay_position` and `levels`. They are missing until a process of this
- * release has opened the store, and until then every unpublished event has a row in `outbox_log`.
- */
-const TABLES = `
-  select to_regclass('relay_position') is not null as "hasPosition", to_regclass('levels') is not null as "hasLevels"`;
 const EVENTS = `
   select e.position::float8 as position, stream, version, envelope from events e where e.position > $1 order by e.position`;
 const EVENT_ID = `select envelope ->> 'id' as id from events where position = $1`;
-const unpublishedQuery = (hasPosition: boolean) => `
-  select e.stream, e.version from ${hasPosition ? 'waiting_events(0, null) o(id)' : 'outbox_log o'},
+const UNPUBLISHED = `
+  select e.stream, e.version from waiting_events(0, null) o(id),
     lateral (select stream, version from events where position = o.id limit 1) e
   order by o.id`;
 const TIMERS = 'select id from timers';
@@ -112,12 +106,10 @@ async function* readEvents(from: Snapshot, mark: number, progress?: StoreProgres
 }
 
 async function* readRest(from: Snapshot, levels: readonly string[]): AsyncIterable<StoreRow> {
-  const { hasPosition = false, hasLevels } = (await firstRow<Record<string, boolean>>(from, TABLES)) ?? {};
-  for await (const event of from.rows<{ stream: string; version: number }>(unpublishedQuery(hasPosition)))
+  for await (const event of from.rows<{ stream: string; version: number }>(UNPUBLISHED))
     yield { type: 'unpublished', ...event };
   for await (const { id } of from.rows<{ id: string }>(TIMERS)) yield { type: 'timer', id };
-  if (hasLevels && levels.length > 0)
-    for await (const level of from.rows<Level>(LEVELS, [levels])) yield { type: 'level', level };
+  if (levels.length > 0) for await (const level of from.rows<Level>(LEVELS, [levels])) yield { type: 'level', level };
   for await (const { envelope } of from.rows<{ envelope: Envelope }>(UNSENT))
     yield { type: 'unsent', message: envelope };
 }

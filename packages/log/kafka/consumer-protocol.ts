@@ -10,7 +10,7 @@ export interface MemberSubscription {
   topics: string[];
   /** The partitions that the member has not released. */
   owned: TopicPartition[];
-  /** The name of the member's `Installation`. It travels as user data, which older releases ignore. */
+  /** The name of the member's `Installation`. It travels as user data. */
   installation?: string | undefined;
 }
 

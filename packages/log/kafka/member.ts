@@ -208,7 +208,7 @@ export class KafkaGroupMember implements Subscription {
     for (const topic of new Set(readers.flatMap(({ topics }) => topics)))
       partitions.set(topic, await this.#runtime.cluster.partitionCount(topic));
     this.#shared = partitions;
-    // Each installation gets all partitions. So do the members of older releases, which may belong to any.
+    // Each installation gets all partitions. So do the members that name none, which may belong to any.
     const installations = Map.groupBy(readers, ({ installation }) => installation);
     const isShared = [...installations.keys()].filter(Boolean).length > 1;
     return [...installations.values()]

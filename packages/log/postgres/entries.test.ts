@@ -36,8 +36,8 @@ async function createTopic(): Promise<{ topic: string; id: number }> {
   return { topic, id: rows[0]!.id };
 }
 
-/** Publishes with the SQL statement of release 0.2.0, and sends no wakeup. */
-const publishAsReleased = (id: number, one: Message) =>
+/** Publishes a record without a template, and sends no wakeup. */
+const publishPlainly = (id: number, one: Message) =>
   sql.query(`select log.publish($1, '{1}', $2, '{1}', '{0}')`, [[id], encodeMessage(one)]);
 
 describe('templates', () => {
@@ -54,7 +54,7 @@ describe('templates', () => {
     expect(rows).toEqual([{ message: encodeMessage(one) }]);
   });
 
-  test('the view that earlier releases read has the text of every message, whatever is in it', async () => {
+  test('the view of records has the text of every message, whatever is in it', async () => {
     const { topic, id } = await createTopic();
     const pieces = fc.constantFrom(
       '%',
@@ -143,10 +143,10 @@ describe('a member in the process of the publisher', () => {
     expect((await resumeUntil(2)).map(({ key }) => key)).toEqual(['key', 'changed-key']);
   });
 
-  test('skips no record that another process published in between, also one of an earlier release', async () => {
+  test('skips no record that another process published in between, also one without a template', async () => {
     const { topic, id, resumeUntil } = await pausedMember();
     await log.publish(topic, [message('key', 1)]);
-    await publishAsReleased(id, message('key', 2));
+    await publishPlainly(id, message('key', 2));
     await log.publish(topic, [message('key', 3)]);
     expect((await resumeUntil(4)).map(messageNumber)).toEqual([0, 1, 2, 3]);
   });

@@ -4,7 +4,7 @@ import { partitionChannel } from '../group/member.ts';
 import { decodeMessage, type PlacedRecord } from '../message.ts';
 import type { SubscribeOptions } from '../port.ts';
 
-/** Marks a hint about records for which no `isUrgent` is true. Release 0.4.0 ignores it, and finds them by its poll. */
+/** Marks a hint about records for which no `isUrgent` is true. */
 const QUIET = 'quiet ';
 /** The prefix of the channels in this process that carry only the hints without `QUIET`. */
 const URGENT = 'urgent ';

@@ -115,7 +115,7 @@ function asideOf(
 ): SetAside | undefined {
   if (checkpoint.hasLog) return undefined;
   const { aside, marks } = checkpoint;
-  // A process of a release before 0.7.0 has noticed the replacement, so the bookmark is from after it.
+  // A checkpoint from before 0.7.0 notes a replacement without setting anything aside, so the bookmark is from after it.
   if (aside?.state !== 'replaced' && now - replacedAt < KEPT_ASIDE_MS.replaced)
     return { state: 'replaced', marks, at: now };
   // No process may have seen the database yet.

@@ -4,8 +4,6 @@ import { underway, type SagaState, type Underway } from '../domain/state.ts';
 import type { Moment } from './history.ts';
 import type { StepProgress } from './schemas.ts';
 
-type Tracked = Omit<StepProgress, 'state' | 'passed'> & { state: StepProgress['state'] | 'skipped' | 'tolerated' };
-
 /** One event's change to a saga in progress. */
 interface Change {
   before: Underway | undefined;
@@ -16,9 +14,9 @@ interface Change {
 
 /** Returns the status of each step in a saga's own plan, and of each compensation that it needs. */
 export function progressOf(history: readonly Moment[]): StepProgress[] {
-  const known = new Map<string, Tracked>();
+  const known = new Map<string, StepProgress>();
   let before: Underway | undefined;
-  let listed: Pick<Tracked, 'name' | 'undoes'>[] = [];
+  let listed: Pick<StepProgress, 'name' | 'undoes'>[] = [];
   for (const { envelope, after: state } of history) {
     const after = underway(state);
     if (!after) continue;
@@ -35,27 +33,21 @@ export function progressOf(history: readonly Moment[]): StepProgress[] {
   );
   return listed
     .flatMap(({ name }) => known.get(name) ?? [])
-    .map((step) => ({ ...toShown(step), ...(mended.has(step.name) && { byHand: mended.get(step.name) }) }));
-}
-
-/** Released clients know a fixed set of states, so the two others go into a field of their own. */
-function toShown({ state, ...step }: Tracked): StepProgress {
-  if (state !== 'skipped' && state !== 'tolerated') return { ...step, state };
-  return { ...step, state: state === 'skipped' ? 'not-started' : 'done', passed: state };
+    .map((step) => ({ ...step, ...(mended.has(step.name) && { byHand: mended.get(step.name) }) }));
 }
 
 function failedStep(saga: SagaState): string | undefined {
   return saga.status === 'compensation-failed' ? baseOf(saga.step) : undefined;
 }
 
-function stepsOf({ status, plan, stages }: Underway): Pick<Tracked, 'name' | 'undoes'>[] {
+function stepsOf({ status, plan, stages }: Underway): Pick<StepProgress, 'name' | 'undoes'>[] {
   const planned = [...plan.steps, ...plan.afterwards].flat().map((name) => ({ name }));
   if (status !== 'compensating') return planned;
   const undone = new Map(Object.entries(plan.undo).map(([step, compensation]) => [compensation, step]));
   return [...planned, ...[...new Set(stages.flat().map(baseOf))].map((name) => ({ name, undoes: undone.get(name) }))];
 }
 
-function nextProgress(was: Tracked, change: Change): Tracked {
+function nextProgress(was: StepProgress, change: Change): StepProgress {
   const pending = change.after.pending.find(({ step }) => baseOf(step) === was.name);
   const state = change.failed === was.name ? 'failed' : pending ? 'waiting' : restingState(was, change);
   const items = itemsOf(was, change);
@@ -73,7 +65,7 @@ function justDone(name: string, { before, after }: Change) {
   return last && baseOf(last.step) === name ? last : undefined;
 }
 
-function restingState({ name, state }: Tracked, change: Change): Tracked['state'] {
+function restingState({ name, state }: StepProgress, change: Change): StepProgress['state'] {
   const done = justDone(name, change);
   if (done) return done.tolerated && positionOf(done.step) === undefined ? 'tolerated' : 'done';
   const hasCancelled = change.after.status === 'compensating' && baseOf(change.before?.deciding ?? '') === name;
@@ -81,7 +73,7 @@ function restingState({ name, state }: Tracked, change: Change): Tracked['state'
   return state === 'not-started' ? unstartedState(name, change) : state;
 }
 
-function unstartedState(name: string, { before, after }: Change): Tracked['state'] {
+function unstartedState(name: string, { before, after }: Change): StepProgress['state'] {
   if (after.decided === before?.decided || after.stages.flat().some((step) => baseOf(step) === name))
     return 'not-started';
   // A branch, a check, the end of a round and an empty list leave the stages once they are decided.
@@ -89,7 +81,7 @@ function unstartedState(name: string, { before, after }: Change): Tracked['state
   return decision && (decision.holds || hasTrait(after.plan, name, 'repeat')) ? 'done' : 'skipped';
 }
 
-function itemsOf({ name, items }: Tracked, change: Change): Tracked['items'] {
+function itemsOf({ name, items }: StepProgress, change: Change): StepProgress['items'] {
   const { before, after } = change;
   if (after.stages === before?.stages)
     return items && justDone(name, change) ? { ...items, done: items.done + 1 } : items;

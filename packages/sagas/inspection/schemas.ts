@@ -80,7 +80,7 @@ export const listSchema = z
       .array(waitSchema.pick({ step: true, for: true }).extend({ sagas: count, lastAt: instant }))
       .optional()
       .meta({
-        description: 'The sagas that a timeout has cancelled, by step. Releases before 0.8.0 have counted none.',
+        description: 'The sagas that a timeout has cancelled, by step.',
       }),
     complete: z.boolean().meta({ description: 'False where more may be open than are counted.' }),
     ended: z.strictObject({ confirmed: count, cancelled: count, complete: z.boolean() }).optional(),
@@ -91,12 +91,9 @@ export const listSchema = z
 
 const stepProgress = z.strictObject({
   name: z.string(),
-  state: z.enum(['not-started', 'waiting', 'done', 'stopped', 'failed']).meta({
-    description: '`stopped`: the saga was cancelled at this step. `failed`: the step waits for an operator.',
-  }),
-  passed: z.enum(['skipped', 'tolerated']).optional().meta({
+  state: z.enum(['not-started', 'waiting', 'done', 'skipped', 'tolerated', 'stopped', 'failed']).meta({
     description:
-      'Set if the saga has gone past the step without its effect. A skipped step is `not-started`, and a tolerated one `done`.',
+      '`skipped`, `tolerated`: the saga has gone past the step without its effect. `stopped`: the saga was cancelled at this step. `failed`: the step waits for an operator.',
   }),
   byHand: z
     .enum(['skipped', 'answered'])

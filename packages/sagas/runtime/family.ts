@@ -20,7 +20,7 @@ import type { SagaCommands } from './commands.ts';
 /** The sagas of one kind, as their parents and children see them. */
 export interface Kin {
   definition: SagaDefinition;
-  chooseChildPlan(): Plan;
+  choosePlan(): Plan;
   load(id: string): Promise<SagaState>;
   apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
 }
@@ -93,7 +93,7 @@ export class Family {
 }
 
 function planOf(kin: Kin, { holds }: Parent): Plan {
-  const plan = kin.chooseChildPlan();
+  const plan = kin.choosePlan();
   return holds ? { ...plan, steps: [...plan.steps, [PARENT_STEP]] } : plan;
 }
 

@@ -44,7 +44,7 @@ export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
   return {
     value: {
       add(definition, subject) {
-        const choosePlan = (isChild?: boolean) => presence.planOf(definition.name, isChild);
+        const choosePlan = () => presence.planOf(definition.name);
         const report = reporterOf(definition);
         const sagas = new Sagas(definition, {
           context,

@@ -5,13 +5,11 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Plan } from '../domain/events.ts';
-import { PARENT_STEP } from '../domain/flow.ts';
 import {
   areAlike,
   choosePlan,
   findClash,
   isInputKnown,
-  isStepKnown,
   knowsLess,
   withoutEnded,
   type Abilities,
@@ -48,12 +46,11 @@ export class Presence {
 
   /**
    * Returns the plan for a new saga of this kind.
-   * @param isChild a process of release 0.3.0 would run a child without telling its parent, so it must be gone first.
    * @throws CodedError `saga-not-deployed`
    */
-  planOf(saga: string, isChild = false): Plan {
+  planOf(saga: string): Plan {
     const plan = this.#plans.get(saga);
-    if (!plan || (isChild && !isStepKnown(this.#others, saga, PARENT_STEP)))
+    if (!plan)
       throw sagaErrors.error('saga-not-deployed', `not every process knows this version of the saga ${saga} yet`);
     return plan;
   }

@@ -39,7 +39,7 @@ interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'cou
    * Returns the plan for a new saga.
    * @throws CodedError `saga-not-deployed`
    */
-  choosePlan(isChild?: boolean): Plan;
+  choosePlan(): Plan;
   /** Finds the sagas of another kind in the same service. */
   kinOf?(saga: string): Kin | undefined;
 }
@@ -138,8 +138,8 @@ export class Sagas implements Kin {
     });
   }
 
-  chooseChildPlan(): Plan {
-    return this.#options.choosePlan(true);
+  choosePlan(): Plan {
+    return this.#options.choosePlan();
   }
 
   /**

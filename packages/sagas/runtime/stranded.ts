@@ -40,7 +40,7 @@ export async function findStranded(abilities: Abilities, sources: Sources): Prom
 
 /**
  * Loads the sagas whose timers name a lacking step. A timer may be older than the end of that step: if the step ran beside
- * one that still waits, or if release 0.4.0 has set the timer.
+ * one that still waits, or if the timer is of a format that was not renewed with each step.
  */
 async function findReallyNeeded(
   saga: string,

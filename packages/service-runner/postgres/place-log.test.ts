@@ -177,16 +177,12 @@ test('groups begin at the end, lag, and seek on both sides of the switch', async
   expect(reached).toEqual([0, 2, 4, 1, 4, 0]);
 });
 
-test('nothing else changes a topic that a store holds, and an earlier release cannot append', async () => {
+test('nothing else changes a topic that a store holds', async () => {
   const { place, log } = await openProcess();
   await place('stores');
   const message = { key: 'a', envelope: { ...newEvent(), subject: 'room-a' } };
   await expect(log.publish(TOPIC, [message])).rejects.toMatchObject({ code: 'log-forbidden' });
   await expect(log.truncate(TOPIC, 0, 1)).rejects.toMatchObject({ code: 'log-forbidden' });
-  const client = new pg.Client(ofStore);
-  await client.connect();
-  const insert = client.query(`insert into events (stream, version, envelope) values ('a', 1, $1)`, [newEvent()]);
-  await expect(insert.finally(() => client.end())).rejects.toThrow('needs Tradewind 0.4.0 or later');
 });
 
 test('only new data, or a setting, ends the copies', async () => {

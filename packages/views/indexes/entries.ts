@@ -14,7 +14,7 @@ const GREATEST = '\u{10ffff}';
 /** The most words of a row that can be searched for. */
 const MAX_WORDS = 500;
 
-/** A row with this term has the terms of `spellingsOf`. Release 0.4.0 writes rows without either. */
+/** A row with this term has the terms of `spellingsOf`. The rows that 0.4.0 has stored have neither. */
 export const SPELLED = '\x04';
 
 /** Bounds whose values `toSortable` has encoded. */

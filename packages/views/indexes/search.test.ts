@@ -122,16 +122,4 @@ describe('rows that release 0.4.0 has written', () => {
     await clock.sleep(30_000);
     expect(walks).toBe(0);
   });
-
-  test('also get them if that release writes beside this one', async () => {
-    const [{ search }, former] = [await start(), await start(asFormerRelease)];
-    const titles = Array.from({ length: 20 }, (_, n) => `🎉 ${n}`);
-    await clock.sleep(5_000);
-    for (const title of titles) await bed.emit(title, till.Sold, aSale(title, { title }));
-    await clock.sleep(1_000);
-    await former.pod.stop();
-    expect((await search('🎉')) as string[]).not.toHaveLength(20);
-    await clock.sleep(30_000);
-    expect(await search('🎉')).toEqual(titles.sort());
-  });
 });

@@ -21,8 +21,8 @@ export interface Generations {
   indexes?: string[] | undefined;
   /** Set once the rows of the live generation have got the terms of `spellingsOf`. */
   spelled?: true | undefined;
-  /** When a process last searched a live generation for rows without those terms, and how long the next search waits. */
-  respelled?: { live: string; at: number; waitMs: number } | undefined;
+  /** A catalogue that was stored with this field may have got rows without those terms after `spelled` was set. */
+  respelled?: object | undefined;
   /** The events that the live generation has folded from the log's beginning on. */
   reads?: string[] | undefined;
   /** The wire types of all events that the view's own service has declared while this version ran. */

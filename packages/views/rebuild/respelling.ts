@@ -7,13 +7,8 @@ import type { Generations } from './generations.ts';
 const PAGE_SIZE = 2_000;
 /** A commit locks its rows against the consumer, so it has few. */
 const ROWS_PER_COMMIT = 50;
-const SHORTEST_WAIT_MS = 15_000;
-const LONGEST_WAIT_MS = 7 * 86_400_000;
 
-/**
- * Adds the terms of `spellingsOf` to the live rows that release 0.4.0 has written, and changes no row. It looks again
- * ever more rarely, since processes of that release may still write rows in a rolling deployment. All processes share that pace.
- */
+/** Adds the terms of `spellingsOf` to live rows that were stored without them, in one pass, and changes no row. */
 export class Respelling {
   readonly #running: RunningView;
 
@@ -22,30 +17,23 @@ export class Respelling {
   }
 
   async runIfDue({ live, spelled, respelled }: Generations, signal: AbortSignal): Promise<void> {
-    const { view, catalogues, runtime } = this.#running;
-    if (live === undefined || view.indexes.search.length === 0) return;
-    const { at, waitMs } = spelled && respelled?.live === live ? respelled : { at: -Infinity, waitMs: 0 };
-    if (Math.abs(runtime.clock.now() - at) < waitMs) return;
-    const changed = await this.#walk(live, signal);
-    if (changed === undefined) return;
-    const longer = Math.min(Math.max(4 * waitMs, SHORTEST_WAIT_MS), LONGEST_WAIT_MS);
-    const last = { live, at: runtime.clock.now(), waitMs: changed > 0 ? SHORTEST_WAIT_MS : longer };
-    await catalogues.change((is) => (is.live === live ? { ...is, spelled: true, respelled: last } : is));
+    const { view, catalogues } = this.#running;
+    if (live === undefined || view.indexes.search.length === 0 || (spelled && !respelled)) return;
+    if (await this.#walk(live, signal))
+      await catalogues.change((is) => (is.live === live ? { ...is, spelled: true, respelled: undefined } : is));
   }
 
-  /** @returns how many rows lacked the terms; undefined if the walk was stopped, or the generation was closed. */
-  async #walk(live: string, signal: AbortSignal): Promise<number | undefined> {
-    let [changed, after] = [0, undefined as string | undefined];
-    while (!signal.aborted) {
+  /** @returns false if the walk was stopped, or the generation was closed. */
+  async #walk(live: string, signal: AbortSignal): Promise<boolean> {
+    for (let after: string | undefined; !signal.aborted;) {
       const page = await this.#running.store.findWithout(live, { term: SPELLED, after, limit: PAGE_SIZE });
       const result = await this.#commit(live, page.rows, signal);
       if (result === 'stopped') break;
-      changed += page.rows.length;
       if (result === 'conflict') continue;
-      if (page.last === undefined) return changed;
+      if (page.last === undefined) return true;
       after = page.last;
     }
-    return undefined;
+    return false;
   }
 
   /** @returns `conflict` if a consumer has changed a row meanwhile, so that the page must be read again. */

@@ -179,7 +179,7 @@ async function describeCounts(
   context: CommandContext,
 ): Promise<PlatformSummary> {
   const { name: system, counts: path } =
-    place.type === 'folder' && place.platform.systemName !== undefined
+    place.type === 'folder'
       ? { name: place.platform.systemName, counts: place.platform.counts }
       : await (place.type === 'database'
           ? withOneDatabase(context, async (open) => open.system)

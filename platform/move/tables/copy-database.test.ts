@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { applySessionSettings } from '@tradewind/chassis/postgres/client.ts';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
+import { FENCE_PASS } from '@tradewind/chassis/postgres/standard.ts';
 import { migrate } from '@tradewind/event-store/postgres/migrate.ts';
 import { prepareTables } from '@tradewind/tables/postgres/migrating/prepare.ts';
 import { testDatabase } from '../../../test/harness/database.ts';
@@ -25,6 +27,7 @@ beforeAll(async () => {
   target = await Session.open(to, 'write');
   writer = await Session.open(inSchema(from, PLACE.schema), 'write');
   slowWriter = await Session.open(inSchema(from, PLACE.schema), 'write');
+  for (const each of [writer, slowWriter]) await applySessionSettings(each.client, FENCE_PASS);
 });
 afterAll(async () => {
   await Promise.all([source, target, writer, slowWriter].map((each) => each.close()));

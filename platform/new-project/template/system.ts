@@ -16,7 +16,6 @@ const pointsAreKept = invariant('a transfer neither makes nor loses points', {
 });
 
 export default system('my-system', {
-  // An outage delays a saga and never cancels it. These defaults stay as they are in later releases.
   services: ['./accounts.ts', './transfers.ts'],
   invariants: [pointsAreKept],
   // Once this system has tenants, only an operator with this role as well reaches all of them.

@@ -6,7 +6,6 @@ import { toStoredTenant } from '@tradewind/declaration/tenants/tenants.ts';
 import { CLOSED_WITHIN_MS } from '@tradewind/engine/tenants/gate.ts';
 import { withoutDeleted } from '@tradewind/engine/tenants/gated-ports.ts';
 import { findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
-import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import { encode } from '@tradewind/messages/codec.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import { FORGOTTEN_WITHIN_MS } from '@tradewind/privacy/keyring.ts';
@@ -20,9 +19,6 @@ import { Sweep, type Count } from './sweep.ts';
 
 /** Work in flight may write behind a pass, so passes are repeated until one finds nothing. */
 const MAX_PASSES = 6;
-
-/** While a store has this level, the processes of releases up to 0.5.0 cannot write to it. */
-const fence = new TypedLevels<object>('tenantsDeleted', {});
 
 export interface DeletionRequest {
   tenant: string;
@@ -158,10 +154,7 @@ export async function purge(site: TenantSite, deletions: Closure[]): Promise<Cou
 }
 
 async function record({ system, services, keys }: TenantSite, { tenant, by, at }: Closure): Promise<void> {
-  for (const { closures, store } of services) {
-    await closures.advance({ tenant, by, at, state: 'deleting' });
-    if (store) await fence.replace(store, {});
-  }
+  for (const { closures } of services) await closures.advance({ tenant, by, at, state: 'deleting' });
   await keys?.erase([{ subject: subjectOfTenant(toStoredTenant(system.tenants, tenant)), by, at }]);
 }
 
@@ -171,7 +164,7 @@ async function sweepUntilClean(site: TenantSite, tenant: string): Promise<Count[
     const before = sweep.total;
     if ((await sweep.everything()).total === before) return sweep.counts;
   }
-  throw new Error(`something goes on writing rows of ${tenant}, such as a process of an older release: stop it`);
+  throw new Error(`something goes on writing rows of ${tenant}: find it, and stop it`);
 }
 
 /**

@@ -1,3 +1,8 @@
 import { system } from 'tradewind';
 
-export default system('marina', { services: ['../berths.ts', '../office.ts'], roles: ['warden', 'platform'], tenants: true, platformRole: 'platform' });
+export default system('marina', {
+  services: ['../berths.ts', '../office.ts'],
+  roles: ['warden', 'platform'],
+  tenants: true,
+  platformRole: 'platform',
+});

@@ -25,8 +25,8 @@ export interface ChangesPage {
   cursor: string;
   /** `all` if the service cannot tell, as for a request without a cursor. */
   changed: Subject[] | 'all';
-  /** The `Wakeup` channels on which the next change is hinted. A service of 0.4.0 names none. */
-  channels?: string[];
+  /** The `Wakeup` channels on which the next change is hinted. */
+  channels: string[];
 }
 
 /** Returns the path at which a service tells the gateway what has changed in a source. */

@@ -118,7 +118,7 @@ export function formatStory(story: WithErrors<SagaStory>): string {
   const steps = progress.map((step) => [
     step.undoes === undefined ? step.name : `${step.name} (undoes ${step.undoes})`,
     [
-      step.byHand && step.state !== 'waiting' && !step.items ? `${step.byHand} by hand` : (step.passed ?? step.state),
+      step.byHand && step.state !== 'waiting' && !step.items ? `${step.byHand} by hand` : step.state,
       step.items && `${step.items.done} of ${step.items.all}`,
       step.round && `round ${step.round}`,
     ]

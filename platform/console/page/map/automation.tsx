@@ -8,7 +8,7 @@ import { usePolled } from '../poll.ts';
 
 /** Lists the schedules and reactions of one service, or of all. Without any, it shows nothing. */
 export function Automation({ service }: { service?: string }) {
-  const { schedules = [], reactions = [] } = usePlatform().system;
+  const { schedules, reactions } = usePlatform().system;
   const parts = [...schedules, ...reactions].filter((part) => service === undefined || part.service === service);
   const hasTicks = parts.some(({ kind }) => kind === 'schedule');
   const load = async (): Promise<Record<string, string[]>> => (hasTicks ? ask('ticks') : {});

@@ -28,10 +28,8 @@ const MARKS: Record<SagaStory['progress'][number]['state'] | 'skipped' | 'tolera
   failed: { tone: 'bad', text: 'failed' },
 };
 
-function markFor({ state, passed, byHand, items }: StepProgress): Mark | undefined {
-  return byHand && state !== 'waiting' && !items
-    ? { tone: 'quiet', text: `${byHand} by hand` }
-    : MARKS[passed ?? state];
+function markFor({ state, byHand, items }: StepProgress): Mark | undefined {
+  return byHand && state !== 'waiting' && !items ? { tone: 'quiet', text: `${byHand} by hand` } : MARKS[state];
 }
 
 export function sagaPath(name: string, id: string, tail = ''): string {

@@ -6,7 +6,7 @@ import { formatDuration } from '../format.ts';
 /** Says how long an outage a saga outlasts, once its service has told its settings. */
 export function Outage({ saga, told }: { saga: SagaOutline; told: Pick<SagaList, 'stepTimeoutMs'> | undefined }) {
   const { stepTimeoutMs } = told ?? {};
-  if (stepTimeoutMs === undefined || !saga.limits) return null;
+  if (stepTimeoutMs === undefined) return null;
   const [figure, ...rest] = describeOutage(findOutlastedOutage(saga, stepTimeoutMs), formatDuration);
   return (
     <p>
