@@ -151,8 +151,9 @@ export class Watch {
 
   async #look(question?: Question): Promise<FoundWork[]> {
     const { session, schema } = this.#database;
-    const values = [...(question?.values ?? []), `tradewind ${hostname().slice(0, 44)}:${process.pid}`];
-    const text = toLook(schema, this.#presence.lock, `$${values.length}`, question?.found ?? `'[]'::json`);
+    const name = `tradewind ${hostname().slice(0, 44)}:${process.pid}`;
+    const values = [...(question?.values ?? []), name, this.takeOver !== undefined];
+    const text = toLook(schema, this.#presence.lock, values.length, question?.found ?? `'[]'::json`);
     const [row] = await session.query<Look>(text, values, question ? 'look-for-work' : 'look');
     if (this.#isFailing) this.#logger.info('the database answers again');
     [this.#isFailing, this.#isAnswered] = [false, true];
@@ -195,11 +196,13 @@ export class Watch {
 /**
  * Builds the statement of a look. It also takes the process's locks, so that a new session has them again. If the looks
  * cease, the server ends the session, and with it the locks.
+ * @param parameters counts the statement's values. The last two are the process's name, and whether its services run.
  */
-function toLook(schema: string, presence: string, name: string, found: string): string {
+function toLook(schema: string, presence: string, parameters: number, found: string): string {
   return `
-    select set_config('application_name', ${name}, false), set_config('idle_session_timeout', '${SILENCE_LIMIT_MS}', false),
+    select set_config('application_name', $${parameters - 1}, false), set_config('idle_session_timeout', '${SILENCE_LIMIT_MS}', false),
       pg_try_advisory_lock_shared(${presence}),
+      case when $${parameters} then pg_try_advisory_lock(${lockOf(schema, 'earlierPause')}) end,
       case
         when exists (select from platform where moved is not null) then 'moved'
         when not pg_try_advisory_xact_lock_shared(${lockOf(schema, 'pause')}) then 'paused'

@@ -28,8 +28,9 @@ export const STORED_FORMAT = `coalesce(
   ${FORMAT})`;
 
 const UNGUARDED = `
-  select c.oid::regclass::text as name from pg_class c where c.oid in (select to_regclass(each) from unnest($1::text[]) each)
-    and c.relkind = 'r' and not exists (select from pg_trigger where tgrelid = c.oid and tgname = '${NAME}')`;
+  select c.oid::regclass::text as name from unnest($1::text[]) with ordinality as given (name, place)
+  join pg_class c on c.oid = to_regclass(given.name) and c.relkind = 'r'
+  where not exists (select from pg_trigger where tgrelid = c.oid and tgname = '${NAME}') order by place`;
 
 /** Autovacuum is left out, since it gives way to a migration. */
 const OPEN_TRANSACTIONS = `

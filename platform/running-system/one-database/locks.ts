@@ -3,10 +3,12 @@ import { hash, randomInt } from 'node:crypto';
 const LOCKS = {
   /** Each process holds this lock in shared mode while its services run. */
   running: 2,
-  /** A command holds this lock while it wants the services stopped. */
-  pause: 3,
+  /** The `pause` of the format before. A process that serves holds it, so that the fenced ones take no more requests. */
+  earlierPause: 3,
   /** Every transaction of a service holds this lock in shared mode. While a command holds it, they are refused. */
   fence: 4,
+  /** A command holds this lock while it wants the services stopped. */
+  pause: 5,
 };
 
 /** The second keys from here on are the numbers of processes. */
