@@ -105,13 +105,18 @@ declare module 'tradewind/chassis/postgres/migrate.ts' {
     table: string;
     /** The schemas that the files create, as in `PostgresClientOptions`. */
     schemas?: readonly string[];
+    /**
+     * Only for Tradewind's own adapters: the tables that its fence guards. A file named `*.fenced.sql`, and those after
+     * it, run only once the fence is up.
+     */
+    guarded?: readonly string[];
   }
   /**
    * Runs the migrations that are missing. Processes that start at the same time wait for each other. The library gets our
    * own connection, because it would return before its own is closed, and an error on that would then end the process.
    * @throws the driver's error
    */
-  export function migrate({ url, folder, table, schemas }: Migrations): Promise<void>;
+  export function migrate({ url, schemas, guarded, ...files }: Migrations): Promise<void>;
 }
 
 declare module 'tradewind/chassis/postgres/pool.ts' {
@@ -191,6 +196,8 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
    * @param settings as `readSettings` gives them. What is left out has its default.
    */
   export function createService(declared: DeclaredService, given: ServicePorts, runtime: ServiceRuntime, settings?: SettingValues): Service;
+  /** Creates the topics, exchanges and queues of a service that are missing. */
+  export function declareBrokers(declared: DeclaredService, { log, tasks, partitions }: ServicePorts, retry: NonNullable<Parameters<Service['start']>[0]>): Promise<void>;
   /** Joins the events that the parts of a service derive from a stored one, in the order of the parts. */
   export function derivedEventsOf(parts: readonly (CreatedPart | undefined)[]): RelayOptions['partsOf'];
   /** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity check holds their calls back. */
@@ -357,7 +364,7 @@ declare module 'tradewind/event-store/idempotent-responses.ts' {
      */
     respondOnce(key: IdempotencyKey, now: number, work: (keep: (response: RouteResponse) => StoredResponse) => Promise<RouteResponse>, remake?: RemakeResponse): Promise<RouteResponse>;
     /** Throws if the key has a response. Within `work`, that makes `respondOnce` return this response. */
-    checkUnused({ scope, key, alias }: IdempotencyKey): Promise<void>;
+    checkUnused({ scope, key }: IdempotencyKey): Promise<void>;
   }
 }
 
@@ -586,8 +593,6 @@ declare module 'tradewind/event-store/port.ts' {
   export interface StoredResponse {
     scope: string;
     key: string;
-    /** A second key to store the response under. Both must be unused. `findResponse` does not return it. */
-    alias?: string;
     /** A hash of the request, to detect a different request under the same key. */
     fingerprint: string;
     /**
@@ -951,8 +956,6 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
     scope: string;
     /** The key, without the quotes that the header may have. */
     key: string;
-    /** The header's raw value, if it had quotes. Releases up to 0.2.0 store and look up that form. */
-    alias?: string;
     fingerprint: string;
   }
   export interface RouteResponse {
@@ -1150,8 +1153,8 @@ declare module 'tradewind/internal/chassis/postgres/connection.ts' {
 declare module 'tradewind/internal/chassis/postgres/migration-watch.ts' {
   import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
   /**
-   * Notices that a restore has taken migrations back under a running process, and runs them again. The pools of one adapter
-   * share it, and ask it whenever they have a new connection.
+   * Notices that a restore has taken migrations or the fence back under a running process, and repeats them. The pools of one
+   * adapter share it, and ask it whenever they have a new connection.
    */
   export class MigrationWatch {
     #private;
@@ -1160,7 +1163,7 @@ declare module 'tradewind/internal/chassis/postgres/migration-watch.ts' {
     /** `incomplete`: the database is empty, or a restore is still filling it. */
     check(connection: Connection): Promise<'current' | 'older' | 'incomplete'>;
     /** Runs the migrations, once for all who ask meanwhile. */
-    migrate(): Promise<void>;
+    migrate(url: string): Promise<void>;
   }
 }
 
@@ -1648,8 +1651,8 @@ declare module 'tradewind/internal/declaration/outline-types.ts' {
     /** The events that start the saga, as `SERVICE.NAME`. */
     startsOn: string[];
     cancelsOn: string[];
-    /** The steps that give up after some time, those of child sagas too. An outline of release 0.4.0 lacks them. */
-    limits?: TimeLimit[];
+    /** The steps that give up after some time, those of child sagas too. */
+    limits: TimeLimit[];
   }
   /** A command with a limited number of attempts, or a wait for an event with a deadline. */
   export interface TimeLimit {
@@ -5002,7 +5005,7 @@ declare module 'tradewind/internal/messages/envelope.ts' {
     authtype: (typeof authTypes)[number];
     /** The id of the customer, staff member or service. */
     authid?: string;
-    /** The roles of the system's own that the caller had, separated by commas. Releases up to 0.4.0 do not write it. */
+    /** The roles of the system's own that the caller had, separated by commas. Messages from before 0.5.0 lack it. */
     authroles?: string;
   }
   /**
@@ -7119,7 +7122,7 @@ declare module 'tradewind/internal/sagas/runtime/family.ts' {
   /** The sagas of one kind, as their parents and children see them. */
   export interface Kin {
     definition: SagaDefinition;
-    chooseChildPlan(): Plan;
+    choosePlan(): Plan;
     load(id: string): Promise<SagaState>;
     apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
   }
@@ -7236,7 +7239,7 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
      * Returns the plan for a new saga.
      * @throws CodedError `saga-not-deployed`
      */
-    choosePlan(isChild?: boolean): Plan;
+    choosePlan(): Plan;
     /** Finds the sagas of another kind in the same service. */
     kinOf?(saga: string): Kin | undefined;
   }
@@ -7275,7 +7278,7 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
      * @throws as `toMendInput`, and what the functions of the next steps throw
      */
     mend(id: string, mending: Mending, options: InputOptions): Promise<void>;
-    chooseChildPlan(): Plan;
+    choosePlan(): Plan;
     /**
      * Finds the sagas of another kind in the same service.
      * @throws CodedError `saga-step-unknown`
