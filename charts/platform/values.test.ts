@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { FORMAT } from '@tradewind/chassis/postgres/standard.ts';
 import { serviceNames } from '../../test/harness/shop-processes.ts';
 import { describeWith } from '../../test/harness/describe-with.ts';
 import {
@@ -140,6 +141,11 @@ describeWith('helm', () => {
       const { annotations } = podOf(findManifest(manifests, 'Deployment', name))!.metadata;
       expect([name, annotations!['checksum/secrets']]).toEqual([name, createHash('sha256').update(told).digest('hex')]);
     }
+  });
+
+  test('pods name the format that they store, so that an upgrade of Tradewind takes no canary', () => {
+    const { annotations } = podOf(findManifest(renderManifests(), 'Deployment', 'orders'))!.metadata;
+    expect(annotations!['tradewind.dev/format']).toBe(String(FORMAT));
   });
 
   test('all images are of the tag and the registry that are said', () => {

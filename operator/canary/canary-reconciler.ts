@@ -14,7 +14,7 @@ import { describeRelease, type ReleaseReport } from './canary-status.ts';
 import { Measurement } from './measurement.ts';
 import { planRelease, type Change, type Observed } from './plan.ts';
 import { CANARY, holds, parseRelease, type Release } from './release.ts';
-import { canaryName, canaryReplicaSet, findOwned, revisionOf } from './replica-sets.ts';
+import { canaryName, canaryReplicaSet, findOwned, formatOf, revisionOf } from './replica-sets.ts';
 
 interface CanaryOptions extends ReconcilerOptions {
   readers: Pick<SignalReaders, 'readMetrics'>;
@@ -124,6 +124,7 @@ export class CanaryReconciler implements Reconciler {
     return {
       isWanted: service.spec.canary !== undefined,
       isPaused: deployment.spec.paused === true,
+      format: formatOf(deployment.spec.template),
       sets: findOwned(items, deployment),
       verdict: isRunning ? await this.#measure(pair, revision) : undefined,
       revision,

@@ -5,6 +5,7 @@ import { holds, type Release } from './release.ts';
 export interface ObservedSet {
   name: string;
   revision: string;
+  format?: string;
   replicas: number;
   available: number;
 }
@@ -14,6 +15,8 @@ export interface Observed {
   isWanted: boolean;
   /** The revision of the Deployment's pod template. */
   revision: string;
+  /** The format in which the template's pods store data. Pods of two formats cannot serve side by side. */
+  format?: string;
   isPaused: boolean;
   release: Release | 'retry' | undefined;
   /** The Deployment's own ReplicaSets. */
@@ -29,12 +32,15 @@ export type Change =
   /** Writes the release to the Deployment, and pauses or resumes it accordingly. Without a release, it forgets the last. */
   { type: 'record'; release: Release | undefined } | { type: 'delete'; replicaSet: string } | { type: 'start-canary' };
 
+/** A canary of another format would stop the stable pods, so that an abort would leave no pod that serves. */
+const OTHER_FORMAT = { phase: 'Skipped', because: 'it stores data in another format than the stable pods' } as const;
+
 /** Decides on the next change of a Deployment's release, if one is due. */
 export function planRelease(observed: Observed): Change | undefined {
   const { isWanted, isPaused, release, canaries } = observed;
   if (!isWanted) return remove(canaries) ?? record(undefined);
   if (release === 'retry') return record(isPaused ? retry(observed) : begin(observed));
-  if (holds(release)) return decide(release, observed) ?? arrange(release, observed);
+  if (holds(release)) return skip(release, observed) ?? decide(release, observed) ?? arrange(release, observed);
   // A Deployment that somebody else has paused rolls nothing out.
   const begun = !isPaused && !isCleared(release, observed) ? begin(observed) : undefined;
   return begun ? record(begun) : remove(canaries);
@@ -54,16 +60,24 @@ function isCleared(release: Release | undefined, { revision }: Observed): boolea
 }
 
 /** Begins a release if pods of another template run. */
-function begin({ revision, sets }: Observed): Release | undefined {
+function begin(observed: Observed): Release | undefined {
+  const { revision, sets } = observed;
   const old = sets.filter((each) => each.revision !== revision && each.replicas > 0);
   if (old.length === 0) return undefined;
   const begun = { revision, stable: old.map((each) => each.revision) };
+  if (changesFormat(observed)) return { ...begun, ...OTHER_FORMAT };
   const [before, after] = [countAvailable(old), countAvailable(sets.filter((each) => each.revision === revision))];
   if (before === 0) return { ...begun, phase: 'Skipped', because: 'no stable pod was available to compare it with' };
   // To hold the rollout now would take most of the pods away at once.
   if (after >= before)
     return { ...begun, phase: 'Skipped', because: 'half of the pods had it before an operator saw it' };
   return { ...begun, phase: 'Progressing' };
+}
+
+/** Lets a held release of another format go on. */
+function skip(release: Release, observed: Observed): Change | undefined {
+  const isDue = release.revision === observed.revision && changesFormat(observed);
+  return isDue ? record({ ...release, ...OTHER_FORMAT }) : undefined;
 }
 
 /** Decides whether a release that holds the Deployment moves to another phase. */
@@ -94,6 +108,10 @@ function arrange({ phase, stable }: Release, { revision, sets, canaries }: Obser
   const stale = canaries.filter((each) => !isRunning || each.revision !== revision);
   const start = isRunning && canaries.length === 0 ? ({ type: 'start-canary' } as const) : undefined;
   return remove([...(mayGo ? strays : []), ...stale]) ?? start;
+}
+
+function changesFormat({ format, sets }: Observed): boolean {
+  return sets.some((each) => each.replicas > 0 && each.format !== format);
 }
 
 function record(release: Release | undefined): Change {

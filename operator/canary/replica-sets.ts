@@ -14,15 +14,20 @@ export function revisionOf({ metadata, spec }: V1PodTemplateSpec = {}): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 8);
 }
 
+export function formatOf({ metadata }: V1PodTemplateSpec = {}): string | undefined {
+  return metadata?.annotations?.[`${API_GROUP}/format`];
+}
+
 /** Picks the ReplicaSets that an object owns, without those that are being deleted. */
 export function findOwned(all: V1ReplicaSet[], owner: KubernetesObject): ObservedSet[] {
   return all
     .filter(({ metadata }) => metadata?.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid))
     .filter(({ metadata }) => metadata?.deletionTimestamp === undefined)
-    .map(({ metadata = {}, spec, status }) => ({
+    .map(({ metadata = {}, spec: { template, replicas = 1 } = { selector: {} }, status }) => ({
       name: metadata.name ?? '',
-      revision: metadata.labels?.[CANARY] ?? revisionOf(spec?.template),
-      replicas: spec?.replicas ?? 1,
+      revision: metadata.labels?.[CANARY] ?? revisionOf(template),
+      format: formatOf(template),
+      replicas,
       available: status?.availableReplicas ?? 0,
     }));
 }

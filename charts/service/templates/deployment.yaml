@@ -22,6 +22,8 @@ spec:
       labels: {{- include "service.podLabels" . | nindent 8 }}
       annotations:
         checksum/secrets: {{ include "service.told" . | sha256sum }}
+        {{- /* The format of the databases. The operator gives no canary to a release that changes it. */}}
+        tradewind.dev/format: "16"
         kubectl.kubernetes.io/default-container: {{ include "service.name" . }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
