@@ -17,7 +17,7 @@ async function nextVersion({ cluster }: KindTestBed): Promise<void> {
     [
       'FROM tradewind/orders:dev',
       'USER root',
-      `RUN echo "-- Up Migration\\n${MIGRATION}\\n-- Down Migration" > packages/event-store/postgres/migrations/999_next.sql && chmod a+r packages/event-store/postgres/migrations/999_next.sql`,
+      `RUN echo "${MIGRATION}" > packages/event-store/postgres/migrations/999_next.sql && chmod a+r packages/event-store/postgres/migrations/999_next.sql`,
       'USER 1000:1000',
     ].join('\n'),
   );

@@ -60,7 +60,7 @@ test('a store that had events before partitions were pinned keeps its keys on fo
   await admin.query(`
     alter table pinned_partitions rename to pinned_before;
     insert into events (stream, version, envelope) values ('earlier-1', 1, '{}')`);
-  await admin.query(migration.slice(0, migration.indexOf('-- Down Migration')));
+  await admin.query(migration);
   expect(await stores[0]!.pinPartitions(12)).toBe(4);
 });
 

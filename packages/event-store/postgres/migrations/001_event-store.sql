@@ -1,5 +1,3 @@
--- Up Migration
-
 -- One sequence gives events and tasks their positions, so that everything an append sends has one order.
 create sequence positions;
 
@@ -200,9 +198,3 @@ begin
   perform pg_advisory_xact_lock(1702260323, 0);
   return query select * from events e where e.position > after order by e.position limit up_to;
 end $$;
-
--- Down Migration
-
-drop function append_group, withdraw, set_timers, read_all;
-drop table events, outbox_log, outbox_tasks, relay_leases, inbox, answers, timers, snapshots;
-drop sequence positions;

@@ -1,5 +1,3 @@
--- Up Migration
-
 -- How much there is of something. The names are compared byte by byte; changes leave room for the next version of a row.
 create table levels (
   name text collate "C" primary key,
@@ -154,10 +152,3 @@ begin
     perform set_timers(timings, failures);
   end if;
 end $$;
-
--- Down Migration
-
-drop function append_group(int[], int, text[], int[], int[], int[], json, int[], int[], json, json, json, json, bigint, json);
-drop function change_levels;
-alter table outbox_log drop column parts;
-drop table levels;

@@ -1,5 +1,3 @@
--- Up Migration
-
 -- The age of the outbox's backlog comes from this column. Older events have no time: those that wait have outbox rows.
 --
 -- Appends queue behind a request for the table's lock, and a dump or the ledger may hold the table for minutes. So the
@@ -15,7 +13,3 @@ do $$ begin
     end;
   end loop;
 end $$;
-
--- Down Migration
-
--- The column stays: the functions of the relay read it.

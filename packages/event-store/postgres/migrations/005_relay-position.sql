@@ -1,5 +1,3 @@
--- Up Migration
-
 -- An event waits for the log if it has a row in outbox_log, or if it lies beyond the relay's position and is not noted as
 -- published. See docs/adr/0025-the-relay-follows-a-position.md.
 
@@ -241,9 +239,3 @@ begin
     perform set_timers(timings, failures);
   end if;
 end $$;
-
--- Down Migration
-
--- The tables and functions stay, since appends use them. Every event gets a row again.
-update relay_mode set allows_position = false;
-update relay_leases set epoch = epoch;

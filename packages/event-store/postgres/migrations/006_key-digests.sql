@@ -1,5 +1,3 @@
--- Up Migration
-
 -- Events carry a digest of their request's idempotency key. This secret keeps readers of the log from testing guesses
 -- against it. It never changes, so every backup has it.
 create table key_digest_secret as
@@ -28,8 +26,3 @@ end $$;
 
 create trigger meet_recovered before insert on answers
   for each row when (new.scope <> '') execute function meet_recovered_answer();
-
--- Down Migration
-
-drop function meet_recovered_answer cascade;
-drop table key_digest_secret;

@@ -1,5 +1,3 @@
--- Up Migration
-
 -- Stores events that were recovered from the log, with what their commits implied. Returns null, or the name of a stream or
 -- level that is not as the caller expects; nothing is written then.
 create function take_back(
@@ -73,7 +71,3 @@ begin
   order by o.k;
   return null;
 end $$;
-
--- Down Migration
-
-drop function take_back;

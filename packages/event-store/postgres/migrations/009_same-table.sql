@@ -1,5 +1,3 @@
--- Up Migration
-
 -- A restore into a database that is in use makes its tables anew, and leaves the connections open. A connection notes the
 -- table that it has found, and appends to no other. Connections of 0.1.0 and 0.2.0 note none, and a note that a pooler has
 -- reset is empty.
@@ -13,7 +11,3 @@ begin
   -- A statement of its own: its snapshot must be younger than the locks.
   return not exists (select from relay_mode where single and follows_position);
 end $$;
-
--- Down Migration
-
--- The function stays: it does no harm to earlier releases.

@@ -1,5 +1,3 @@
--- Up Migration
-
 -- An event's place in the log, if this store holds its topic. The lock is taken as in 005_event-times.sql.
 set local lock_timeout = '100ms';
 do $$ begin
@@ -12,7 +10,3 @@ do $$ begin
     end;
   end loop;
 end $$;
-
--- Down Migration
-
--- The columns stay: appends return them.

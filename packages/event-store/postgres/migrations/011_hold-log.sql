@@ -1,5 +1,3 @@
--- Up Migration
-
 -- A store may hold its topic itself, so that no relay copies its events: see docs/adr/0043-the-log-reads-the-stores.md. That
 -- state is an index and two triggers, and no row, so a copy of the rows in a migrated database does not have it.
 create function holds_log() returns boolean language sql stable as $$ select to_regclass('events_in_log') is not null $$;
@@ -119,7 +117,3 @@ end $$;
 -- A store that holds its topic has no position to follow.
 create or replace trigger follow_leader after insert or update on relay_leases for each row
 when (new.lane = 'log' and not holds_log()) execute function follow_leader();
-
--- Down Migration
-
--- The functions stay, since appends use them.

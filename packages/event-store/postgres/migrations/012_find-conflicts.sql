@@ -1,5 +1,3 @@
--- Up Migration
-
 -- Lists the appends of a group that conflict with what is committed. The parameters are those of append_group. The function
 -- takes no lock, so it can miss a concurrent commit.
 create or replace function find_conflicts(streams text[], expected int[], owners int[], messages json, replies json, changes json)
@@ -18,7 +16,3 @@ begin
     select c.owner from json_to_recordset(changes) as c(owner int, name text, expected int)
     where c.expected < (select l.revision from levels l where l.name = c.name));
 end $$;
-
--- Down Migration
-
-drop function find_conflicts;

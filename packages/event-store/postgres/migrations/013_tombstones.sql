@@ -1,5 +1,3 @@
--- Up Migration
-
 -- A tombstone keeps the name of an expired stream from being used again. It is a digest, so it shows no id.
 create table tombstones (digest uuid primary key);
 
@@ -86,7 +84,3 @@ begin
     end;
   end loop;
 end $$;
-
--- Down Migration
-
--- The tombstones stay, since their ids must never be used again.

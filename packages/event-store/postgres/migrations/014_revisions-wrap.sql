@@ -1,5 +1,3 @@
--- Up Migration
-
 -- As in 002_levels.sql, but a revision begins again before it overflows. A wider column would rewrite the table.
 create or replace function change_levels(changes json, failed int[], out moved int[], out short int[]) language plpgsql as $$
 declare
@@ -43,7 +41,3 @@ begin
     failed := failed || coalesce(late, '{}') || coalesce(lacking, '{}');
   end loop;
 end $$;
-
--- Down Migration
-
--- The function stays, since appends use it.

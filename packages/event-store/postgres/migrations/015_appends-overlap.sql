@@ -1,5 +1,3 @@
--- Up Migration
-
 -- Appends to a store that holds its topic overlap: see docs/adr/0043-the-log-reads-the-stores.md. An append reserves its offsets
 -- by locks, and may commit before the append that has the offsets before them. The log shows no event behind such a gap.
 
@@ -190,7 +188,3 @@ do $$ begin
     end;
   end loop;
 end $$;
-
--- Down Migration
-
--- The functions and views stay, since appends use them.

@@ -1,5 +1,3 @@
--- Up Migration
-
 -- The step of a saga changes one receipt and one timer. Starting a statement that handles many costs more than those rows do.
 
 alter function change_levels rename to change_any_levels;
@@ -40,8 +38,3 @@ begin
     end if;
   end loop;
 end $$;
-
--- Down Migration
-
-drop function change_levels;
-alter function change_any_levels rename to change_levels;

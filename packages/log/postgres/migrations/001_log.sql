@@ -1,4 +1,3 @@
--- Up Migration
 create schema log;
 
 create table log.topics (

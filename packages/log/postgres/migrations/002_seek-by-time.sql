@@ -1,4 +1,3 @@
--- Up Migration
 -- As before, and `time`: the first record taken at `wanted` (epoch milliseconds) or later, or the end where there is none.
 create or replace function log.seek(in_group text, ids int[], target text, wanted bigint) returns boolean language plpgsql as $$
 begin

@@ -1,4 +1,3 @@
--- Up Migration
 -- Whether what ends at `until` stands. What ends later than one that begins now was given by a clock that was ahead: it would hold for hours.
 create function log.lasts(until timestamptz, ttl_ms int) returns boolean language sql volatile as $$
   select until > clock_timestamp() and until <= clock_timestamp() + ttl_ms * interval '1 millisecond'

@@ -1,4 +1,3 @@
--- Up Migration
 -- Half of a message is the same in all messages of its type. That half is stored once, as a template for `format`.
 create table log.templates (
   template_id int generated always as identity primary key,

@@ -1,4 +1,3 @@
--- Up Migration
 -- From the offset `store_from` on, a partition's records are the events of a store: a schema of this database, or another
 -- database of this server. `store_end` is its end when that was last asked for. Publishers fail by the check, since they
 -- move only `next_offset`.

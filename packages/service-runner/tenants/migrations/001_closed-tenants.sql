@@ -1,5 +1,3 @@
--- Up Migration
-
 -- The tenants that are suspended or deleted. Each service has its own list, since it can read no other database.
 create table closed_tenants (
   tenant text collate "C" primary key,

@@ -1,5 +1,3 @@
--- Up Migration
-
 create schema tasks;
 
 create table tasks.exchanges (
@@ -223,7 +221,3 @@ begin
     if found then return query select tasks.finish(who); end if;
   end loop;
 end $$;
-
--- Down Migration
-
-drop schema tasks cascade;

@@ -1,4 +1,3 @@
--- Up Migration
 -- As before, with each row looked up by its key. Plans are made once: one that was made while a table was empty, and vacuumed,
 -- took it for the smaller side of a join, and read all of a backlog that came afterwards.
 
@@ -73,5 +72,3 @@ begin
   select g.queue, s.attempts, s.reason, g.task
   from gone g join settled s on s.queue = g.queue and s.id = g.id where s.type = 'dead' order by g.id;
 end $$;
-
--- Down Migration

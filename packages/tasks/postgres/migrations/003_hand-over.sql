@@ -1,4 +1,3 @@
--- Up Migration
 -- `tasks.publish` and `tasks.step` in one commit, for a process that consumes what it publishes. Where the step leaves room in a
 -- queue, no older message is ready. The new ones are then inserted as taken by the session, and are not updated afterwards.
 -- They are returned without their task, which the caller has.
@@ -39,5 +38,3 @@ begin
     select array_position(wanted, g.queue), g.id::float8, g.attempt, g.retries, g.redelivered, null::json
     from given g where g.session is not null;
 end $$;
-
--- Down Migration

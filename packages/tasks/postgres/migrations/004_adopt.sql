@@ -1,4 +1,3 @@
--- Up Migration
 -- Stores messages as taken by a session whose handlers have begun with them already. The ids rise in the order of `list`.
 create function tasks.adopt(me int, my_epoch int, queues int[], list json) returns setof bigint language plpgsql as $$
 begin
@@ -14,5 +13,3 @@ begin
     )
     select id from given;
 end $$;
-
--- Down Migration

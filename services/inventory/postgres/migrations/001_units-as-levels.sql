@@ -1,5 +1,3 @@
--- Up Migration
-
 -- Units of products are levels now, which change with the event of an order's reservation. The version before counted them
 -- from events of each product, one a line of an order. Its processes may be there at the same time: until the last one has
 -- been replaced, or after a return to that version. What follows lets both work on the same products.
@@ -117,14 +115,3 @@ begin
 end $$;
 create trigger tell_version_before after insert on events referencing new table as added for each statement
 execute function tell_version_before();
-
--- Down Migration
-
-drop trigger tell_version_before on events;
-drop function tell_version_before;
-drop trigger follow_product_event on events;
-drop function follow_product_event;
-drop view snapshots;
-alter table kept_snapshots rename to snapshots;
-alter table outbox_log alter column parts drop default;
-delete from levels;

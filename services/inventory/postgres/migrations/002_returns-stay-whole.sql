@@ -1,5 +1,3 @@
--- Up Migration
-
 -- Only the events `tradewind.stock.…` have a counterpart for each product. The return of a refund has lines too, but none.
 create or replace function tell_version_before() returns trigger language plpgsql as $$
 declare
@@ -37,7 +35,3 @@ begin
   end loop;
   return null;
 end $$;
-
--- Down Migration
-
--- The function stays: without refunds, it does what the one before did.

@@ -1,5 +1,3 @@
--- Up Migration
-
 -- Events have no outbox rows while the relay follows a position. If rows say by default that the relay makes the parts of an
 -- event, the same holds for events without one.
 update relay_mode set parts = 'made' where exists (
@@ -42,8 +40,3 @@ begin
   end loop;
   return null;
 end $$;
-
--- Down Migration
-
--- The function stays: for an event that has a row, it does what the one before did.
-update relay_mode set parts = null;

@@ -1,5 +1,3 @@
--- Up Migration
-
 -- Every process changes the levels itself, and stores no events by product, so nothing is left to translate.
 drop trigger tell_version_before on events;
 drop function tell_version_before;

@@ -1,4 +1,3 @@
--- Up Migration
 create schema parking;
 
 create table parking.groups (
@@ -113,6 +112,3 @@ begin
   perform parking.release(in_group, of_key);
   return true;
 end $$;
-
--- Down Migration
-drop schema parking cascade;

@@ -1,7 +1,2 @@
--- Up Migration
-
 -- The principal who asked for the redrive that is `wanted`.
 alter table parking.keys add column redriven_by json;
-
--- Down Migration
-alter table parking.keys drop column redriven_by;

@@ -1,4 +1,3 @@
--- Up Migration
 -- One row for each person, so that its lock orders a new key and an erasure.
 create table personal_keys (
   subject text collate "C" primary key,

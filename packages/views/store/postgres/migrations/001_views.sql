@@ -1,4 +1,3 @@
--- Up Migration
 create schema views;
 
 create table views.catalogues (

@@ -1,4 +1,3 @@
--- Up Migration
 -- The rows, terms and totals of a tenant have GENERATION/TENANT in the column `generation`. A process of an earlier
 -- release therefore reads none of them, and goes on calling `commit_batch`, which stays as it is.
 

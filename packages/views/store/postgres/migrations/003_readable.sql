@@ -1,4 +1,3 @@
--- Up Migration
 -- Returns a row as jsonb. PostgreSQL has no text with NUL or half a surrogate pair, so each becomes U+FFFD: otherwise one
 -- such row would fail every query.
 create function views.to_document(p_row json) returns jsonb language sql immutable parallel safe as $$

@@ -1,5 +1,3 @@
--- Up Migration
-
 -- The version 0 means that a stream has expired, and its row goes.
 create function views.forget_stream() returns trigger language plpgsql as $$
 begin

@@ -1,4 +1,3 @@
--- Up Migration
 -- What customers were told, once per order and kind. Instants are epoch milliseconds.
 create table notifications (
   order_id text collate "C" not null,
@@ -11,6 +10,3 @@ create table notifications (
 );
 create index on notifications (at, order_id, kind);
 create index on notifications (customer_id, at, order_id, kind);
-
--- Down Migration
-drop table notifications;

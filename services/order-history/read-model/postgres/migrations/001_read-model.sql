@@ -1,4 +1,3 @@
--- Up Migration
 -- One generation of the read model. A rebuild makes the same tables in the schema "next" and renames it to "live".
 -- Instants are epoch milliseconds.
 create schema live;
@@ -50,6 +49,3 @@ create table live.tally (
   count bigint not null,
   primary key (topic, partition, name)
 );
-
--- Down Migration
-drop schema live cascade;

@@ -1,4 +1,3 @@
--- Up Migration
 create table entries (
   key text primary key collate "C",
   order_id text not null,

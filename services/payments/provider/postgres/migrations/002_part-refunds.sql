@@ -1,4 +1,3 @@
--- Up Migration
 -- A table of its own: a further column of entries would fail the prepared statements of processes that still run.
 create table part_refunds (
   charge_key text not null collate "C",
