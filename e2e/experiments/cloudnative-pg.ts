@@ -1,5 +1,5 @@
 import { ensureNamespace } from '@tradewind/deploy/rollout/cluster.ts';
-import { findRelease } from '../../compat/releases.ts';
+import { releases } from '../../compat/releases.ts';
 import { experiment } from '../../test/bed/experiment.ts';
 import { installProject } from '../../test/bed/install.ts';
 import { readParts, refuse } from '../../test/bed/settings.ts';
@@ -19,7 +19,7 @@ for (const name of ['S3_ENDPOINT', 'S3_ACCESS_KEY', 'S3_SECRET_KEY'])
   if (!process.env[name]) refuse(`Set ${name}: e2e/kind/cloudnative-pg/README.md says how to start an S3 server.`);
 
 await experiment(async (bed) => {
-  const version = isMoved ? await versionOf(findRelease('0.6.0')) : today;
+  const version = isMoved ? await versionOf(releases.at(-1)!) : today;
   const hotel = await installProject(bed, { name: 'resort', example: 'hotel', version });
   // A booking must outlast an upgrade, a move or a restore of the rooms.
   hotel.write(

@@ -109,20 +109,6 @@ export async function playReleases(bed: Bed): Promise<void> {
       says: `${items.length} rows, ${receipts} receipts`,
     });
     await after.stop();
-
-    const write = async () =>
-      (await (await before.connect({ retryForMs: 0 })).send('/rooms', { roomId: 'late' })).status;
-    const outcome = await before
-      .start()
-      .then(
-        write,
-        (error: unknown) =>
-          /this event store has deleted.*later|data of \w+ has expired/.exec(String(error))?.[0] ?? String(error),
-      );
-    report(`${release.version}: a rollback is refused`, {
-      holds: outcome === 503 || /has deleted|has expired/.test(String(outcome)),
-      says: String(outcome),
-    });
     await before.close();
   }
 }

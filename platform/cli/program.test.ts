@@ -22,7 +22,14 @@ const tradewind = (...args: string[]) => onFolder(folder, args);
 const announce = (pid: number) =>
   writeFileSync(
     path.join(folder, 'platform.json'),
-    JSON.stringify({ topology: 'embedded', pid, gateway: 'http://127.0.0.1:8080', databases: {} }),
+    JSON.stringify({
+      topology: 'embedded',
+      pid,
+      gateway: 'http://127.0.0.1:8080',
+      databases: {},
+      system: shopEdition.system.file,
+      systemName: 'shop',
+    }),
   );
 
 test('a token for a customer or an operator is one that the platform accepts', async () => {

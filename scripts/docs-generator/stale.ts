@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** The folders in which every file is generated, if any is. `k8s/schemas` has none, and stays as it is. */
+/** The folders in which every file is generated, if any is. */
 const owned = ['schemas', 'dashboards'];
 
 /** Documents in `folder` that are missing, differ from what they should be, or should not be there; by path. */

@@ -5,8 +5,6 @@ import { promisify } from 'node:util';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { applyPatch } from '@tradewind/simulator/mutants/apply-patch.ts';
 import type { Patch } from '@tradewind/simulator/mutants/mutant.ts';
-import { exportRelease } from '../../../compat/checkout.ts';
-import type { Release } from '../../../compat/releases.ts';
 import { withBed } from '../../../test/bed/bed.ts';
 import { ROOT } from '../../../test/bed/versions.ts';
 import { workersOf } from './nodes.ts';
@@ -20,24 +18,9 @@ export async function buildImage(tag: string, dockerfile: string): Promise<void>
   await building;
 }
 
-/** Builds a service's image in a temporary folder, which `fill` gives the source. */
-function buildService(image: string, service: string, fill: (folder: string) => Promise<void>): Promise<void> {
-  return withBed('image', async ({ folder: cwd }) => {
-    await fill(cwd);
-    await run('docker', ['build', '--quiet', '--tag', image, '--file', `services/${service}/Dockerfile`, '.'], { cwd });
-  });
-}
-
-/** Builds a service as it was released. @returns the image, whose tag is the release's commit */
-export async function buildRelease(release: Release, service: string): Promise<string> {
-  const image = `tradewind/${service}:${release.commit}`;
-  await buildService(image, service, (folder) => exportRelease(release, folder));
-  return image;
-}
-
 /** Builds a service from a copy of this checkout, with these changes to its source. */
 export function buildPatched(image: string, service: string, patches: Patch[]): Promise<void> {
-  return buildService(image, service, async (folder) => {
+  return withBed('image', async ({ folder }) => {
     const { stdout } = await run('git', ['ls-files', '-z'], { cwd: ROOT });
     for (const file of stdout.split('\0').filter((each) => each !== '' && existsSync(path.join(ROOT, each))))
       cpSync(path.join(ROOT, file), path.join(folder, file), { recursive: true, verbatimSymlinks: true });
@@ -45,6 +28,8 @@ export function buildPatched(image: string, service: string, patches: Patch[]): 
       const file = path.join(folder, patch.file);
       writeFileSync(file, applyPatch(readFileSync(file, 'utf8'), patch));
     }
+    const dockerfile = `services/${service}/Dockerfile`;
+    await run('docker', ['build', '--quiet', '--tag', image, '--file', dockerfile, '.'], { cwd: folder });
   });
 }
 

@@ -21,9 +21,9 @@ test('each kind has one owner, which gives it the listed schema', () => {
   const owned = [...sources.join().matchAll(/new TypedLevels<([\w[\]]+)[^>]*>\(\s*'(\w+)'/g)].map(
     ([, schema, kind]) => [kind, schema],
   );
-  // The owner and the history are read by SQL, before the store is opened.
+  // The owner and the history are read by SQL, before the store is opened. Nothing reads `tenantsDeleted`.
   const listed = Object.entries(LEVEL_KINDS).flatMap(([kind, { schema }]) =>
-    ['owner', 'history'].includes(kind) ? [] : [[kind, schema]],
+    ['owner', 'history', 'tenantsDeleted'].includes(kind) ? [] : [[kind, schema]],
   );
   expect(owned.sort()).toEqual(listed.sort());
 });

@@ -39,7 +39,17 @@ const shells = (['bash', 'zsh'] as const).filter((name) => name === 'bash' || is
 test.each(shells)('%s completes commands, options, choices and values', (shell) => {
   const complete = offered[shell];
   expect(complete(['or'])).toEqual(['orders']);
-  expect(complete(['orders', ''])).toEqual(['place', 'get', 'watch', 'cancel', 'refund', 'refunds', 'list', 'import']);
+  expect(complete(['orders', ''])).toEqual([
+    'place',
+    'get',
+    'events',
+    'watch',
+    'cancel',
+    'refund',
+    'refunds',
+    'list',
+    'import',
+  ]);
   expect(complete(['orders', 'list', '--s'])).toEqual(['--status']);
   expect(complete(['orders', 'list', '--status', ''])).toEqual(['placed', 'confirmed', 'cancelled']);
   expect(complete(['orders', 'list', '--status', 'c'])).toEqual(['confirmed', 'cancelled']);

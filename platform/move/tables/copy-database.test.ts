@@ -27,7 +27,7 @@ beforeAll(async () => {
   target = await Session.open(to, 'write');
   writer = await Session.open(inSchema(from, PLACE.schema), 'write');
   slowWriter = await Session.open(inSchema(from, PLACE.schema), 'write');
-  for (const each of [writer, slowWriter]) await applySessionSettings(each.client, FENCE_PASS);
+  for (const each of [writer, slowWriter, target]) await applySessionSettings(each.client, FENCE_PASS);
 });
 afterAll(async () => {
   await Promise.all([source, target, writer, slowWriter].map((each) => each.close()));
@@ -105,6 +105,7 @@ describe('tables that change', () => {
     await expect(round()).rejects.toThrow('picky');
     source = await Session.open(databases[0]!.url, 'read');
     target = await Session.open(databases[1]!.url, 'write');
+    await applySessionSettings(target.client, FENCE_PASS);
     expect(await target.row('select count(*)::int from guests')).toEqual({ count: 2_000 });
     await target.run('alter table guests drop constraint picky');
     await round();

@@ -10,8 +10,8 @@ import { migrate as migrateStore } from '@tradewind/event-store/postgres/migrate
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
-import pg from 'pg';
-import { testDatabase } from '../../../test/harness/database.ts';
+import type pg from 'pg';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { findProducts } from '../products.ts';
 import { Stock } from '../stock.ts';
@@ -45,8 +45,7 @@ async function unitsOf(productId: string): Promise<unknown> {
 beforeAll(async () => {
   database = await testDatabase();
   await migrateStore(database.url);
-  former = new pg.Client({ connectionString: database.url });
-  await former.connect();
+  former = await connectTo(database.url);
   await append(
     'product-tea',
     ['product.registered', { productId: 'tea', name: 'Té "verde"', price }],
@@ -116,8 +115,7 @@ test('a process goes on loading and appending while the triggers and the view ar
 test('a store is migrated while another process appends to it', async () => {
   const { url, drop } = await testDatabase();
   await migrateStore(url);
-  const busy = new pg.Client({ connectionString: url });
-  await busy.connect();
+  const busy = await connectTo(url);
   try {
     await busy.query(`insert into events (stream, version, envelope) values ('product-tea', 1, '{"data":{}}')`);
     // An append locks its tables in this order.
