@@ -40,7 +40,7 @@ export function planRelease(observed: Observed): Change | undefined {
   const { isWanted, isPaused, release, canaries } = observed;
   if (!isWanted) return remove(canaries) ?? record(undefined);
   if (release === 'retry') return record(isPaused ? retry(observed) : begin(observed));
-  if (holds(release)) return skip(release, observed) ?? decide(release, observed) ?? arrange(release, observed);
+  if (holds(release)) return hold(release, observed);
   // A Deployment that somebody else has paused rolls nothing out.
   const begun = !isPaused && !isCleared(release, observed) ? begin(observed) : undefined;
   return begun ? record(begun) : remove(canaries);
@@ -74,10 +74,10 @@ function begin(observed: Observed): Release | undefined {
   return { ...begun, phase: 'Progressing' };
 }
 
-/** Lets a held release of another format go on. */
-function skip(release: Release, observed: Observed): Change | undefined {
-  const isDue = release.revision === observed.revision && changesFormat(observed);
-  return isDue ? record({ ...release, ...OTHER_FORMAT }) : undefined;
+/** Decides on the next change of a release that holds the Deployment. */
+function hold(release: Release, observed: Observed): Change | undefined {
+  if (release.revision === observed.revision && changesFormat(observed)) return record({ ...release, ...OTHER_FORMAT });
+  return decide(release, observed) ?? arrange(release, observed);
 }
 
 /** Decides whether a release that holds the Deployment moves to another phase. */
