@@ -78,8 +78,7 @@ async function writeData(version: Version, settings: NodeJS.ProcessEnv) {
     const allowRetry = await refuseNotification(running, 'retried');
     await shop.waitForSaga((await shop.place(withId('retried'))).body.orderId);
     const trail = (await shop.customer.get<{ items: { actor: string }[] }>(`/orders/${settled.orderId}/events`)).body;
-    await killWithSagasInFlight(shop, running);
-    await allowRetry();
+    await killWithSagasInFlight(shop, running, allowRetry);
     return { folder: running.folder, acknowledged: shop.acknowledged, answer, settled, trail, parked, deadLetters };
   } finally {
     await running.stop();
@@ -125,8 +124,9 @@ async function waitForDeadLetters(shop: Shop) {
 /**
  * Kills the platform with sagas in flight. Locks keep the participants from answering, so that no saga can end before
  * the kill.
+ * @param last runs just before the kill, which stops PostgreSQL too
  */
-async function killWithSagasInFlight(shop: Shop, running: RunningVersion): Promise<void> {
+async function killWithSagasInFlight(shop: Shop, running: RunningVersion, last: () => Promise<unknown>): Promise<void> {
   const holds = [await holdAppends(running.databaseUrl('payments'))];
   try {
     for (const orderId of ['paying', 'cancelling']) {
@@ -138,6 +138,7 @@ async function killWithSagasInFlight(shop: Shop, running: RunningVersion): Promi
     await shop.waitForSaga('cancelling', 'compensating');
     await shop.place(withId('reserving'));
     await shop.waitForSaga('reserving', 'reserving-credit');
+    await last();
     await running.kill();
   } finally {
     await Promise.all(holds.map((release) => release()));

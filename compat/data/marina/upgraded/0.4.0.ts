@@ -2,7 +2,7 @@ import { system } from 'tradewind';
 
 export default system('marina', {
   services: ['../berths.ts'],
-  roles: ['warden', 'platform'],
+  roles: ['warden'],
   tenants: true,
   platformRole: 'platform',
 });
