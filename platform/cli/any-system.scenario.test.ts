@@ -6,8 +6,8 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { RECOVERY_LOCK } from '@tradewind/running-system/recovery.ts';
-import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { createFolder } from '../../test/bed/bed.ts';
+import { connectTo } from '../../test/harness/database.ts';
 import { runTradewind } from '../../test/harness/run-tradewind.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 
@@ -270,20 +270,17 @@ test('recover leaves a healthy platform alone, and fills a lost log while it has
   await until('events tail', /declined/i);
   expect(await inProject('recover')).toMatchObject({ code: 0, out: expect.stringMatching(/^Nothing to recover/) });
   expect(await inProject('recover --rewind nobody')).toMatchObject(refusal('these services do: desk'));
-  const [brokers, desk] = [databases.brokers!, databases.desk!].map(
-    (url) => new PostgresClient({ url, queryTimeoutMs: 0 }),
-  );
+  const [brokers, desk] = [await connectTo(databases.brokers), await connectTo(databases.desk)];
   try {
-    await Promise.all([brokers!.connect(), desk!.connect()]);
-    await brokers!.query('delete from log.entries; update log.partitions set next_offset = 0');
+    await brokers.query('delete from log.entries; update log.partitions set next_offset = 0');
     expect(await inProject('recover --dry-run')).toMatchObject({
       code: 3,
       out: expect.stringContaining('were missing'),
     });
-    await desk!.query(`select pg_advisory_lock(${RECOVERY_LOCK})`);
+    await desk.query(`select pg_advisory_lock(${RECOVERY_LOCK})`);
     expect(await inProject('recover')).toMatchObject(refusal('another `tradewind recover` is running'));
   } finally {
-    await Promise.all([brokers!.end(), desk!.end()]);
+    await Promise.all([brokers.end(), desk.end()]);
   }
   const { code, out } = await inProject('recover --json');
   expect([code, JSON.parse(out)]).toMatchObject([0, { topics: [{ topic: 'tradewind.desk' }] }]);

@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import pg from 'pg';
+import { connectTo } from '../harness/database.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 import { ADD, type Variant } from './bookshop.ts';
 import { SCHEMA, ShopBed } from './shop-bed.ts';
@@ -172,11 +172,10 @@ test('an erasure waits for a step that has not committed its copy yet', async ()
 
 test('a query that a whole rebuild overtakes is refused, and holds no transaction while it waits to learn that', async () => {
   shop = await ShopBed.open({});
-  const [rows, states] = [new pg.Client(shop.bed.url), new pg.Client(shop.bed.url)];
+  const [rows, states] = [await connectTo(shop.bed.url), await connectTo(shop.bed.url)];
   const locks = () =>
     shop.sql(`select pid from pg_locks where relation = 'TABLES.accounts'::regclass and mode = 'AccessShareLock'`);
   try {
-    await Promise.all([rows.connect(), states.connect()]);
     await rows.query(`begin; truncate ${SCHEMA}.accounts`);
     const answer = shop.send('GET /accounts');
     await waitUntil('the query waits for the table', async () => (await locks()).length > 0);

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
-import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { createService } from '@tradewind/engine/create-service.ts';
@@ -16,7 +15,7 @@ import { viewStore } from '@tradewind/views/store/declared-port.ts';
 import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../../test/harness/database.ts';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { check, type CheckOptions } from '../check.ts';
 import { broken, lineOf } from '../conformance/inn-test-bed.ts';
 import { inn, onlyConfirmedHold } from '../conformance/inn.ts';
@@ -52,8 +51,7 @@ async function start(declared: DeclaredService) {
 }
 
 async function execute(database: string, statement: string): Promise<void> {
-  const client = new PostgresClient({ url: urls.get(database)!, queryTimeoutMs: 0 });
-  await client.connect();
+  const client = await connectTo(urls.get(database));
   await client.query(statement).finally(() => client.end());
 }
 
@@ -123,8 +121,7 @@ test('a continued check finds an event that is committed below one that was read
   const copyEvent = (stream: string) => `
     insert into events (stream, version, envelope) select '${stream}', 2, envelope from events order by position limit 1`;
   await goOn();
-  const slow = new PostgresClient({ url: urls.get('billing')!, queryTimeoutMs: 0 });
-  await slow.connect();
+  const slow = await connectTo(urls.get('billing'));
   await slow.query(`begin; ${copyEvent('slow')}`);
   await execute('billing', copyEvent('quick'));
   const gaps = async () => {

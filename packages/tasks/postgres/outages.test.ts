@@ -8,7 +8,7 @@ import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import pg from 'pg';
 import { createFolder } from '../../../test/bed/bed.ts';
 import { startPostgres } from '../../../test/harness/servers.ts';
-import { testDatabase } from '../../../test/harness/database.ts';
+import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
 import {
   openTasksTestBed,
@@ -52,8 +52,7 @@ async function opened(url: string, settings: Settings = {}): Promise<Tasks> {
 async function broker(settings: Settings = {}): Promise<TasksTestBed & { sql: pg.Client; url: string }> {
   const { url, drop } = await testDatabase();
   ends.push(drop);
-  const sql = new pg.Client({ connectionString: url });
-  await sql.connect();
+  const sql = await connectTo(url);
   ends.push(() => sql.end());
   const elsewhere = () => Promise.reject(new Error('not needed'));
   return {

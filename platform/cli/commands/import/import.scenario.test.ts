@@ -2,10 +2,9 @@ import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
-import { testDatabase } from '../../../../test/harness/database.ts';
+import { connectTo, testDatabase } from '../../../../test/harness/database.ts';
 import type { Report } from './report.ts';
 
 /** No route refuses a repeated row, so a second effect would show. */
@@ -29,7 +28,7 @@ export default system('club', { platformRole: 'platform', tenants: true, service
 const COMMAND = path.join(import.meta.dirname, '../../tradewind');
 const cwd = mkdtempSync(path.join(tmpdir(), 'tradewind-import-'));
 const database = await testDatabase();
-const sql = new PostgresClient({ url: database.url, queryTimeoutMs: 30_000 });
+const sql = await connectTo(database.url);
 const [port] = await findFreePorts(1);
 const env = {
   PATH: process.env['PATH'],
@@ -69,7 +68,7 @@ async function serve(): Promise<void> {
 
 beforeAll(async () => {
   save('system.ts', SYSTEM);
-  await Promise.all([sql.connect(), serve()]);
+  await serve();
 });
 
 afterAll(async () => {

@@ -1,4 +1,3 @@
-import pg from 'pg';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
@@ -10,7 +9,7 @@ import { openPostgresNotifications } from '@tradewind/notifications/model/postgr
 import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import { testDatabase } from '../../../../test/harness/database.ts';
+import { connectTo, testDatabase } from '../../../../test/harness/database.ts';
 import { storeNames, type SampleRun } from './sample-run.ts';
 import { writeBook, writeHistory, writeLog, writeNotifications, writeStore } from './write-sample.ts';
 
@@ -79,8 +78,7 @@ export async function writeSampleDatabases(run: SampleRun): Promise<SampleDataba
 }
 
 export async function execute(url: string, statement: string): Promise<void> {
-  const client = new pg.Client({ connectionString: url });
-  await client.connect();
+  const client = await connectTo(url);
   await client.query(statement).finally(() => client.end());
 }
 
