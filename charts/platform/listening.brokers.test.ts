@@ -38,6 +38,7 @@ const programs = {
   gateway: {
     command: ['services/gateway/main.ts', '8080', '9090'],
     env: {
+      CALLERS_SECRET: 'test'.repeat(8),
       TOKENS_ISSUER: 'test',
       TOKENS_AUDIENCE: 'test',
       ...Object.fromEntries(GATEWAY_ASKS.map((name) => [`${name}_URL`, ABSENT])),

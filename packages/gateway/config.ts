@@ -61,8 +61,10 @@ export const identityConfig = {
     .describe('How long cached keys are used while an issuer is unavailable'),
   TOKENS_ISSUER: z.string().describe('`iss` of every token'),
   TOKENS_AUDIENCE: audiences
-    .prefault('tradewind')
-    .describe('Audience of every token, or several separated by commas, of which a token must name one'),
+    .optional()
+    .describe(
+      'Audience of every token, or several separated by commas, of which a token must name one. Required with an identity provider',
+    ),
   TOKENS_AUDIENCE_CLAIM: z
     .string()
     .refine((name) => !/^\/?iss$/.test(name), 'must not be iss, which is the same in all tokens of the issuer')

@@ -96,7 +96,7 @@ export const processConfig = {
     .min(32, 'must have 32 characters or more')
     .optional()
     .describe(
-      'Secret by which services prove to each other who is calling; the same for all. Without it, a service believes anyone who reaches its port',
+      'Secret by which services prove to each other who is calling; the same for all. Only a process on loopback may lack it',
     ),
   CALLERS_SECRET_ACCEPTED: z
     .string()
@@ -220,10 +220,7 @@ export function requireSetting<Name extends string>(
   return value;
 }
 
-/**
- * Returns the address that a process listens on. The charts do not simply set `HOST=::`, because an image of an earlier
- * release would then fail on a kernel without IPv6. Such an image ignores `DUAL_STACK`.
- */
+/** Returns the address that a process listens on. */
 export function listenHost({ HOST, DUAL_STACK }: Pick<ProcessConfig, 'HOST' | 'DUAL_STACK'>): string {
   return HOST === '0.0.0.0' && DUAL_STACK === 'true' ? '::' : HOST;
 }

@@ -1,5 +1,5 @@
 import { registerActivity } from '@tradewind/chassis/activity.ts';
-import { readConfig } from '@tradewind/chassis/config.ts';
+import { configErrors, readConfig } from '@tradewind/chassis/config.ts';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
 import { bodyRulesOf } from '@tradewind/chassis/http/body-rules.ts';
@@ -7,6 +7,7 @@ import { withFailoverGrace } from '@tradewind/chassis/http/failover-grace.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { withHealth, type Health } from '@tradewind/chassis/http/health.ts';
 import { verifyCallers, type CallerVerification } from '@tradewind/chassis/http/caller-proof.ts';
+import { isLoopbackHost } from '@tradewind/chassis/http/loopback.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { LogLevels } from '@tradewind/chassis/log-levels.ts';
 import type { LifecycleComponent } from '@tradewind/chassis/lifecycle.ts';
@@ -212,10 +213,15 @@ function openRetryWindow(
 
 /** Builds the settings that decide whether the process trusts the identity in a request's `x-caller` header. */
 function readCallerVerification(
-  settings: Pick<ProcessConfig, 'CALLERS_SECRET' | 'CALLERS_SECRET_ACCEPTED'>,
+  settings: Pick<ProcessConfig, 'HOST' | 'CALLERS_SECRET' | 'CALLERS_SECRET_ACCEPTED'>,
   { logger }: ServiceRuntime,
 ): CallerVerification {
   const { CALLERS_SECRET: secret, CALLERS_SECRET_ACCEPTED: accepted } = settings;
-  if (secret === undefined) logger.warn('CALLERS_SECRET is not set: services believe anyone who reaches their port');
+  if (secret === undefined && !isLoopbackHost(settings.HOST))
+    throw configErrors.error(
+      'config-invalid',
+      `CALLERS_SECRET: is missing, so anybody who reaches ${settings.HOST} could act as an operator. Give all processes the same secret of 32 characters or more; the charts take it from the Secret callers`,
+    );
+  if (secret === undefined) logger.warn('CALLERS_SECRET is not set: services believe any program of this machine');
   return { secret, accepted };
 }

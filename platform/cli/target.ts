@@ -17,6 +17,7 @@ export type PlatformTarget =
   | { type: 'database' };
 
 export const topologies = ['embedded', 'compose', 'kubernetes', 'kind', 'environment', 'database'];
+const IN_CLUSTERS = ['kubernetes', 'kind'];
 
 interface TargetOptions {
   data?: string;
@@ -48,21 +49,34 @@ export function resolveTarget(command: Command, terminal: Terminal): PlatformTar
 }
 
 /**
- * Returns the topology that the options or the environment name. Where neither does, DATABASE_URL counts only without a data
- * folder, so that a command meant for a stopped platform on this machine does not reach production.
+ * Returns the topology that the options or the environment name.
+ * @throws UserError if they could mean two platforms
  */
-export function topologyOf(
-  { topology, data }: Pick<TargetOptions, 'topology' | 'data'>,
-  env: NodeJS.ProcessEnv,
-): string {
-  const named = topology ?? (env.TOPOLOGY || undefined);
+export function topologyOf(options: TargetOptions, env: NodeJS.ProcessEnv): string {
+  if (options.topology === undefined) refuseAmbiguity(options, env);
+  const named = options.topology ?? (env.TOPOLOGY || undefined);
   if (!env.DATABASE_URL) return named ?? 'embedded';
   if (named === 'environment') return env.KAFKA_BROKERS || env.LOG ? named : 'database';
-  return named ?? (hasDataFolder(data, env) ? 'embedded' : 'database');
+  return named ?? (options.data === undefined ? 'database' : 'embedded');
 }
 
-function hasDataFolder(data: string | undefined, env: NodeJS.ProcessEnv): boolean {
-  return Boolean(data ?? env.DATA) || existsSync(dataFolder(data, env));
+function refuseAmbiguity(options: TargetOptions, env: NodeJS.ProcessEnv): void {
+  const named = env.TOPOLOGY || '';
+  const ofCluster = (['context', 'namespace'] as const).find((name) => options[name] !== undefined);
+  if (ofCluster && !IN_CLUSTERS.includes(named))
+    throw new UserError(`--${ofCluster} is for a cluster: add --topology kubernetes, or --topology kind`);
+  if (options.data === undefined) {
+    if (!named) refuseFolderBesideDatabase(env);
+  } else if ([...IN_CLUSTERS, 'environment', 'database'].includes(named))
+    throw new UserError(`--data names a data folder, but TOPOLOGY is ${named}: add --topology embedded if you mean the folder`);
+}
+
+function refuseFolderBesideDatabase(env: NodeJS.ProcessEnv): void {
+  const folder = dataFolder(undefined, env);
+  if (env.DATABASE_URL && (env.DATA || existsSync(folder)))
+    throw new UserError(
+      `both DATABASE_URL and the data folder ${folder} could be meant: add --topology database or --topology embedded, or set TOPOLOGY`,
+    );
 }
 
 function resolveTargetCluster(

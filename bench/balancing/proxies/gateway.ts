@@ -80,6 +80,7 @@ export function forkGateway(options: GatewayProcessOptions): ChildProcess {
       BALANCING: balancing,
       TRUSTED_PROXIES: 'loopback',
       TOKENS_ISSUER: 'bench',
+      TOKENS_AUDIENCE: 'tradewind',
       TOKENS_JWKS_FILE: path.join(folder, 'keys.json'),
       RATE_PER_SECOND: '1000000',
       RATE_BURST: '1000000',

@@ -4,6 +4,7 @@ import { parameterOf, splitHosts } from './hosts.ts';
 import { findPrimary, readPrimary, type Primary } from './primary.ts';
 import { ownOptionsOf, renameSchemas, schemaOf } from './schema.ts';
 import { standardTypes, type SessionSettings } from './standard.ts';
+import { TlsUnchosen, withTlsChoice } from './tls.ts';
 
 export type { SessionSettings };
 
@@ -31,8 +32,8 @@ const URL_ONLY = ['statement_timeout', 'lock_timeout', 'idle_in_transaction_sess
 type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
 
 /**
- * The driver's client, but it ignores PGSSLMODE, PGPORT and similar environment variables, and `pg.defaults`, which may be
- * meant for another server. Only PGUSER, PGPASSWORD and PGDATABASE still complete the URL.
+ * The driver's client, but it ignores PGPORT and similar environment variables, and `pg.defaults`, which may be
+ * meant for another server. Only PGUSER, PGPASSWORD, PGDATABASE, PGSSLMODE and PGSSLROOTCERT complete the URL.
  */
 export class PostgresClient extends pg.Client {
   declare readonly connectionParameters: Record<string, unknown>;
@@ -48,7 +49,8 @@ export class PostgresClient extends pg.Client {
     { url, queryTimeoutMs, connectTimeoutMs = CONNECT_TIMEOUT_MS, types, schemas }: PostgresClientOptions,
     locate?: () => Promise<string>,
   ) {
-    const urls = splitHosts(url);
+    const chosen = withTlsChoice(url, process.env);
+    const urls = splitHosts(chosen ?? url);
     super({
       connectionString: complete(urls[0]),
       ssl: false,
@@ -68,6 +70,8 @@ export class PostgresClient extends pg.Client {
     this.#schema = schemaOf(url);
     if (this.#schema !== undefined && schemas) this.#renameIn(renameSchemas(url, schemas));
     if (urls.length > 1) this.#locate = locate ?? (async () => (await findPrimary(urls, askHost)).url);
+    // A pool would not catch an error of the constructor.
+    if (chosen === undefined) this.#locate = () => Promise.reject(new TlsUnchosen());
   }
 
   override connect(): Promise<pg.Client>;

@@ -58,7 +58,6 @@ test('environment variables for another server change nothing', async () => {
   const others = {
     PGHOST: '127.0.0.1',
     PGPORT: '1',
-    PGSSLMODE: 'require',
     PGSSLNEGOTIATION: 'direct',
     PGOPTIONS: '-c search_path=elsewhere',
     PGCLIENTENCODING: 'LATIN1',

@@ -1,6 +1,7 @@
 import type { PostgresClient, PostgresClientOptions } from '@tradewind/chassis/postgres/client.ts';
 import { databaseOf, parameterOf, splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
+import { TlsUnchosen } from '@tradewind/chassis/postgres/tls.ts';
 import { startupErrors } from '../errors.ts';
 
 const TIMEOUT_MS = 5_000;
@@ -36,7 +37,7 @@ export async function connectChecked(options: PostgresClientOptions): Promise<Po
     return client;
   } catch (cause) {
     const { code = '', message } = cause as { code?: string; message: string };
-    const permanent = TLS_ERRORS.test(code) || PERMANENT_SQLSTATES.some((prefix) => code.startsWith(prefix));
+    const permanent = cause instanceof TlsUnchosen || TLS_ERRORS.test(code) || PERMANENT_SQLSTATES.some((prefix) => code.startsWith(prefix));
     const advice = adviseOnTls(url, code, message);
     const cure = advice ?? CURES[code];
     throw startupErrors.error(
@@ -55,7 +56,7 @@ function adviseOnTls(url: string, code: string, message: string): string | undef
     return 'sslrootcert in the URL must name a file that this process can read';
   if (TLS_ERRORS.test(code) && !['ENOENT', 'EACCES'].includes(code))
     return "add sslrootcert=FILE to the URL, with the certificate of your provider's authority in that file";
-  if (message === 'The server does not support SSL connections') return 'remove sslmode and sslrootcert from the URL';
+  if (message === 'The server does not support SSL connections') return 'if you trust the network, put sslmode=disable into the URL, without sslrootcert';
   const wantsTls = /no encryption|SSL (is )?required|connection is insecure/i.test(message);
   return wantsTls ? 'the server wants TLS: add sslmode=verify-full&sslrootcert=FILE to the URL' : undefined;
 }

@@ -69,7 +69,6 @@ export function serviceEnvironment(
     ...(service === 'gateway' && {
       TOKENS_JWKS_FILE: all.jwksFile,
       TOKENS_ISSUER: tokenIdentity.issuer,
-      TOKENS_AUDIENCE: tokenIdentity.audience,
       CONSOLE_URL: all.console,
       ...(all.gatewayHolder !== undefined && { PORT_HOLDER_FILE: all.gatewayHolder }),
     }),

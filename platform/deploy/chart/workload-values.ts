@@ -15,7 +15,7 @@ import { requiredSettings } from './required-settings.ts';
 import type { Values } from './yaml.ts';
 
 const KEYS_URL = 'http://console:8080/.well-known/jwks.json';
-const TOKENS = { TOKENS_ISSUER: tokenIdentity.issuer, TOKENS_AUDIENCE: tokenIdentity.audience };
+const TOKENS = { TOKENS_ISSUER: tokenIdentity.issuer };
 const POD = 'platform/deploy/pod/main.ts';
 
 /**

@@ -131,7 +131,7 @@ function createEndpoint(
   if (Buffer.byteLength(path.join(folder, `.s.PGSQL.${port}.lock`)) > LONGEST_SOCKET_PATH)
     return {
       settings: { listen_addresses: '127.0.0.1', unix_socket_directories: '' },
-      url: (database) => `postgres://${USER}@127.0.0.1:${port}/${database}`,
+      url: (database) => `postgres://${USER}@127.0.0.1:${port}/${database}?sslmode=disable`,
     };
   // The socket folder is quoted, since the setting is a list: a comma in its name would split it.
   for (const stale of globSync('.s.PGSQL.*', { cwd: folder })) rmSync(path.join(folder, stale), { force: true });

@@ -12,7 +12,7 @@ import { createTokenVerifier } from './open.ts';
 
 const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
 const folder = mkdtempSync(join(tmpdir(), 'tokens-'));
-const keys = { TOKENS_ISSUER: 'https://id.test', TOKENS_JWKS_FILE: join(folder, 'jwks.json') };
+const keys = { TOKENS_ISSUER: 'https://id.test', TOKENS_AUDIENCE: 'tradewind', TOKENS_JWKS_FILE: join(folder, 'jwks.json') };
 writeFileSync(keys.TOKENS_JWKS_FILE, JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] }));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -75,4 +75,10 @@ test.each([
   ['TOKENS_AUDIENCE_CLAIM', '/iss'],
 ])('%s=%j is refused at the start', (name, value) => {
   expect(() => settingsOf({ [name]: value })).toThrow(`${name}: must`);
+});
+
+test("a provider's tokens need an audience, and those of the platform's own issuer do not", async () => {
+  expect(() => verify({ TOKENS_AUDIENCE: '' }, {})).toThrow('TOKENS_AUDIENCE: is missing');
+  const claims = { iss: 'tradewind-local', aud: 'tradewind', role: 'customer' };
+  expect(await verify({ TOKENS_AUDIENCE: '', TOKENS_ISSUER: claims.iss }, claims)).toEqual(customer);
 });

@@ -11,7 +11,7 @@ import type { IdentityConfig } from '../../config.ts';
 
 /**
  * Creates the verifier of the tokens that the settings accept.
- * @throws CodedError `config-invalid` if the settings name no keys, or a file that cannot be read.
+ * @throws CodedError `config-invalid` if the settings name no audience, no keys, or a file that cannot be read.
  */
 export function createTokenVerifier(
   settings: IdentityConfig,
@@ -30,7 +30,7 @@ export function createTokenVerifier(
   const own = createJoseTokenVerifier({
     keys: readKeysOption(settings, published),
     issuer: settings.TOKENS_ISSUER,
-    audience: settings.TOKENS_AUDIENCE,
+    audience: readAudience(settings),
     audienceClaim: settings.TOKENS_AUDIENCE_CLAIM,
     claims,
     declared,
@@ -41,6 +41,16 @@ export function createTokenVerifier(
   return createMultiIssuerVerifier(own, {
     [issuer]: createJoseTokenVerifier({ keys: { url, ...published }, issuer, audience, declared, clock }),
   });
+}
+
+/** Each installation's own issuer has its own key. A provider serves many, which only the audience tells apart. */
+function readAudience(settings: IdentityConfig): string | string[] {
+  if (settings.TOKENS_AUDIENCE) return settings.TOKENS_AUDIENCE;
+  if (settings.TOKENS_ISSUER === settings.OPERATIONS_ISSUER) return settings.OPERATIONS_AUDIENCE;
+  throw configErrors.error(
+    'config-invalid',
+    "TOKENS_AUDIENCE: is missing. Name the `aud` of this installation's tokens, so that those of another, such as staging, are refused",
+  );
 }
 
 function readKeysOption(
