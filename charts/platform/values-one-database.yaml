@@ -1,8 +1,8 @@
-# Written by `tradewind generate` (4bc84476). Once you edit it, it is left alone.
+# Written by `tradewind generate` (bff9c0ed). Once you edit it, it is left alone.
 # The whole system as one Deployment on a PostgreSQL database of yours, without brokers (docs/operate/kubernetes.md). It needs a Secret:
-#   kubectl create secret generic database --from-literal DATABASE_URL=postgres://…
+#   kubectl create secret generic database --from-literal 'DATABASE_URL=postgres://…?sslmode=verify-full'
 # With `global.postgres.cloudNativePG`, the chart makes the database and the Secret (docs/operate/postgresql.md).
-# That Secret may also have DATABASE_DIRECT_URL and PERSONAL_KEYS_URL. Set TOKENS_ISSUER and TOKENS_JWKS_URL in `oneDatabase.settings`.
+# That Secret may also have DATABASE_DIRECT_URL and PERSONAL_KEYS_URL. Set TOKENS_ISSUER, TOKENS_JWKS_URL and TOKENS_AUDIENCE in `oneDatabase.settings`.
 runAs: { services: false, oneDatabase: true }
 
 oneDatabase:

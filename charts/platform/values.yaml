@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (3c1f9aab). Put your changes into a file of values.
+# Written by `tradewind generate` (7edba0f1). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -11,7 +11,6 @@ gateway:
   settings:
     TOKENS_JWKS_URL: http://console:8080/.well-known/jwks.json
     TOKENS_ISSUER: tradewind-local
-    TOKENS_AUDIENCE: tradewind
     OPERATIONS_JWKS_URL: http://console:8080/.well-known/jwks.json
     CONSOLE_URL: http://console:8080
 
@@ -101,7 +100,6 @@ console:
   settings:
     IDENTITY_KEY_FILE: /etc/tradewind/identity.pem
     TOKENS_ISSUER: tradewind-local
-    TOKENS_AUDIENCE: tradewind
     RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671
 
 # -- Checks the ledger from the stores of all services: the command line's `ledger check`, or `kubectl create job --from=cronjob/ledger …`.
@@ -156,7 +154,6 @@ operator:
   settings:
     IDENTITY_KEY_FILE: /etc/tradewind/identity.pem
     TOKENS_ISSUER: tradewind-local
-    TOKENS_AUDIENCE: tradewind
     RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671
     TOPOLOGY: environment
 

@@ -53,7 +53,7 @@ export function resolveTarget(command: Command, terminal: Terminal): PlatformTar
  * @throws UserError if they could mean two platforms
  */
 export function topologyOf(options: TargetOptions, env: NodeJS.ProcessEnv): string {
-  if (options.topology === undefined) refuseAmbiguity(options, env);
+  refuseAmbiguity(options, env);
   const named = options.topology ?? (env.TOPOLOGY || undefined);
   if (!env.DATABASE_URL) return named ?? 'embedded';
   if (named === 'environment') return env.KAFKA_BROKERS || env.LOG ? named : 'database';
@@ -61,14 +61,16 @@ export function topologyOf(options: TargetOptions, env: NodeJS.ProcessEnv): stri
 }
 
 function refuseAmbiguity(options: TargetOptions, env: NodeJS.ProcessEnv): void {
+  if (options.topology !== undefined) return;
   const named = env.TOPOLOGY || '';
   const ofCluster = (['context', 'namespace'] as const).find((name) => options[name] !== undefined);
   if (ofCluster && !IN_CLUSTERS.includes(named))
     throw new UserError(`--${ofCluster} is for a cluster: add --topology kubernetes, or --topology kind`);
-  if (options.data === undefined) {
-    if (!named) refuseFolderBesideDatabase(env);
-  } else if ([...IN_CLUSTERS, 'environment', 'database'].includes(named))
-    throw new UserError(`--data names a data folder, but TOPOLOGY is ${named}: add --topology embedded if you mean the folder`);
+  if (options.data === undefined) return named ? undefined : refuseFolderBesideDatabase(env);
+  if ([...IN_CLUSTERS, 'environment', 'database'].includes(named))
+    throw new UserError(
+      `--data names a data folder, but TOPOLOGY is ${named}: add --topology embedded if you mean the folder`,
+    );
 }
 
 function refuseFolderBesideDatabase(env: NodeJS.ProcessEnv): void {

@@ -2,6 +2,7 @@ import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, stat
 import path from 'node:path';
 import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
+import { keepFromGit } from '@tradewind/host/keep-from-git.ts';
 import { findStartTime } from '@tradewind/chassis/system/start-time.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import type { Announcement } from './connection-info.ts';
@@ -44,6 +45,7 @@ export function lockDataFolder(wanted: string, system: string): DataFolderLock {
   const mine = path.join(folder, `platform.lock.${process.pid}`);
   try {
     mkdirSync(folder, { recursive: true, mode: 0o755 });
+    keepFromGit(folder);
     writeFileSync(mine, encodeHolder(process.pid));
   } catch (cause) {
     throw new Error(

@@ -28,6 +28,10 @@ export async function launchHosted(project: Project, pooler: Record<string, numb
 export async function trustIssuer(project: Project, folder: string, issuer: string) {
   const opened = await openLocalIssuer({ folder, issuer, audience: 'tradewind', clock });
   project.write('jwks.json', JSON.stringify(opened.jwks));
-  Object.assign(project.env, { TOKENS_ISSUER: issuer, TOKENS_AUDIENCE: 'tradewind', TOKENS_JWKS_FILE: project.path('jwks.json') });
+  Object.assign(project.env, {
+    TOKENS_ISSUER: issuer,
+    TOKENS_AUDIENCE: 'tradewind',
+    TOKENS_JWKS_FILE: project.path('jwks.json'),
+  });
   return opened;
 }

@@ -49,10 +49,9 @@ export class PostgresClient extends pg.Client {
     { url, queryTimeoutMs, connectTimeoutMs = CONNECT_TIMEOUT_MS, types, schemas }: PostgresClientOptions,
     locate?: () => Promise<string>,
   ) {
-    const chosen = withTlsChoice(url, process.env);
-    const urls = splitHosts(chosen ?? url);
+    const chosen = withTlsChoice(url);
     super({
-      connectionString: complete(urls[0]),
+      connectionString: complete(splitHosts(chosen ?? url)[0]),
       ssl: false,
       sslnegotiation: 'postgres',
       client_encoding: 'UTF8',
@@ -69,9 +68,7 @@ export class PostgresClient extends pg.Client {
     this.binary = false;
     this.#schema = schemaOf(url);
     if (this.#schema !== undefined && schemas) this.#renameIn(renameSchemas(url, schemas));
-    if (urls.length > 1) this.#locate = locate ?? (async () => (await findPrimary(urls, askHost)).url);
-    // A pool would not catch an error of the constructor.
-    if (chosen === undefined) this.#locate = () => Promise.reject(new TlsUnchosen());
+    this.#locate = toLocator(chosen, locate);
   }
 
   override connect(): Promise<pg.Client>;
@@ -135,6 +132,16 @@ export class PostgresClient extends pg.Client {
       throw error;
     }
   }
+}
+
+/**
+ * Returns what chooses the host when the client connects. A URL without a choice of TLS is refused there too, since a pool
+ * would not catch an error of the constructor.
+ */
+function toLocator(url: string | undefined, given?: () => Promise<string>): (() => Promise<string>) | undefined {
+  if (url === undefined) return () => Promise.reject(new TlsUnchosen());
+  const urls = splitHosts(url);
+  return urls.length > 1 ? (given ?? (async () => (await findPrimary(urls, askHost)).url)) : undefined;
 }
 
 /** Spells out what the driver would otherwise take from the environment, or assume with a warning of nine lines. */

@@ -19,15 +19,19 @@ export class TlsUnchosen extends Error {
  * Returns the URL with its choice of TLS. A URL that makes none takes PGSSLMODE and PGSSLROOTCERT, as in psql.
  * @returns undefined if the server is on another machine, and nothing has chosen
  */
-export function withTlsChoice(url: string, env: NodeJS.ProcessEnv): string | undefined {
-  if (parameterOf(url, 'sslmode') ?? parameterOf(url, 'ssl') ?? parameterOf(url, 'sslrootcert')) return url;
+export function withTlsChoice(url: string, env = process.env): string | undefined {
+  if (['sslmode', 'ssl', 'sslrootcert'].some((name) => parameterOf(url, name))) return url;
   const hosts = splitHosts(url).map((each) => parameterOf(each, 'host') ?? decodeURIComponent(new URL(each).hostname));
   // No connection by a Unix socket has TLS.
   if (hosts.every((host) => host.startsWith('/'))) return url;
   const isLocal = hosts.every((host) => host === '' || isLoopbackHost(host));
-  const { PGSSLMODE: sslmode, PGSSLROOTCERT: sslrootcert } = env;
+  const { PGSSLMODE: sslmode, PGSSLROOTCERT: authority } = env;
   if (!sslmode) return isLocal ? url : undefined;
   if (isLocal && UNDEMANDING.includes(sslmode)) return url;
-  const hasAuthority = sslmode !== 'disable' && sslrootcert && sslrootcert !== 'system';
-  return withParameters(url, { sslmode, ...(hasAuthority && { sslrootcert }) });
+  return withParameters(url, { sslmode, ...(sslmode !== 'disable' && toRootParameter(authority)) });
+}
+
+/** The value `system` asks for the authorities that Node.js trusts anyway. */
+function toRootParameter(sslrootcert: string | undefined): Record<string, string> {
+  return sslrootcert && sslrootcert !== 'system' ? { sslrootcert } : {};
 }

@@ -37,7 +37,7 @@ export async function connectChecked(options: PostgresClientOptions): Promise<Po
     return client;
   } catch (cause) {
     const { code = '', message } = cause as { code?: string; message: string };
-    const permanent = cause instanceof TlsUnchosen || TLS_ERRORS.test(code) || PERMANENT_SQLSTATES.some((prefix) => code.startsWith(prefix));
+    const permanent = cause instanceof TlsUnchosen || isPermanent(code);
     const advice = adviseOnTls(url, code, message);
     const cure = advice ?? CURES[code];
     throw startupErrors.error(
@@ -48,6 +48,10 @@ export async function connectChecked(options: PostgresClientOptions): Promise<Po
   }
 }
 
+function isPermanent(code: string): boolean {
+  return TLS_ERRORS.test(code) || PERMANENT_SQLSTATES.some((prefix) => code.startsWith(prefix));
+}
+
 /** Says what to change in the URL, if TLS is why a connection failed. */
 function adviseOnTls(url: string, code: string, message: string): string | undefined {
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
@@ -56,7 +60,8 @@ function adviseOnTls(url: string, code: string, message: string): string | undef
     return 'sslrootcert in the URL must name a file that this process can read';
   if (TLS_ERRORS.test(code) && !['ENOENT', 'EACCES'].includes(code))
     return "add sslrootcert=FILE to the URL, with the certificate of your provider's authority in that file";
-  if (message === 'The server does not support SSL connections') return 'if you trust the network, put sslmode=disable into the URL, without sslrootcert';
+  if (message === 'The server does not support SSL connections')
+    return 'if you trust the network, put sslmode=disable into the URL, without sslrootcert';
   const wantsTls = /no encryption|SSL (is )?required|connection is insecure/i.test(message);
   return wantsTls ? 'the server wants TLS: add sslmode=verify-full&sslrootcert=FILE to the URL' : undefined;
 }

@@ -65,6 +65,7 @@ function sharedImageFiles(project: Project, foresee: Foresee): GeneratedFile[] {
     '**/*.md',
     '**/*.log',
     '*.tgz',
+    '*.env',
     IMAGE_FOLDER,
   ];
   const lines = (all: string[]) => `${all.join('\n')}\n`;
@@ -74,15 +75,7 @@ function sharedImageFiles(project: Project, foresee: Foresee): GeneratedFile[] {
     {
       path: `${IMAGE_FOLDER}/Dockerfile.dockerignore`,
       edits: 'kept',
-      text: lines([
-        ...ignored,
-        'skaffold.yaml',
-        'skaffold.env',
-        '**/*~',
-        'kind-config.yaml',
-        `!${TOOLKIT_ARCHIVE}`,
-        `!${manifest}`,
-      ]),
+      text: lines([...ignored, 'skaffold.yaml', '**/*~', 'kind-config.yaml', `!${TOOLKIT_ARCHIVE}`, `!${manifest}`]),
     },
     {
       path: `${IMAGE_FOLDER}/.gitignore`,

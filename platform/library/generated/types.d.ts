@@ -1119,8 +1119,8 @@ declare module 'tradewind/internal/chassis/postgres/client.ts' {
   }
   type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
   /**
-   * The driver's client, but it ignores PGSSLMODE, PGPORT and similar environment variables, and `pg.defaults`, which may be
-   * meant for another server. Only PGUSER, PGPASSWORD and PGDATABASE still complete the URL.
+   * The driver's client, but it ignores PGPORT and similar environment variables, and `pg.defaults`, which may be
+   * meant for another server. Only PGUSER, PGPASSWORD, PGDATABASE, PGSSLMODE and PGSSLROOTCERT complete the URL.
    */
   export class PostgresClient extends pg.Client {
     #private;

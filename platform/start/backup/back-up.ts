@@ -4,6 +4,7 @@ import path from 'node:path';
 import { lockDataFolder, readAnnouncement, systemOf } from '@tradewind/running-system/data-folder.ts';
 import { KEYS_FOLDER } from '@tradewind/running-system/personal-keys.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
+import { keepFromGit } from '@tradewind/host/keep-from-git.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { takeBaseBackup } from '../postgres/base-backup.ts';
 import { startPostgres } from '../postgres/server.ts';
@@ -62,6 +63,7 @@ async function prepareFolder(backup: string, data: string): Promise<boolean> {
     const isNew = (await mkdir(backup, { recursive: true })) !== undefined;
     if ((await readdir(backup)).length > 0) throw new Error('it is not empty');
     await mkdir(path.join(backup, FILES_FOLDER), { mode: 0o700 });
+    keepFromGit(path.join(backup, FILES_FOLDER));
     return isNew;
   } catch (cause) {
     throw new Error(`${backup} cannot take a backup: ${errorReason(cause)}; name a new or empty folder`, { cause });

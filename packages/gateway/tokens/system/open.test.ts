@@ -12,7 +12,11 @@ import { createTokenVerifier } from './open.ts';
 
 const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
 const folder = mkdtempSync(join(tmpdir(), 'tokens-'));
-const keys = { TOKENS_ISSUER: 'https://id.test', TOKENS_AUDIENCE: 'tradewind', TOKENS_JWKS_FILE: join(folder, 'jwks.json') };
+const keys = {
+  TOKENS_ISSUER: 'https://id.test',
+  TOKENS_AUDIENCE: 'tradewind',
+  TOKENS_JWKS_FILE: join(folder, 'jwks.json'),
+};
 writeFileSync(keys.TOKENS_JWKS_FILE, JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] }));
 afterAll(() => rmSync(folder, { recursive: true }));
 

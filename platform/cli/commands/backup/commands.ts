@@ -16,11 +16,7 @@ export function backup(program: Command, context: CommandContext): void {
     description:
       'Writes all databases, as they are at one moment, and the key that signs tokens into a new or empty folder. The platform goes on serving, or may be stopped. Personal keys are left out: see `personal-data backup-keys`. ' +
       'In a cluster it takes no folder, and adds a base backup to the daily ones in the bucket, and deletes the failed ones.',
-    examples: [
-      'backup backups/monday',
-      'backup /mnt/backups/$(date +%F) --data ./mine',
-      'backup --topology kubernetes',
-    ],
+    examples: ['backup ~/monday', 'backup /mnt/backups/$(date +%F) --data ./mine', 'backup --topology kubernetes'],
     exits: {
       0: 'the backup is complete and on the disk',
       2: FAILED,
@@ -42,8 +38,8 @@ export function restore(program: Command, context: CommandContext): void {
       'Checks every file of a backup, and puts its data into the data folder. No platform may be running on that folder. Data that was written after the backup is not restored. ' +
       'In a cluster it restores the databases of the named services from the bucket, keeps the replaced ones under other names, and runs `recover`, which brings the later writes back from the log.',
     examples: [
-      'restore backups/monday --data ./restored',
-      'restore backups/monday --replace',
+      'restore ~/monday --data ~/restored',
+      'restore ~/monday --replace',
       'restore --all --to 15m --topology kubernetes',
       'restore --rehearse --topology kubernetes',
     ],

@@ -10,6 +10,7 @@ import { addCommand } from '../../command-help.ts';
 import { dataFolder } from '../../local-platform.ts';
 import { formatCount } from '../../number-format.ts';
 import { withOneDatabase } from '../../one-database.ts';
+import { checkPlaceOfSecret } from '../../secret-file.ts';
 import { topologyOf } from '../../target.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 
@@ -21,11 +22,11 @@ export function backupKeys(parent: Command, context: CommandContext): void {
   addCommand(parent, 'backup-keys <file>', {
     summary: 'save the personal keys, which no backup of the data has',
     description: `Writes all keys and erasures into a new file. The file can decrypt all personal data, so keep it apart from the backups of the data. ${WHICH_STORE}`,
-    examples: ['personal-data backup-keys keys-monday.jsonl'],
+    examples: ['personal-data backup-keys ~/keys-monday.jsonl'],
     exits: { 0: 'the file is complete and on the disk' },
   }).action(async (given: string, { json }: { json?: true }, command: Command) => {
     const file = path.resolve(given);
-    if (existsSync(file)) throw new UserError(`${file} exists already; name a new file`);
+    checkPlaceOfSecret(file);
     if (!existsSync(path.dirname(file))) throw new UserError(`there is no folder ${path.dirname(file)}`);
     const { backUpKeys } = await loadBackup();
     const counts = await withKeyStore(command, context, 'read', (store, show) => backUpKeys(store, file, show));
@@ -37,7 +38,7 @@ export function restoreKeys(parent: Command, context: CommandContext): void {
   addCommand(parent, 'restore-keys <file>', {
     summary: 'add the keys of a backup that the store lacks',
     description: `Checks the file, then adds its keys and erasures. No live key is removed, and no key of an erased person is added. ${WHICH_STORE}`,
-    examples: ['personal-data restore-keys keys-monday.jsonl --data ./restored'],
+    examples: ['personal-data restore-keys ~/keys-monday.jsonl --data ~/restored'],
     exits: { 0: 'the store has the keys of the backup' },
   }).action(async (given: string, { json }: { json?: true }, command: Command) => {
     const file = path.resolve(given);

@@ -20,7 +20,7 @@ export function personalData(program: Command, context: CommandContext): void {
     examples: [
       'personal-data export c-17 >c-17.json',
       'personal-data erase c-17 --dry-run',
-      'personal-data backup-keys keys-monday.jsonl',
+      'personal-data backup-keys ~/keys-monday.jsonl',
     ],
   });
   for (const add of [exportPerson, erasePerson, backupKeys, restoreKeys]) add(parent, context);

@@ -1,9 +1,9 @@
-import { existsSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { handOver, SOCKET_VARIABLE } from '@tradewind/kubernetes/job/hand-over.ts';
 import type { ExportSummary } from '@tradewind/running-system/tenants/export.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
+import { checkPlaceOfSecret } from '../../secret-file.ts';
 import { INTERRUPTED, UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { formatCounts, section } from './format.ts';
 import { fetchFromJob } from './hand-over.ts';
@@ -20,7 +20,7 @@ export function exportCommand(parent: Command, context: CommandContext): void {
     summary: "write a tenant's events and rows into a file, in clear",
     description:
       "Writes a tenant's events, and its rows of views and tables, as one JSON value a line. Personal values are in clear. The file appears once it is whole, and only you can read it.",
-    examples: ['tenants export north --output north.ndjson'],
+    examples: ['tenants export north --output ~/north.ndjson'],
     exits: { 0: 'the file is written', [INTERRUPTED]: 'Ctrl-C ended it, and there is no file' },
   })
     .argument('<tenant>', 'the id of the tenant')
@@ -55,7 +55,7 @@ export function exportCommand(parent: Command, context: CommandContext): void {
  * @param texts whole lines, of which the last comes alone
  */
 async function save(texts: AsyncIterable<string>, file: string): Promise<ExportSummary> {
-  if (existsSync(file)) throw new UserError(`${file} exists already: name a new file`);
+  checkPlaceOfSecret(file);
   const unfinished = `${file}.${process.pid}.unfinished`;
   const handle = await open(unfinished, 'wx', 0o600).catch(({ code }: NodeJS.ErrnoException) => {
     throw new UserError(`${file} cannot be written (${code}): name a file in a folder of yours`);

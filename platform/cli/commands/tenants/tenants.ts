@@ -30,7 +30,11 @@ const askerOf = ({ env }: CommandContext) => operatorName(env) ?? 'cli';
 export function tenants(program: Command, context: CommandContext): void {
   const parent = addCommandGroup(program, 'tenants', {
     summary: 'export, suspend or delete a tenant',
-    examples: ['tenants suspend north', 'tenants export north --output north.ndjson', 'tenants delete north --dry-run'],
+    examples: [
+      'tenants suspend north',
+      'tenants export north --output ~/north.ndjson',
+      'tenants delete north --dry-run',
+    ],
   });
   parent.hook('preAction', (_, { args: [tenant] }) => (tenant === undefined ? undefined : checkTenant(tenant)));
   for (const add of [list, exportCommand, suspend, resume, remove]) add(parent, context);
