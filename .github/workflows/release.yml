@@ -126,8 +126,13 @@ jobs:
           CHART: ${{ matrix.chart }}
         run: |
           place=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts
+          version=${GITHUB_REF_NAME#v}
+          # These two charts run our images, which the job before has pushed.
+          case $CHART in operator | platform)
+            sed -i "s|registry: \"\"|registry: ${place%charts}|; s|tag: dev\b|tag: $version|" "charts/$CHART/values.yaml"
+          esac
           helm package --dependency-update "charts/$CHART"
-          helm push "$CHART-${GITHUB_REF_NAME#v}.tgz" "oci://$place" 2>&1 | tee pushed
+          helm push "$CHART-$version.tgz" "oci://$place" 2>&1 | tee pushed
           printf 'name=%s\ndigest=%s\n' "$place/$CHART" "$(grep -o 'sha256:[0-9a-f]\{64\}' pushed | tail -n 1)" >>"$GITHUB_OUTPUT"
       - uses: actions/attest-build-provenance@v4
         with:

@@ -26,7 +26,13 @@ const restricted = {
 
 describeWith('helm', () => {
   test("with Argo CD's API, the brokers' claims are neither pruned nor out of sync", () => {
-    const manifests = renderManifests([], '--api-versions', 'argoproj.io/v1alpha1');
+    const manifests = renderManifests(
+      [],
+      '--api-versions',
+      'argoproj.io/v1alpha1',
+      '--set-json',
+      'global.secrets.existing=["*"]',
+    );
     expect(findManifest(manifests, 'KafkaNodePool', 'brokers').spec).toHaveProperty(
       'template.persistentVolumeClaim.metadata.annotations',
       {

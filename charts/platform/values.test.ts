@@ -148,8 +148,24 @@ describeWith('helm', () => {
     expect(annotations!['tradewind.dev/format']).toBe(String(FORMAT));
   });
 
+  test('with a registry, a PostgreSQL of the chart needs a bucket, or the choice to have none', () => {
+    const render = (more: string) => () => renderManifests([], '--set', `global.image.registry=example.org/,${more}`);
+    expect(render('kafka.partitions=4')).toThrow('PostgreSQL would have no backups');
+    expect(render('global.postgres.cloudNativePG=true')).toThrow('PostgreSQL would have no backups');
+    expect(render('global.postgres.cloudNativePG=true,postgres.backups.bucket=s3://backups')).not.toThrow();
+    expect(render('postgres.enabled=false,global.postgres.host=db.example.org')).not.toThrow();
+  });
+
+  test('under Argo CD, the chart refuses to make Secrets', () => {
+    expect(() => renderManifests([], '--api-versions', 'argoproj.io/v1alpha1')).toThrow('make the Secrets once');
+  });
+
   test('all images are of the tag and the registry that are said', () => {
-    const images = renderManifests([], '--set', 'global.image.registry=example.org/,global.image.tag=1.2.3')
+    const images = renderManifests(
+      [],
+      '--set',
+      'global.image.registry=example.org/,global.image.tag=1.2.3,postgres.backups.none=true',
+    )
       .flatMap((manifest) => podOf(manifest)?.spec.containers ?? [])
       .map(({ image }) => image);
     expect(

@@ -7,7 +7,6 @@ import { readClusters, type PostgresCluster } from '@tradewind/kubernetes/postgr
 import { untilSettled } from '@tradewind/kubernetes/postgres/settle.ts';
 import { describeMissing, findMissing, readReleases } from '@tradewind/kubernetes/releases.ts';
 import { describeSingleNode, findSingleNodes } from '@tradewind/kubernetes/single-nodes.ts';
-import { warnOfNoBackups } from './cluster/cloudnative-pg.ts';
 import { ensureKindCluster } from './cluster/kind.ts';
 import { prepareCluster } from './cluster/prepare.ts';
 import { packToolkit } from './generate.ts';
@@ -102,7 +101,7 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   await rollOut(cluster, upgrade, { ...settings, signal, input: JSON.stringify({ ...defaults, ...plan.pins }) });
   await sayWhoIsMissing(cluster, say);
   await awaitSwitchover(before, { ...settings, cluster });
-  await checkBackups(project, valueAt, { ...settings, cluster });
+  await checkBackups(valueAt, { ...settings, cluster });
   await warnOfSingleNodes({ ...settings, cluster });
   return {
     context: cluster.context,
@@ -138,11 +137,9 @@ function limitOf({ timeoutMs, interrupted }: DeploySettings): AbortSignal {
   return AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(interrupted ? [interrupted()] : [])]);
 }
 
-/** Warns of a PostgreSQL without backups or that was not restored whole, and sees to the first backup after a bucket was named. */
-async function checkBackups({ system }: Project, valueAt: ValueReader, settings: DeploySettings): Promise<void> {
+/** Warns of a PostgreSQL that was not restored whole, and sees to the first backup after a bucket was named. */
+async function checkBackups(valueAt: ValueReader, settings: DeploySettings): Promise<void> {
   const { cluster, waits, say } = settings;
-  const warning = warnOfNoBackups(valueAt, { isPart: system.partOf !== undefined });
-  if (warning) say(warning);
   if (!waits || !valueAt('postgres', 'backups', 'bucket')) return;
   for (const each of await readClusters(cluster).catch(() => [])) {
     const fault = await checkGeneration(cluster, each);

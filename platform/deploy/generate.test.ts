@@ -403,7 +403,11 @@ describeWith('helm', () => {
       };
       folder.write(
         'deploy/values.yaml',
-        JSON.stringify({ global, [entrance]: { settings: { OLD_PROGRAM_URL: 'https://old.example.org:8443' } } }),
+        JSON.stringify({
+          global,
+          postgres: { backups: { none: true } },
+          [entrance]: { settings: { OLD_PROGRAM_URL: 'https://old.example.org:8443' } },
+        }),
       );
       const manifests = render(withPrograms(), ...profiles);
       const containerOf = (name: string) => podOf(findManifest(manifests, 'Deployment', name))?.spec.containers[0];

@@ -10,7 +10,18 @@ charts of a rendering, so that the chart that reads a Secret sees the value that
 {{/* Whether the charts generate a Secret, which they do unless `global.secrets.existing` lists it. `(list scope name)` */}}
 {{- define "service.generates" -}}
 {{- $existing := (index . 0).Values.global.secrets.existing -}}
-{{- if not (or (has "*" $existing) (has (index . 1) $existing)) -}}yes{{- end -}}
+{{- if not (or (has "*" $existing) (has (index . 1) $existing)) -}}{{ include "service.refuseArgo" . }}yes{{- end -}}
+{{- end }}
+
+{{/* Argo CD renders without asking the cluster, so each sync would replace a generated Secret. Helm itself gets a list, if an empty one. `(list scope name)` */}}
+{{- define "service.refuseArgo" -}}
+{{- $scope := index . 0 -}}
+{{- if and ($scope.Capabilities.APIVersions.Has "argoproj.io/v1alpha1") (not $scope.Release.asksCluster) -}}
+{{- if not (lookup "v1" "Secret" $scope.Release.Namespace "") -}}
+{{- fail (printf "under Argo CD, each sync would make new passwords and keys for the Secret %s: make the Secrets once, and set global.secrets.existing to [\"*\"] (docs/operate/gitops.md)" (index . 1)) -}}
+{{- end -}}
+{{- $_ := set $scope.Release "asksCluster" true -}}
+{{- end -}}
 {{- end }}
 
 {{/* Returns a password. It is empty if the charts do not generate the Secret and cannot look it up. `(list scope secret key)` */}}

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { useProjectFolder } from '../conformance/sample-project.ts';
 import { readOwnValues } from '../rollout/own-values.ts';
-import { requireCloudNativePG, warnOfNoBackups } from './cloudnative-pg.ts';
+import { requireCloudNativePG } from './cloudnative-pg.ts';
 
 const folder = useProjectFolder();
 const ON = 'global: { postgres: { cloudNativePG: true } }';
@@ -27,16 +27,4 @@ test.each([
     valuesOf(values),
   );
   expect(await checked.then(() => 'accepted', String)).toMatch(said);
-});
-
-test.each([
-  [ON, false, 'has no backups'],
-  [WITH_BUCKET, false, 'no warning'],
-  ['{}', false, 'no warning'],
-  ['kafka: { replication: 3 }', false, 'a single pod without backups'],
-  ['kafka: { replication: 3 }\npostgres: { enabled: false }', false, 'no warning'],
-  [ON, true, 'no warning'],
-  ['global: { postgres: { cloudNativePG: true, ownClusters: [loyalty] } }', true, 'has no backups'],
-])('%j, in a further release: %p, gets "%s"', (values, isPart, said) => {
-  expect(warnOfNoBackups(valuesOf(values), { isPart }) ?? 'no warning').toContain(said);
 });

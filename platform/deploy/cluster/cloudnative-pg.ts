@@ -100,15 +100,3 @@ async function hasKind(cluster: Cluster, kind: string): Promise<boolean> {
   const answer = await kubectl(cluster, ['get', kind, '--output=name']).catch(String);
   return !answer.includes("doesn't have a resource type");
 }
-
-/** Returns a warning if a release for production runs a PostgreSQL that is not backed up. */
-export function warnOfNoBackups(valueAt: ValueReader, { isPart }: { isPart: boolean }): string | undefined {
-  if (valueAt('postgres', 'backups', 'bucket') || valueAt('postgres', 'enabled') === false) return undefined;
-  if (isPart && !valueAt('global', 'postgres', 'ownClusters', '0')) return undefined;
-  if (usesCloudNativePG(valueAt))
-    return 'Warning: PostgreSQL has no backups. Set postgres.backups.bucket (docs/operate/backups.md).';
-  // A replicated log marks values for production, whatever their file is called.
-  return Number(valueAt('kafka', 'replication')) > 1
-    ? 'Warning: PostgreSQL is a single pod without backups. docs/operate/postgresql.md says how to move to CloudNativePG.'
-    : undefined;
-}

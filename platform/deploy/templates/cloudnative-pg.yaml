@@ -11,6 +11,8 @@
   backups:
     # -- Where the clusters of this release archive their WAL and their daily base backups: `s3://…`, `gs://…`, or the URL of an Azure container.
     bucket: ""
+    # -- Accepts a PostgreSQL without a bucket. A release whose images come from a registry needs this or `bucket`.
+    none: false
     # -- The folder in the bucket; default: the namespace. No two installations may share one.
     folder: ""
     # -- URL of an S3 server other than Amazon's.

@@ -5,7 +5,7 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { runTradewind } from '../../../test/harness/run-tradewind.ts';
+import { runTradewind, shopEdition } from '../../../test/harness/run-tradewind.ts';
 
 let written: SampleDatabases;
 let folder: string;
@@ -15,7 +15,14 @@ beforeAll(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'tradewind-cli-'));
   writeFileSync(
     path.join(folder, 'platform.json'),
-    JSON.stringify({ topology: 'embedded', pid: process.pid, gateway: '', databases: written.databases }),
+    JSON.stringify({
+      topology: 'embedded',
+      pid: process.pid,
+      gateway: '',
+      databases: written.databases,
+      system: shopEdition.system.file,
+      systemName: shopEdition.system.name,
+    }),
   );
 });
 afterAll(async () => {

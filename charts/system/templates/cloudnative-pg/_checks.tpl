@@ -14,6 +14,18 @@
 {{- fail "postgres.backups.bucket: this release has no database on CloudNativePG, so nothing would be backed up" }}
 {{- end }}
 {{- if and $postgres.enabled (eq $global.host "postgres") (not $global.peers) }}{{ include "platform.checkPlaces" $scope }}{{ end }}
+{{- include "platform.checkBackups" . }}
+{{- end }}
+
+{{/* Only a cluster on the user's own machine needs no registry. In any other, data without a backup takes an explicit choice. `(list scope clusters)` */}}
+{{- define "platform.checkBackups" }}
+{{- $scope := first . }}
+{{- $backups := $scope.Values.postgres.backups | default dict }}
+{{- $holdsData := and $scope.Values.postgres.enabled (not (include "platform.isPart" $scope)) }}
+{{- range last . }}{{ if .isOwn }}{{ $holdsData = true }}{{ end }}{{ end }}
+{{- if and $holdsData $scope.Values.global.image.registry (not $backups.bucket) (not $backups.none) }}
+{{- fail "PostgreSQL would have no backups, so its data and the personal keys would be lost with its volumes. Set global.postgres.cloudNativePG and postgres.backups.bucket (docs/operate/backups.md), or postgres.backups.none: true if you accept that or make your own" }}
+{{- end }}
 {{- end }}
 
 {{- define "platform.checkClusters" }}

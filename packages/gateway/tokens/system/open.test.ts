@@ -60,7 +60,7 @@ test.each([
   ['any audience, where the setting is `*`', { ...clerk, TOKENS_AUDIENCE: '*' }, { azp: 'https://shop.example' }],
   ['an empty claim, where the list has an empty entry', { ...clerk, TOKENS_AUDIENCE: 'web,' }, { azp: '' }],
   ['an origin that only begins alike', clerk, { azp: 'https://shop.example.test' }],
-  ['no `aud`, where the variables are empty', { TOKENS_AUDIENCE: '', TOKENS_AUDIENCE_CLAIM: '' }, { role: 'customer' }],
+  ['no `aud`, where the claim is not named', { TOKENS_AUDIENCE_CLAIM: '' }, { role: 'customer' }],
 ])('a token with %s is refused', async (_, env, claims) => {
   await expect(verify(env, claims)).rejects.toMatchObject({ code: 'token-invalid', details: { reason: 'audience' } });
 });
