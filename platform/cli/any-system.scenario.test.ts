@@ -246,7 +246,7 @@ test('a backup under load has what was accepted before it, and replaces data onl
   expect(await onRestored(`restore ${saved} --replace`)).toMatchObject(
     refusal('PG_VERSION is not as it was backed up'),
   );
-  expect(readdirSync(restored).sort()).toEqual(['issuer-key.json', 'system-name']);
+  expect(readdirSync(restored).sort()).toEqual(['.gitignore', 'issuer-key.json', 'system-name']);
   save('saved/files/postgres/PG_VERSION', version);
   const { replaced } = JSON.parse((await onRestored(`restore ${saved} --replace --json`)).out) as { replaced: string };
   expect(readFileSync(path.join(replaced, 'issuer-key.json'), 'utf8')).toBe('former');

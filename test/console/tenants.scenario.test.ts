@@ -109,7 +109,6 @@ describeWith('chromium', () => {
 
   test("a saga's page says how long an outage it outlasts", () =>
     visitConsole(browser, `${consoleLink(platform)}&/sagas/visit`, async (page) => {
-      await page.getByText('This saga outlasts an outage of 30 s.').waitFor();
-      await page.getByText('Then bill of the child billing has had 3 attempts of 10 s').waitFor();
+      await page.getByText('This saga outlasts any outage').waitFor();
     }));
 });

@@ -33,7 +33,7 @@ beforeAll(async () => {
   }));
   for (const [productId, price] of [
     ['dollars', { amount: 1, currency: 'USD' }],
-    ['dear', { amount: 9_000_000_000, currency: 'EUR' }],
+    ['dear', { amount: 10 ** 15, currency: 'EUR' }],
   ] as const)
     await running.request('POST', '/products', { body: { productId, name: productId, price } });
   document = (await running.request<OpenApiDocument>('GET', '/openapi.json')).body;
@@ -256,9 +256,9 @@ test('a body that is large, compressed or of another type is refused', async () 
   ]);
 });
 
-test('money is whole minor units, from nothing to nine billion, of one currency', async () => {
+test('money is whole minor units, from nothing to 10^15, of one currency', async () => {
   const wrong = [
-    ...[-1, 1.5, 9_000_000_001, '5', null].map((amount) => ({ amount, currency: 'EUR' })),
+    ...[-1, 1.5, 10 ** 15 + 1, '5', null].map((amount) => ({ amount, currency: 'EUR' })),
     ...['eur', 'EURO', '', 'E1R', null, 978].map((currency) => ({ amount: 5, currency })),
     5,
     '5 EUR',

@@ -7,8 +7,7 @@ import { drill } from '../../../e2e/restore/drill.ts';
 import { backUpAsTemplates } from '../../../e2e/restore/templates.ts';
 import { RunningPlatform, type Reply } from '../../../test/harness/running-platform.ts';
 
-/** Every request must be answered within this time: the gateway's deadline, and a second to report it. */
-const DEADLINE_MS = 11_000;
+const AWAY_MS = 4_000;
 const WRITERS = 6;
 const PAUSE_MS = 60;
 
@@ -26,7 +25,6 @@ interface Answer {
   what: string;
   status: number;
   code?: unknown;
-  retryAfter?: string;
   ms: number;
 }
 
@@ -62,12 +60,6 @@ class Load {
       if (Date.now() > until) throw new Error(`only ${running.acknowledged.size} of ${goal} orders were accepted`);
   }
 
-  /** Resolves once a write and a read were refused, or after five seconds. */
-  async refused(): Promise<void> {
-    const countKinds = () => new Set(this.answers.flatMap(({ what, status }) => (status >= 300 ? what : []))).size;
-    for (const until = Date.now() + 5_000; countKinds() < 2 && Date.now() < until;) await sleep(10);
-  }
-
   stop(): Promise<void[]> {
     this.#over = true;
     return Promise.all(this.#clients);
@@ -91,13 +83,12 @@ class Load {
 
   async #noted(what: string, ask: () => Promise<Reply<object>>): Promise<number> {
     const begun = Date.now();
-    const { status, headers, body } = await ask();
+    const { status, body } = await ask();
     this.answers.push({
       what,
       status,
       ms: Date.now() - begun,
       ...('code' in body && { code: body.code }),
-      ...(headers['retry-after'] !== undefined && { retryAfter: headers['retry-after'] }),
     });
     return status;
   }
@@ -106,29 +97,22 @@ class Load {
 const postmaster = () => Number(readFileSync(path.join(running.dataFolder, 'postmaster.pid'), 'utf8').split('\n')[0]);
 
 test.each([
-  ['killed', 'SIGKILL', 0],
-  ['stopped for two seconds', 'SIGINT', 2_000],
+  ['killed', 'SIGKILL'],
+  ['stopped', 'SIGINT'],
 ])(
-  'while PostgreSQL is %s, clients are told to come again, and nothing is lost',
-  async (_, signal, awayMs) => {
+  'while PostgreSQL is %s for some seconds, requests wait for it, and nothing is lost',
+  async (_, signal) => {
     const load = await Load.start();
     await load.accepted(20);
     chmodSync(running.dataFolder, 0o777); // PostgreSQL refuses to start on a folder that others can write to
     process.kill(postmaster(), signal);
-    await sleep(awayMs);
-    await load.refused();
+    await sleep(AWAY_MS);
     chmodSync(running.dataFolder, 0o700);
     await load.accepted(40);
     await load.stop();
-    const refused = load.answers.filter(({ status }) => status >= 300);
-    for (const what of ['write', 'read']) expect(refused.filter((answer) => answer.what === what)).not.toEqual([]);
-    expect(
-      refused.filter(
-        ({ status, code, retryAfter }) =>
-          status !== 503 || !/^(store|service)-unavailable$/.test(String(code)) || retryAfter !== '1',
-      ),
-    ).toEqual([]);
-    expect(load.answers.filter(({ ms }) => ms > DEADLINE_MS)).toEqual([]);
+    expect(load.answers.filter(({ status }) => status >= 300)).toEqual([]);
+    const waited = load.answers.filter(({ ms }) => ms > AWAY_MS / 2).map(({ what }) => what);
+    expect(new Set(waited)).toEqual(new Set(['write', 'read']));
     const verdict = await running.checkLedger();
     expect(verdict.invariants.filter(({ holds }) => !holds)).toEqual([]);
     expect(verdict).toMatchObject({

@@ -82,6 +82,7 @@ test('orders with events that nobody can handle wait, the others flow, and once 
   const { groups } = await running.platform.status();
   expect(Object.fromEntries(groups.map(({ group, parked }) => [group, parked]))).toEqual({
     'order-history': 4,
+    'orders.refund': 0,
     'orders.saga': 4,
   });
   expect((await running.rawRequest('GET', '/metrics', undefined, {})).text).toMatch(
