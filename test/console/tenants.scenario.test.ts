@@ -109,6 +109,7 @@ describeWith('chromium', () => {
 
   test("a saga's page says how long an outage it outlasts", () =>
     visitConsole(browser, `${consoleLink(platform)}&/sagas/visit`, async (page) => {
-      await page.getByText('This saga outlasts any outage').waitFor();
+      await page.getByText('This saga outlasts an outage of 10 min').waitFor();
+      await page.getByText('Then paid has reached its deadline').waitFor();
     }));
 });
