@@ -209,6 +209,8 @@ export interface PartContext {
   readonly expiries?: Expiries | undefined;
   /** Set by a simulation, which checks the limits of workers. */
   readonly watchCall?: WatchCall | undefined;
+  /** Set by `tradewind start`, which builds a changed view or projection again. Any other start refuses it. */
+  readonly rebuildsChanged?: boolean | undefined;
   /** Tells whether a tenant is deleted, for a part that reads tenants from its input. The first tenant is undefined. */
   readonly isTenantDeleted?: ((tenant: string | undefined) => Promise<boolean>) | undefined;
   /** Carries hints within this process and, on one database, to the processes that wait for them. */

@@ -253,6 +253,7 @@ function createPartsOn(
     retention: declared.retention,
     expiries: ports.expiries,
     watchCall: ports.watchCall,
+    rebuildsChanged: ports.rebuildsChanged,
     wakeup: ports.wakeup,
     isTenantDeleted: gate && ((tenant) => gate.refresh().then(() => gate.isDeleted(tenant))),
     sagaDirectory: ports.sagaDirectory,

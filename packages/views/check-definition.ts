@@ -28,9 +28,11 @@ export function findFaultOfFold({
   from,
   on = {},
   version = 1,
-}: Partial<Pick<AnyDefinition, 'from' | 'version'> & { on: object }>): string | undefined {
+  revision = 0,
+}: Partial<Pick<AnyDefinition, 'from' | 'version' | 'revision'> & { on: object }>): string | undefined {
   if (!Number.isInteger(version) || version < 1 || version > MAX_VERSION)
     return `needs a whole number from 1 to ${MAX_VERSION} as its version`;
+  if (!Number.isSafeInteger(revision) || revision < 0) return 'needs a whole number from 0 on as its revision';
   if (!Array.isArray(from) || !from.every((each: { events?: unknown } | undefined) => each?.events))
     return 'needs a list of contracts in "from"';
   return Object.keys(on).length === 0 ? 'needs a handler for at least one event in "on"' : undefined;

@@ -35,6 +35,7 @@ export function createView(declared: View, context: PartContext): CreatedPart<Vi
     firstTenant: firstOf(context.tenants),
     checkTenants: createTenantCheck(context),
     expiries: context.expiries,
+    rebuildsChanged: context.rebuildsChanged,
     view: declared,
     service,
     store,

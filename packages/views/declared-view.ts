@@ -24,6 +24,9 @@ export interface View<Row = AnyRow, By extends string = string, Q extends Querie
   readonly name: string;
   readonly storedAs: string;
   readonly version: number;
+  readonly revision: number;
+  /** Its stack has the line that declares the view. */
+  readonly declaredAt: Error;
   readonly row: z.ZodObject;
   /** The name of the field that is the key, unless a function makes the key. */
   readonly keyField: string | undefined;

@@ -85,6 +85,8 @@ export interface ViewDefinition<
    * log. Default 1.
    */
   version?: number;
+  /** Raise it in the place of `version` to say that a change of the code leaves the stored rows right. Default 0. */
+  revision?: number;
   /** With `retention`: the saga or aggregate whose id is the key, and with which a row goes. With `never`, rows outlive their events. */
   expiresWith?: ExpiresWith | 'never';
   /** A pure function for each event that changes a row. Other events are skipped. */
@@ -102,6 +104,7 @@ export interface AnyDefinition extends Renamable {
   totals?: Record<string, TotalsDefinition>;
   sql?: boolean;
   version?: number;
+  revision?: number;
   expiresWith?: ExpiresWith | 'never';
   on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
 }

@@ -9,8 +9,12 @@ import type { ViewStore } from './store/port.ts';
 
 /** The state of a view in one process, shared by its consumer and its rebuilds. */
 export interface RunningView extends WriterParts {
-  view: Pick<View, 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'columns' | 'fold' | 'row'>;
+  view: Pick<
+    View,
+    'kind' | 'revision' | 'declaredAt' | 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'columns' | 'fold' | 'row'
+  >;
   service: string;
+  rebuildsChanged?: boolean | undefined;
   /** The tenant that owns the rows without a tenant. */
   firstTenant?: string | undefined;
   store: ViewStore;

@@ -36,6 +36,7 @@ const OPTIONS: KnownOptions<AnyDefinition> = {
   totals: 'plain',
   sql: 'plain',
   version: 'plain',
+  revision: 'plain',
   on: 'plain',
   expiresWith: 'guard',
   formerly: 'plain',
@@ -62,7 +63,7 @@ export function view<
 ): View<z.output<Schema>, By, { sort: Sort; search: Search; totals: Totals }> & ViewTypes<z.output<Schema>, By, Key>;
 export function view(name: string, definition: AnyDefinition): View {
   checkDefinition(name, definition);
-  const { row, key, by = [], version = 1 } = definition;
+  const { row, key, by = [], version = 1, revision = 0 } = definition;
   const doubts = [
     ...reviewOptions(`the view ${name}`, definition, OPTIONS),
     ...Object.values(definition.totals ?? {}).flatMap((each) =>
@@ -78,6 +79,8 @@ export function view(name: string, definition: AnyDefinition): View {
     name,
     storedAs: toStoredName('view', name, definition),
     version,
+    revision,
+    declaredAt: new Error(`the view ${name} is declared here`),
     row: withoutConversions(row) as z.ZodObject,
     keyField: typeof key === 'string' ? key : undefined,
     by,

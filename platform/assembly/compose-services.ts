@@ -90,6 +90,7 @@ export async function composeService(
     sagaDirectory: ofProcess.sagaDirectory,
     sharedProcess: ofProcess.sharedProcess,
     sharesDatabaseWithLog: amongOthers !== undefined,
+    rebuildsChanged: amongOthers === undefined,
     wakeup,
     http,
     log: access.log && log,

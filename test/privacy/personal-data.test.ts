@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globa
 import { inspect } from 'node:util';
 import { assess } from '@tradewind/cli/commands/personal-data/erasure-report.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
+import { snapshotSchemaOf } from '@tradewind/declaration/state/snapshot-schema.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import { check } from '@tradewind/ledger/check.ts';
@@ -28,6 +29,7 @@ import declaration, {
   patientsService,
   POISON,
   visitsService,
+  ward,
 } from '../systems/sample-clinic.ts';
 import { SystemTestBed, type Replica } from '../harness/system-test-bed.ts';
 
@@ -96,7 +98,8 @@ describe('a running system', () => {
     });
     expect((await register('p1', 'Ada Lovelace')).body).toMatchObject({ events: [{ data: { name: 'Ada Lovelace' } }] });
     expect((await register('p1', 'Another')).body['code']).toBe('idempotency-key-reused');
-    const [loaded] = await desk.ports.store!.load([{ stream: 'ward-w', snapshotSchema: 'exact:ward:one' }]);
+    const snapshotSchema = snapshotSchemaOf(ward.rules, ward.contract);
+    const [loaded] = await desk.ports.store!.load([{ stream: 'ward-w', snapshotSchema }]);
     expect(loaded?.snapshot?.state).toMatchObject({ keys: [{ subject: 'p1' }] });
     const stored = await atRest();
     for (const sign of ['greeting', 'receipt:', "fingerprint: 'sealed'", 'saga-input']) expect(stored).toContain(sign);

@@ -21,7 +21,7 @@ const record = aggregate(patients, 'patient', {
   evolve: { Registered: (_, data) => ({ name: data.name, mail: data.mail }) },
 });
 
-const ward = aggregate(patients, 'ward', {
+export const ward = aggregate(patients, 'ward', {
   id: 'wardId',
   initial: { names: [] as string[] },
   decide: {

@@ -68,6 +68,7 @@ export interface Variant {
   /** The name of the projection. */
   called?: string;
   version?: number;
+  revision?: number;
   /** Replaces the handler of `Bought`. */
   onBought?(db: Db, bought: z.output<typeof purchase>): Promise<unknown>;
   /** The assignments of `erase`. */
@@ -83,6 +84,7 @@ export function bookshop({
   version = 1,
   onBought,
   erases = 'name = null, shout = null',
+  revision = 0,
   afterInvoice,
   report,
 }: Variant = {}) {
@@ -91,6 +93,7 @@ export function bookshop({
     into: shelves,
     fills: ['accounts'],
     version,
+    revision,
     on: {
       Named: (db, { readerId, name }) => db.query(NAME, [readerId, name]),
       Bought: onBought ?? ((db, { readerId, cents }) => db.query(ADD, [readerId, cents])),

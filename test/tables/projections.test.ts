@@ -111,11 +111,23 @@ test("an erasure reaches one tenant's rows, and the ledger names what has stayed
   expect(await names()).toMatchObject([{ name: null, shout: '[ERASED]' }, { name: ada.name }]);
 });
 
-test('a start warns of a handler that the tables were built without', async () => {
+test('a changed handler is refused, until a revision keeps the rows or a version builds them again', async () => {
   shop = await ShopBed.open({});
-  await shop.sql(`update tradewind_books__projections.states set state = state::jsonb #- '{handled,0}'`);
-  await shop.serve();
-  expect(shop.bed.logged).toContainEqual(expect.stringContaining('built without a handler for readers.Named:'));
+  await buy('a', 1);
+  await shop.expectLedgerToHold();
+  await shop.processes.pop()!.stop();
+  const onBought: Variant['onBought'] = (db, { readerId, cents }) => db.query(ADD, [readerId, 100 * cents]);
+  await expect(shop.serve({ onBought })).rejects.toThrow('its handler for readers.Bought has changed');
+  for (const [variant, sum] of [
+    [{ onBought, revision: 1 }, 1],
+    [{}, 1],
+    [{ onBought, version: 2 }, 100],
+  ] as const) {
+    await shop.serve(variant);
+    await shop.untilBuilt();
+    expect(await sums()).toEqual([sum]);
+    await shop.processes.pop()!.stop();
+  }
 });
 
 test('a renamed projection takes the tables from the one before it, and gives them back after a rollback', async () => {

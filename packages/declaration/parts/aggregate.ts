@@ -62,8 +62,8 @@ export interface AggregateDefinition<C extends Contract, State, D, Id extends st
   /** A function for each event that changes the state. It returns the new state. */
   evolve: Evolutions<C, NoInfer<State>>;
   /**
-   * Turns on snapshots, which store the state every 200 events. Change this name whenever `evolve` or the shape
-   * of the state changes.
+   * Turns on snapshots, which store the state every 200 events. They are ignored once `initial`, `evolve` or an upcaster
+   * has changed. Change this name if a helper or a constant that those use has changed.
    */
   snapshots?: string;
   /**

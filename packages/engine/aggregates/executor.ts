@@ -14,6 +14,7 @@ import { foldOf, checkFoldable, type AggregateRules } from '@tradewind/declarati
 import { freeze, isolate } from '@tradewind/declaration/state/isolation.ts';
 import { decodeState, encodeState } from '@tradewind/declaration/state/snapshot.ts';
 import { describeUnstorable } from '@tradewind/declaration/state/warnings.ts';
+import { snapshotSchemaOf } from '@tradewind/declaration/state/snapshot-schema.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { ValueTaken } from '@tradewind/declaration/unique/rule.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
@@ -71,8 +72,7 @@ export class AggregateExecutor implements Executor, RunningAggregate {
       ...context.runtime,
       decider: foldOf(rules),
       decode: (envelope) => decoder.decode(envelope),
-      // Snapshots under `NAME:SNAPSHOTS` are plain JSON, which may have lost parts of a state. They are not read.
-      snapshotSchema: `exact:${storedNameOf(rules)}:${rules.snapshots ?? ''}`,
+      snapshotSchema: snapshotSchemaOf(rules, context.contract),
       snapshotCodec: { write: (state) => this.#toSnapshot(state), read: (json) => decodeState(json) },
       isCacheable: (state) => freeze(state) !== 'opaque' || this.#warnOf(state),
       ...(rules.snapshots === undefined && { snapshotEvery: Infinity }),

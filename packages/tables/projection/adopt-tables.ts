@@ -6,14 +6,9 @@ import { askRebuild, firstState } from './state.ts';
  * Makes the projection's tables its own, and stores its first state. A table has one owner: if it was another projection's,
  * as before a renaming, that one stops, and this one rebuilds.
  * @param isLogWhole says whether a rebuild could bring the other projection's rows back.
- * @returns the tables that are new to a projection which does not rebuild, and which so lack its earlier events
  * @throws CodedError `tables-refused`
  */
-export function adoptTables(
-  { projection, store }: Folding,
-  now: number,
-  isLogWhole = async () => true,
-): Promise<string[]> {
+export function adoptTables({ projection, store }: Folding, now: number, isLogWhole = async () => true): Promise<void> {
   const [{ name, version }, { fills }] = [projection, projection.definition];
   return store.transact('write', async (transaction) => {
     const progress = store.progressOf(name, transaction);
@@ -36,6 +31,5 @@ export function adoptTables(
     const added = fills.filter((each) => !state.tables.includes(each));
     const next = owners.length > 0 ? askRebuild(state, version, now) : state;
     await progress.save({ ...next, tables: [...state.tables, ...added] });
-    return next.phase.type === 'emptying' ? [] : added;
   });
 }

@@ -13,6 +13,7 @@ import { awaitWrites, readWrites } from '@tradewind/views/reading/own-writes.ts'
 import { viewMetrics, viewSettings } from '@tradewind/views/shared-parts.ts';
 import { createTenantCheck } from '@tradewind/views/consumer/deleted-tenants.ts';
 import { storeOf } from '../definition.ts';
+import { codeOf } from './changed-code.ts';
 import { isProjection, type Freshness, type Projection } from './definition.ts';
 import { Effects } from './effects.ts';
 import { orderKey } from './fold.ts';
@@ -32,6 +33,8 @@ export function createProjection(projection: Projection, context: PartContext): 
   const events = projection.handlers.map(({ event }) => event);
   const running: RunningProjection | undefined = store && {
     projection,
+    code: codeOf(projection, service),
+    rebuildsChanged: context.rebuildsChanged,
     checkTenants: createTenantCheck(context),
     expiries: context.expiries,
     effects: new Effects(projection, context.tenants),

@@ -20,6 +20,8 @@ interface Filling<Db> {
   fills: readonly string[];
   /** Raise it when a handler changes: the tables are then emptied, and filled again from the log. Default 1. */
   version?: number;
+  /** Raise it in the place of `version` to say that a change of the code leaves the stored rows right. Default 0. */
+  revision?: number;
   /**
    * Removes a person's data from the tables, possibly more than once. Only with this function may the handlers read
    * personal fields, which are then in clear in the tables and in their backups.
@@ -58,6 +60,9 @@ export interface Projection<Db = unknown> extends Part<Freshness, never> {
   readonly kind: 'projection';
   readonly name: string;
   readonly version: number;
+  readonly revision: number;
+  /** Its stack has the line that declares the projection. */
+  readonly declaredAt: Error;
   readonly definition: AnyDefinition<Db>;
   readonly handlers: readonly { event: EventType; handle: Handler<never, never> }[];
   readonly topics: readonly string[];

@@ -9,11 +9,12 @@ import { viewErrors } from '@tradewind/views/errors.ts';
 import { readByTime } from '@tradewind/views/rebuild/read-by-time.ts';
 import type { Position } from '@tradewind/views/store/port.ts';
 import { adoptTables } from './adopt-tables.ts';
+import { checkCode } from './changed-code.ts';
 import { findLoss, withHistoryOf } from './expiry.ts';
 import { readEnds } from './log-ends.ts';
 import { advance, askRebuild, countBehind, positionIn, type StoredState } from './state.ts';
 import { ProjectionWriter, redrive, type RunningProjection } from './writer.ts';
-import { findNewHandlers, noteOvertaken, reviewBuild } from './gaps.ts';
+import { noteOvertaken, reviewBuild } from './gaps.ts';
 
 /** The most records in one commit. */
 const BATCH_SIZE = 200;
@@ -49,8 +50,11 @@ export class Follower {
 
   async start(): Promise<Stoppable> {
     const { projection, log, parking, runtime } = this.#running;
+    await checkCode(this.#running);
     await noteOvertaken(this.#running);
-    await this.#warnOfGaps(await this.#adopt());
+    await this.#adopt();
+    // The review may ask another service, which must not hold up the start.
+    reviewBuild(this.#running, (await this.#load()).state).catch(() => undefined);
     await parking.join();
     const subscription = await log.subscribe(
       {
@@ -100,25 +104,9 @@ export class Follower {
     }
   }
 
-  #adopt(): Promise<string[]> {
+  #adopt(): Promise<void> {
     const { runtime } = this.#running;
     return adoptTables(this.#running, runtime.clock.now(), async () => !(await findLoss(this.#running)));
-  }
-
-  async #warnOfGaps(newTables: string[]): Promise<void> {
-    const { projection, runtime } = this.#running;
-    const { state } = await this.#load();
-    // The review may ask another service, which must not hold up the start.
-    reviewBuild(this.#running, state).catch(() => undefined);
-    const gaps = [
-      ...findNewHandlers(this.#running, state).map((each) => `a handler for ${each}`),
-      ...newTables.map((each) => `the table ${each}`),
-    ];
-    if (state.version !== projection.version || gaps.length === 0) return;
-    runtime.logger.warn(
-      { code: 'declaration-doubtful' },
-      `the projection ${projection.name} was built without ${gaps.join(', ')}: to fold the earlier events, raise its version`,
-    );
   }
 
   async #lookRepeatedly(): Promise<void> {

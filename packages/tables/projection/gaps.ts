@@ -1,8 +1,6 @@
-import { nameOf } from '@tradewind/messages/contract.ts';
 import type { Gap } from '@tradewind/views/rebuild/gap.ts';
 import {
   BUILT_WITHOUT,
-  gapsOfHandlers,
   isOvertaken,
   MAY_BE_BUILT_WITHOUT,
   warnOfGaps,
@@ -29,14 +27,7 @@ export async function findProjectionGaps(
       },
     ];
   if (state.phase.type !== 'whole') return [{ kind: 'not-whole', detail: 'Its tables are being filled.' }];
-  return [...(await findBuildGaps(running, state)), ...gapsOfHandlers(findNewHandlers(running, state))];
-}
-
-/** Names the events that had no handler when the tables were last emptied. */
-export function findNewHandlers({ projection }: RunningProjection, { handled }: ProjectionState): string[] {
-  return projection.handlers.flatMap(({ event }) =>
-    handled?.includes(event.definition.type) === false ? nameOf(event) : [],
-  );
+  return findBuildGaps(running, state);
 }
 
 /** Notes that the tables lack events if retention has cut the log beyond them. */

@@ -16,6 +16,7 @@ const OPTIONS: KnownOptions<AnyDefinition> = {
   into: 'plain',
   fills: 'plain',
   version: 'plain',
+  revision: 'plain',
   on: 'plain',
   erase: 'guard',
   expiresWith: 'guard',
@@ -35,7 +36,7 @@ export function projection(name: string, definition: AnyDefinition): Projection 
   const doubts = reviewOptions(subject, definition, OPTIONS);
   const fault = findFaultOfFold(definition ?? {}) ?? findFaultOfTables(definition);
   if (fault) refuseDeclaration(`${subject} ${fault}`);
-  const { from, into, fills, on, erase, version = 1 } = definition;
+  const { from, into, fills, on, erase, version = 1, revision = 0 } = definition;
   const handlers = handledEvents(subject, from, on);
   const reads = handlers.map(({ event }) => event);
   const folds = { subject, events: reads, expiresWith: readRemovals(subject, definition) };
@@ -43,6 +44,8 @@ export function projection(name: string, definition: AnyDefinition): Projection 
     kind: 'projection',
     name,
     version,
+    revision,
+    declaredAt: new Error(`${subject} is declared here`),
     definition,
     handlers,
     folds,

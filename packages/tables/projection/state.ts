@@ -1,3 +1,4 @@
+import type { CodeHistory } from '@tradewind/declaration/code/history.ts';
 import { partitionName } from '@tradewind/log/group/store.ts';
 import type { Position } from '@tradewind/views/store/port.ts';
 
@@ -16,8 +17,8 @@ export interface ProjectionState {
   build: number;
   /** The tables that any release of the projection has filled, and that no other projection has adopted since. */
   tables: readonly string[];
-  /** The events that had a handler when the tables were last emptied, by their wire types. */
-  handled?: readonly string[];
+  /** The code that has filled the tables. A state that was stored without it gets it at the next start. */
+  code?: CodeHistory | undefined;
   /** Whether a build began after events had gone. A stored state may lack this, or have it for another build. */
   lack?: { build: number; lacksEvents: boolean };
   positions: Position[];
@@ -46,7 +47,8 @@ export function countBehind(positions: Position[], ends: Position[]): number {
 
 /** Begins a rebuild by a version of the projection. */
 export function askRebuild(state: ProjectionState, version: number, now: number): ProjectionState {
-  return { ...state, version, phase: { type: 'emptying', startedAt: now } };
+  const code = version === state.version ? state.code : undefined;
+  return { ...state, version, code, phase: { type: 'emptying', startedAt: now } };
 }
 
 /** Returns the state of tables that have just been emptied, while the log has these ends. */

@@ -1,4 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { firstHistory, judgeCode, type DeclaredCode } from '@tradewind/declaration/code/history.ts';
 import { isHistory, type Expiries } from '@tradewind/declaration/retention/history.ts';
 import type { Parking } from '@tradewind/log/parking/parking.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
@@ -12,6 +13,8 @@ import { advance, emptied, positionIn, type ProjectionState, type StoredState } 
 
 /** A projection in one process. */
 export interface RunningProjection extends Folding {
+  code: DeclaredCode;
+  rebuildsChanged?: boolean | undefined;
   log: Log;
   expiries?: Expiries | undefined;
   parking: Parking;
@@ -105,7 +108,10 @@ export class ProjectionWriter {
         await store.contentsIn(transaction).empty(projection.definition.fills);
         await store.progressOf(projection.name, transaction).reset();
         const lack = { build: state.build + 1, lacksEvents };
-        return { state: emptied({ ...state, lack, handled: parking.types?.own ?? [] }, ends, runtime.clock.now()) };
+        // The history stays through a rebuild by accepted code, so that each earlier release can still start.
+        const verdict = judgeCode(state.code, this.#running.code);
+        const code = verdict.type === 'accepted' ? verdict.history : firstHistory(this.#running.code);
+        return { state: emptied({ ...state, lack, code }, ends, runtime.clock.now()) };
       });
     if (lacksEvents) warnOfGaps(runtime.logger, `the projection ${projection.name}`, [BUILT_WITHOUT]);
     await parking.refresh();

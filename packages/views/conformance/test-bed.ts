@@ -59,6 +59,9 @@ export class ViewTestBed {
     };
   }
 
+  /** Whether replicas start as under `tradewind start`. */
+  isLaptop = false;
+
   async publish(...events: Written[]): Promise<void> {
     for (const { topic, envelope } of events) {
       await this.log.ensureTopics([{ name: topic, partitions: PARTITIONS }]);
@@ -95,7 +98,8 @@ export class ViewTestBed {
     const { wakeup, log: durable } = this.memory;
     const listen: Wakeup['listen'] = (channel, task) => wakeup.listen(channel, () => alive && task());
     const log = memoryLog({ clock, durable, wakeup: { ...wakeup, listen } });
-    const running = createService(declared, { ...ports, log, adapters: new Map([[viewStore, store]]) }, runtime);
+    const adapters = new Map([[viewStore, store]]);
+    const running = createService(declared, { ...ports, log, adapters, rebuildsChanged: this.isLaptop }, runtime);
     const handler = createServiceHandler(running, runtime);
     // A start that is refused has timers too, which `stop` must end.
     this.#running.add(running);

@@ -48,6 +48,8 @@ function createPlainFold(view: string, { from, row: schema, key, on, expiresWith
   );
   return {
     events,
+    handlers: handled,
+    key,
     folds,
     topics: topicsOfEvents([...events, ...expiringOf(folds)]),
     stepOf(envelope) {

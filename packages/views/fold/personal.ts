@@ -5,7 +5,7 @@ import type { z } from 'zod';
 import { viewErrors } from '../errors.ts';
 import type { Fold, Step } from './step.ts';
 
-export type PlainFold = Pick<Fold, 'events' | 'folds' | 'topics' | 'stepOf'>;
+export type PlainFold = Pick<Fold, 'events' | 'handlers' | 'key' | 'folds' | 'topics' | 'stepOf'>;
 
 /**
  * Makes a fold refuse a row whose key, or a field not marked as personal, depends on personal data: an erasure would

@@ -2,11 +2,14 @@ import type { Folds } from '@tradewind/declaration/retention/expires-with.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PersonalField } from '@tradewind/messages/personal.ts';
+import type { AnyDefinition } from '../definition.ts';
 
 /** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
 export interface Fold {
   /** The events that have a handler. */
   readonly events: readonly EventType[];
+  readonly handlers: readonly { event: EventType; handle: AnyDefinition['on'][string] }[];
+  readonly key: AnyDefinition['key'];
   readonly folds?: Folds;
   /** The topics that carry the view's events, and the notices with which its rows expire. */
   readonly topics: readonly string[];

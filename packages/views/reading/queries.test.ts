@@ -183,13 +183,6 @@ test('a new index needs a new version, which serves what the old one can until i
   expect(await statuses()).toEqual([200, 200]);
 });
 
-test('the start says that a version was built with other handlers, until the version is raised', async () => {
-  const voiding = { ...base, on: { ...base.on, Voided: () => undefined } };
-  const releases = [view('v', base), view('v', voiding), view('v', voiding), view('v', { ...voiding, version: 2 })];
-  for (const declared of releases) await (await bed.start([declared])).stop();
-  expect(bed.warnings).toEqual([1, 2].map(() => expect.stringContaining('built without a handler for till.Voided')));
-});
-
 test('a filter finds a number however it is written', async () => {
   const { ids } = await startShop();
   expect([await ids('/sales?hall=1.0'), await ids('/sales?hall=02')]).toEqual(['ac', 'b']);

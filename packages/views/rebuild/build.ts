@@ -1,3 +1,4 @@
+import { firstHistory } from '@tradewind/declaration/code/history.ts';
 import type { FindTombstones } from '@tradewind/declaration/retention/expires-with.ts';
 import { isHistory } from '@tradewind/declaration/retention/history.ts';
 import { recordName } from '@tradewind/log/parking/parking-cache.ts';
@@ -11,7 +12,7 @@ import { BATCH_SIZE, type RunningView } from '../running-view.ts';
 import type { Position } from '../store/port.ts';
 import { BuildInterrupted, type Attempt } from './attempt.ts';
 import { endsOfLog, type Follower } from './catch-up.ts';
-import { eventNamesOf, ownTypesOf } from './changed-events.ts';
+import { codeOf } from './changed-code.ts';
 import { compareRows, type Comparison } from './compare.ts';
 import { rebuildErrors } from './errors.ts';
 import { findShrinking, withoutExpired, silenceExpired } from './expired-rows.ts';
@@ -106,8 +107,7 @@ export class Build {
   }
 
   #switch(is: Generations, rebuild: Generations['rebuild']): Generations {
-    const reads = eventNamesOf(this.#running.view);
-    return { ...switchOver(is, rebuild), spelled: true, reads, known: ownTypesOf(this.#running) };
+    return { ...switchOver(is, rebuild), spelled: true };
   }
 
   async #prepare(): Promise<{ writer: GenerationWriter; candidate: string }> {
@@ -115,7 +115,12 @@ export class Build {
     const names = indexNamesOf(indexes);
     const { candidate = '' } = await this.#change((is) =>
       prepareCandidate(
-        { ...is, by: [...by], indexes: names.length > 0 ? names : undefined },
+        {
+          ...is,
+          by: [...by],
+          indexes: names.length > 0 ? names : undefined,
+          code: is.code ?? firstHistory(codeOf(this.#running)),
+        },
         `${storedAs}.v${version}`,
       ),
     );

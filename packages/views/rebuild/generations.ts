@@ -1,3 +1,4 @@
+import type { CodeHistory } from '@tradewind/declaration/code/history.ts';
 import { rebuildErrors } from './errors.ts';
 import type { Comparison } from './compare.ts';
 import { isPending, neverRebuilt, recordDiscard, requestRebuild, type RebuildState } from './state.ts';
@@ -23,10 +24,8 @@ export interface Generations {
   spelled?: true | undefined;
   /** A catalogue that was stored with this field may have got rows without those terms after `spelled` was set. */
   respelled?: object | undefined;
-  /** The events that the live generation has folded from the log's beginning on. */
-  reads?: string[] | undefined;
-  /** The wire types of all events that the view's own service has declared while this version ran. */
-  known?: string[] | undefined;
+  /** The code that has written the generations. A catalogue that was stored without it gets it at the next start. */
+  code?: CodeHistory | undefined;
   /** Whether the live and the retired generation were built after events had gone, by their names, if that is known. */
   lacksEvents?: Record<string, boolean> | undefined;
   /** Set once this version has asked for an SQL view, so that a version without one knows to drop it. */

@@ -24,12 +24,6 @@ export function warnOfGaps(logger: Logger, subject: string, gaps: Gap[]): void {
   for (const gap of gaps) logger.warn({ code: 'log-incomplete' }, describeGap(subject, gap));
 }
 
-/** Describes the events that a fold has a handler for now, and had none for when it was built. */
-export function gapsOfHandlers(added: string[]): Gap[] {
-  const detail = `It was built without a handler for ${added.join(', ')}. If there were such events, raise its version.`;
-  return added.length > 0 ? [{ kind: 'perhaps-not-whole', detail }] : [];
-}
-
 /** Whether a build would now lack events that count for its rows. A topic that retention has cut has its history in the store. */
 export async function wouldLackEvents(
   { log, expiries }: { log: Pick<Log, 'ends' | 'read'>; expiries?: Expiries | undefined },

@@ -1,12 +1,10 @@
 import type { Stoppable } from '@tradewind/chassis/service.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { startConsumer } from '../consumer/consumer.ts';
 import { groupOf } from '../declared-view.ts';
-import { indexNamesOf } from '../indexes/indexes.ts';
 import type { RunningView } from '../running-view.ts';
 import { BuildInterrupted } from './attempt.ts';
 import { Build, clearParked } from './build.ts';
-import { checkEvents } from './changed-events.ts';
+import { checkCode } from './changed-code.ts';
 import type { Comparison } from './compare.ts';
 import {
   claim,
@@ -58,13 +56,11 @@ export class RebuildReconciler implements Rebuildable<Comparison> {
 
   /**
    * Starts reconciling.
-   * @throws CodedError `declaration-invalid` if an index has changed and the version has not
+   * @throws CodedError `declaration-invalid` if the code or an index has changed and the version has not
    */
   async start(): Promise<void> {
-    const { view, catalogues, runtime } = this.#running;
-    const stored = await noteOvertaken(this.#running, await catalogues.own());
-    if (!isEmpty(stored)) checkIndexes(view, stored);
-    if (stored.live !== undefined) await checkEvents(this.#running, stored);
+    const { catalogues, runtime } = this.#running;
+    const stored = await noteOvertaken(this.#running, await checkCode(this.#running, await catalogues.own()));
     // The review may ask another service, which must not hold up the start.
     if (stored.live !== undefined) reviewBuild(this.#running, stored).catch(() => undefined);
     const ready = new AbortController();
@@ -150,16 +146,6 @@ export class RebuildReconciler implements Rebuildable<Comparison> {
       if (isEmpty(dropped)) await clearParked(parking.lot, groupOf(service, { ...view, version }));
     }
   }
-}
-
-function checkIndexes({ name, version, by, indexes }: RunningView['view'], stored: Generations): void {
-  const refuse = (what: string) =>
-    refuseDeclaration(
-      `version ${version} of the view ${name} is stored with ${what}: raise its version to change that`,
-    );
-  if (stored.by.toSorted().join() !== by.toSorted().join()) refuse(`by: [${stored.by.join(', ')}]`);
-  if ((stored.indexes ?? []).join() !== indexNamesOf(indexes).join())
-    refuse(stored.indexes ? `the indexes [${stored.indexes.join(', ')}]` : 'no sort, search or totals');
 }
 
 function existing({ candidate, retired }: Generations) {

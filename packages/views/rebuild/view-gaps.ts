@@ -1,13 +1,5 @@
 import type { RunningView } from '../running-view.ts';
-import { eventNamesOf } from './changed-events.ts';
-import {
-  BUILT_WITHOUT,
-  gapsOfHandlers,
-  isOvertaken,
-  MAY_BE_BUILT_WITHOUT,
-  warnOfGaps,
-  wouldLackEvents,
-} from './lost-events.ts';
+import { BUILT_WITHOUT, isOvertaken, MAY_BE_BUILT_WITHOUT, warnOfGaps, wouldLackEvents } from './lost-events.ts';
 import type { Gap } from './gap.ts';
 import { noGenerations, type Generations } from './generations.ts';
 
@@ -15,8 +7,7 @@ import { noGenerations, type Generations } from './generations.ts';
 export async function findViewGaps(running: RunningView, all: Map<number, Generations>): Promise<Gap[]> {
   const own = all.get(running.view.version) ?? noGenerations;
   if (own.live === undefined) return gapsOfUnbuilt(running, own, findServed(all)?.[0]);
-  const added = eventNamesOf(running.view).filter((each) => own.reads?.includes(each) === false);
-  return [...(await findBuildGaps(running, own)), ...gapsOfHandlers(added)];
+  return findBuildGaps(running, own);
 }
 
 /** Returns the version whose rows are read while that of the process is not built. */

@@ -13,9 +13,10 @@ const LOOKS_IN_PUBLIC = /(schema|schema_?name|nspname|search_path)"?\s*(=|\bto\b
  */
 export function reportDoubts(plan: Plan, unfinished: Unfinished[], keeping: Keeping): void {
   const { pending, renamed, edited } = plan;
-  for (const name of edited)
-    keeping.warn(
-      `the migration ${name} was edited after it ran, and does not run again: put the change into a new one`,
+  if (edited.length > 0)
+    throw tableErrors.error(
+      'tables-refused',
+      `the migration ${edited[0]} was edited after it ran, and does not run again: give it its old text, and put the change into a new one. If this database needs no change, give it the line "${EDITED}"`,
     );
   for (const { from, to } of renamed)
     keeping.warn(`the migration ${to} has run under the name ${from.names[0]}, and does not run again`);
@@ -42,15 +43,12 @@ export function reportLeftOut(definition: TablesDefinition, files: Migration[], 
 }
 
 /** A migration that was both renamed and edited looks like a new one. */
-function reportRepeats({ pending, edited, unknown }: Plan, keeping: Keeping): void {
-  const report = (names: unknown[], fate: string, otherwise: string) =>
-    warnOrRefuse(
-      keeping,
-      `${pending[0]?.[0]} may repeat a migration that has run and ${fate} (${names.join(', ')}): give that one its old text again. Only if no new file repeats it, ${otherwise}`,
-    );
-  const missing = unknown.map(({ names }) => names[0]);
-  if (missing.length > 0) report(missing, 'is missing', 'keep an empty file of its name');
-  if (edited.length > 0) report(edited, 'was edited', `give it the line "${EDITED}"`);
+function reportRepeats({ pending, unknown }: Plan, keeping: Keeping): void {
+  if (unknown.length === 0) return;
+  warnOrRefuse(
+    keeping,
+    `${pending[0]?.[0]} may repeat a migration that has run and is missing (${unknown.map(({ names }) => names[0]).join(', ')}): give that one its old text again. Only if no new file repeats it, keep an empty file of its name`,
+  );
 }
 
 function reportText([name, sql]: Migration, keeping: Keeping): void {

@@ -121,11 +121,11 @@ test('a migration runs once, however releases and rollbacks name it', async () =
   expect(await amounts()).toEqual([1202]);
 });
 
-test('a migration that was edited, or renamed and edited, is named, and an empty one has not run', async () => {
-  for (const text of ['-- Put your SQL below.', CENTS, `${CENTS}0`]) await start({ 2: text });
-  expect(bed.warnings).toEqual([expect.stringContaining('2 was edited after it ran')]);
+test('a migration that was edited, or renamed and edited, is refused, and an empty one has not run', async () => {
+  for (const text of ['-- Put your SQL below.', CENTS, `-- In cents.\n${CENTS}`]) await start({ 2: text });
+  await expect(start({ 2: `${CENTS}0` }, false)).rejects.toThrow('2 was edited after it ran');
   await expect(start({ 3: `${CENTS}0` })).rejects.toThrow('3 may repeat a migration that has run and is missing (2)');
-  await expect(start({ 2: 'select 1', 3: `${CENTS};` })).rejects.toThrow('has run and was edited (2)');
+  await expect(start({ 2: 'select 1', 3: `${CENTS};` })).rejects.toThrow('2 was edited after it ran');
   await expect(start({ 2: '-- tradewind: edited\nselect 0', 3: `select 'M\uFFFDller'` })).rejects.toThrow(
     'save it as UTF-8',
   );

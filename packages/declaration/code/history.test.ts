@@ -1,0 +1,43 @@
+import { expect, test } from '@jest/globals';
+import { printOfData } from './function-print.ts';
+import { firstHistory, judgeCode, type CodeHistory, type DeclaredCode } from './history.ts';
+
+const release = (handlers: Record<string, string>, ownEvents: string[], revision = 0): DeclaredCode => ({
+  revision,
+  ownEvents,
+  ingredients: Object.entries(handlers).map(([id, text]) => ({ id, label: id, event: id, print: printOfData(text) })),
+});
+
+/** Starts the releases in turn on the rows of the first. @returns what is said of each later one */
+function play(first: DeclaredCode, ...later: DeclaredCode[]): string[] {
+  let history: CodeHistory = firstHistory(first);
+  return later.map((each) => {
+    const verdict = judgeCode(history, each);
+    if (verdict.type === 'changed') return verdict.what;
+    history = verdict.history;
+    return 'accepted';
+  });
+}
+
+const first = release({ Sold: 'a' }, ['Sold']);
+
+test('a handler that comes with its event needs no word, and can be rolled back and forth', () => {
+  const second = release({ Sold: 'a', Voided: 'b' }, ['Sold', 'Voided']);
+  expect(play(first, second, first, second)).toEqual(['accepted', 'accepted', 'accepted']);
+});
+
+test('a handler that comes a release after its event is a change', () => {
+  const events = ['Sold', 'Voided'];
+  expect(play(first, release({ Sold: 'a' }, events), release({ Sold: 'a', Voided: 'b' }, events))).toEqual([
+    'accepted',
+    'Voided is new',
+  ]);
+});
+
+test('a removed handler is a change', () => {
+  expect(play(release({ Sold: 'a', Voided: 'b' }, []), first)).toEqual(['it no longer handles Voided']);
+});
+
+test('a rollback to a revision from before the rows were built is accepted', () => {
+  expect(play(release({ Sold: 'b' }, ['Sold'], 1), first)).toEqual(['accepted']);
+});
