@@ -159,6 +159,8 @@ export interface CreatedPart<Value = unknown> {
   positions?: StoredPositions;
   /** Tells what has changed in the part's data, for routes that are served as event streams. */
   changes?: ChangeSource;
+  /** For a saga: names the saga that has this stream, if it has not ended. An erasure asks that. */
+  findOpenSaga?: (stream: string) => Promise<string | undefined>;
   /** What the part does when databases are brought up to date from the log. */
   recovery?: PartRecovery;
   /** Wraps the appends of all parts of the service, so that this part can commit something with them. */

@@ -9,6 +9,7 @@ import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
 import { keyStoreSetting, personalSettings } from '@tradewind/privacy/settings.ts';
 import type { z } from 'zod';
+import { checkMarks } from './check-marks.ts';
 import type { Handling } from './commands/handling.ts';
 import { removedConfig } from './removed-settings.ts';
 import { findGuessedConversions } from './guessed-conversions.ts';
@@ -110,6 +111,7 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
   checkStreams(name, ofParts);
   ofParts.push(tenantNeeds(contract, ofParts, options));
   const personal = findPersonal(contract, ofParts, options);
+  if (personal) checkMarks(contract, ofParts);
   const needs = mergeNeeds(contract, [
     ...ofParts,
     personal ? erasureNeeds(contract, ofParts) : {},

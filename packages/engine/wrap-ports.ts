@@ -51,8 +51,11 @@ export function wrapPorts(
     /** The relay, pruning and the feed move what is stored as it is. */
     ofRuntime: checked,
     ofParts: { ...sealed, store: hooked?.store, sharedProcess: given.sharedProcess ?? new SharedProcess() },
-    /** Puts on the `aroundAppend` of a hand-written part. The parts get their store before their hooks exist. */
-    addHooksOf: (part: CreatedPart) => hooked?.add(part),
+    /** Puts on the hooks of a part, such as `aroundAppend`. The parts get their ports before their hooks exist. */
+    addHooksOf: (part: CreatedPart): void => {
+      hooked?.add(part);
+      if (part.findOpenSaga) sealing?.sagaFinders.push(part.findOpenSaga);
+    },
   };
 }
 

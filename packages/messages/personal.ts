@@ -134,6 +134,18 @@ export function personalFieldsOf(owner: string, schema: z.ZodType): PersonalFiel
   return [...fields.values()];
 }
 
+/** Lists the paths of a schema's fields that are not personal and hold no further fields, such as `guests.*.room`. */
+export function plainFieldsOf(schema: z.ZodType): string[] {
+  const visit = (step: Step, around: z.ZodType[]): string[] => {
+    if ((step.schema.def as Definition).personal || around.includes(step.schema) || around.length > MAX_NESTING)
+      return [];
+    const steps = stepsFrom(step);
+    if (steps.length > 0) return steps.flatMap((next) => visit(next, [...around, step.schema]));
+    return [nameOf(step.path).replace(/(\.\*)+$/, '')];
+  };
+  return visit({ schema, path: [] }, []);
+}
+
 function stepsFrom({ schema, path }: Step): Step[] {
   const { shape = {}, options = [], items = [], getter } = schema.def as Definition;
   const under = (keys: string[]) => keys.flatMap((key) => (asRecord(schema.def)[key] ?? []) as z.ZodType | z.ZodType[]);

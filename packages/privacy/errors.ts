@@ -13,6 +13,16 @@ export const privacyProblems: ProblemKinds = {
     title: "A person's key is missing",
     help: 'The log of the service and `tradewind ledger check` name the person. Restore the backup of the keys.',
   },
+  'person-erased': {
+    status: 409,
+    title: 'This person was erased',
+    help: 'An erased id takes no personal data again. Give a person who comes back a new id.',
+  },
+  'erasure-harmful': {
+    status: 409,
+    title: 'The erasure would spoil an open saga, or erase a namesake',
+    help: 'Nothing was erased. Repeat the request once the sagas have ended, or name the harm in `accept`.',
+  },
   'sealing-off': {
     status: 409,
     title: 'Nothing of this person is sealed',

@@ -1,4 +1,5 @@
 import { configErrors } from '@tradewind/chassis/config.ts';
+import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -15,10 +16,11 @@ import { privacyErrors, privacyProblems } from './errors.ts';
 import { Keyring } from './keyring.ts';
 import { memoryKeyStore } from './keys/memory/store.ts';
 import { KEYS_VARIABLE, type KeyStore } from './keys/port.ts';
-import { PersonalMessages } from './personal-messages.ts';
+import { marksOf, PersonalMessages } from './personal-messages.ts';
 import { SealedBrokers } from './ports/brokers.ts';
 import { sealedStore } from './ports/store.ts';
 import { personalDataRoutes } from './routes.ts';
+import type { FindOpenSaga } from './search.ts';
 import { Sealer } from './sealer.ts';
 import { replaceSealed } from './sealed-values.ts';
 import { isSealing } from './settings.ts';
@@ -51,6 +53,11 @@ export interface Personal {
    * @throws TypeError for a value that is not under the name of its field
    */
   openWithin<Value>(value: Value): Promise<Value>;
+  /**
+   * Refuses a request whose message has a value of an erased person, which would be stored as its placeholder.
+   * @throws Problem `person-erased`
+   */
+  checkNotErased(message: Described<never>, data: unknown): Promise<void>;
   /** Decrypts the sealed values of messages that are in their wire format. */
   openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
   /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
@@ -92,7 +99,10 @@ export function createPersonalData({ contract, messages, ports, runtime, setting
   const keyring = new Keyring(keys ?? absentKeyStore(), journal, runtime);
   const sealer = new Sealer(keyring, seals);
   const brokers = new SealedBrokers(messages, sealer);
+  const sagaFinders: FindOpenSaga[] = [];
   return {
+    /** Gets a function for each saga of the service, once the parts exist. */
+    sagaFinders,
     ports: {
       store: store && sealedStore(store, messages, sealer),
       log: log && brokers.log(log),
@@ -104,7 +114,15 @@ export function createPersonalData({ contract, messages, ports, runtime, setting
     keyring,
     personal: createPersonal(messages, sealer, store, keys !== undefined),
     part: {
-      routes: personalDataRoutes({ contract, store, messages, sealer, hasKeys: keys !== undefined, runtime }),
+      routes: personalDataRoutes({
+        contract,
+        store,
+        messages,
+        sealer,
+        hasKeys: keys !== undefined,
+        runtime,
+        sagaFinders,
+      }),
       problems: privacyProblems,
       start(): Stoppable[] {
         if (isOn && !keys)
@@ -136,6 +154,14 @@ function createPersonal(
     seal({ definition }, data) {
       const message = { type: wireType(definition), data, ...tenantField(currentTenant()) };
       return sealer.seal((replace) => messages.replace(message, replace).data);
+    },
+    async checkNotErased(message, data) {
+      const scope = { tenant: currentTenant(), hasTenants: messages.hasTenants };
+      if (await sealer.wouldDrop((replace) => replacePersonal(marksOf(message), data, replace, scope)))
+        throw new Problem(
+          'person-erased',
+          'This person was erased, and no personal data is stored under the id again.',
+        );
     },
     open: ({ definition }, all) =>
       sealer.open((replace) => all.map((data) => messages.replace({ type: wireType(definition), data }, replace).data)),

@@ -118,3 +118,12 @@ export function fieldsByVersion(message: MessageType): [string, PersonalField[]]
   ];
   return versions.map(fieldsOf).filter(([, fields]) => fields.length > 0);
 }
+
+const marks = new WeakMap<object, PersonalField[]>();
+
+/** Lists the personal fields of a message's current version. */
+export function marksOf({ definition }: Pick<MessageType, 'definition'>): PersonalField[] {
+  const fields = marks.get(definition) ?? personalFieldsOf(definition.type, definition.schema);
+  marks.set(definition, fields);
+  return fields;
+}

@@ -1,50 +1,20 @@
-import { isDeepStrictEqual } from 'node:util';
 import { formatCaller } from '@tradewind/chassis/http/caller.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
-import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { EventStore } from '@tradewind/event-store/port.ts';
-import { Decoder } from '@tradewind/messages/codec.ts';
-import type { Contract } from '@tradewind/messages/contract.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
-import { scopedId, scopedText, unscopedId } from '@tradewind/messages/tenant.ts';
+import { scopedId, scopedText } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { findNearNames } from '@tradewind/messages/near-names.ts';
-import { isSealed } from './cipher.ts';
 import { isSealedWithoutTenant } from './earlier-names.ts';
 import { erasureSchema } from './erasure-journal.ts';
-import { readEventPages } from './event-pages.ts';
-import { mentions } from './mentions.ts';
-import { valuesOf, type PersonalMessages } from './personal-messages.ts';
-import type { Sealer } from './sealer.ts';
+import { findObstacles, harms, type Harm } from './obstacles.ts';
+import { describeAll, foundSchema, scan, type FoundEvent, type RouteParts } from './search.ts';
 import { subjectSchema } from './subject.ts';
 import { SYSTEM_SUBJECT } from './system-keys.ts';
 import { isTenantSubject } from './tenant-erasure.ts';
-import { describeUnmarked, orSealed, sealedIn } from './unmarked-values.ts';
-
-/** One request reads this many events at most, and no further page once it has found enough events. */
-const SCAN = { most: 5_000, enough: 100 };
-
-export interface RouteParts {
-  contract: Contract;
-  /** The service's event store without decoration, if it has one. */
-  store: EventStore | undefined;
-  messages: PersonalMessages;
-  sealer: Sealer;
-  /** Whether the service has a key store. */
-  hasKeys: boolean;
-  runtime: ServiceRuntime;
-}
 
 const subject = subjectSchema.meta({ description: 'The id of the person.' });
-const foundSchema = z.strictObject({
-  event: z.looseObject({ id: z.string(), type: z.string(), data: z.unknown() }),
-  personal: z
-    .array(z.strictObject({ field: z.string(), kept: z.enum(['sealed', 'clear']), value: z.unknown() }))
-    .meta({ description: "The person's values that are not erased. One whose key is missing stays sealed." }),
-});
 const pageSchema = z.strictObject({
   key: z.enum(['live', 'none', 'erased']),
   erasure: erasureSchema.optional(),
@@ -57,7 +27,6 @@ const pageSchema = z.strictObject({
   next: z.int().optional().meta({ description: '`after` for the next page; absent on the last.' }),
 });
 
-export type FoundEvent = Omit<z.infer<typeof foundSchema>, 'event'> & { event: Envelope };
 export type FoundPage = Omit<z.infer<typeof pageSchema>, 'found'> & { found: FoundEvent[] };
 
 /** Creates the admin routes that find a person's events in a service, and erase the person. */
@@ -80,12 +49,11 @@ function findRoute(parts: RouteParts): Route {
     responses: { 200: { description: 'One page.', schema: pageSchema } },
     problems: [],
     async handle({ query, tenant }) {
-      // The events are those of one tenant, so in them either spelling names this person.
-      const names = [scopedText(tenant, query.subject, parts.messages.hasTenants), scopedId(tenant, query.subject)];
+      const names = namesOf(parts, tenant, query.subject);
       const { events, seen, ...rest } = await scan(parts, { ...query, tenant }, names);
       const sealedAs = events.flatMap((event) => parts.messages.keysIn(event)).map((key) => key.subject);
       const state = await keyStateOf(parts, names.find((name) => sealedAs.includes(name)) ?? names[0] ?? '');
-      const found = await Promise.all(events.map((event) => describe(parts, event, names)));
+      const found = await describeAll(parts, events, names);
       const key = typeof state === 'string' ? { key: state } : { key: 'erased' as const, erasure: state };
       // An index shows nobody else, so the oldest events are searched for a name like one that is unknown.
       const isUnknown = found.length === 0 && state === 'none' && query.after === 0 && !('next' in rest);
@@ -105,9 +73,12 @@ function eraseRoute(parts: RouteParts): Route {
     operationId: `erasePersonIn${pascalCase(contract.service)}`,
     summary:
       "Destroy a person's key, for all services and for ever. A repeated request answers with the first erasure.",
-    body: z.strictObject({ subject }),
+    body: z.strictObject({
+      subject,
+      accept: z.array(z.enum(harms)).default([]).meta({ description: 'The harm that is not to stop the erasure.' }),
+    }),
     responses: { 200: { description: 'The key is destroyed.', schema: erasureSchema } },
-    problems: ['sealing-off'],
+    problems: ['sealing-off', 'erasure-harmful'],
     async handle({ body, caller, traceparent, tenant }) {
       const person = scopedText(tenant, body.subject, messages.hasTenants);
       if (person === SYSTEM_SUBJECT)
@@ -117,6 +88,7 @@ function eraseRoute(parts: RouteParts): Route {
       const earlier = person === scopedId(tenant, body.subject) ? undefined : await earlierNameOf(parts, body.subject);
       if (!messages.fields.some(sealer.seals) && (await keyStateOf(parts, earlier ?? person)) === 'none')
         throw new Problem('sealing-off', `${contract.service} seals nothing, and this person has no key.`);
+      await checkHarmless(parts, { ...body, tenant });
       const asked = { subject: person, by: formatCaller(caller) };
       const at = new Date(runtime.clock.now()).toISOString();
       if (earlier !== undefined) await sealer.keyring.erase({ ...asked, subject: earlier, at });
@@ -125,6 +97,32 @@ function eraseRoute(parts: RouteParts): Route {
       return { status: 200, body: erasure };
     },
   });
+}
+
+/** The events that are searched are those of one tenant, so in them either spelling names the person. */
+function namesOf({ messages }: RouteParts, tenant: string | undefined, id: string): string[] {
+  return [scopedText(tenant, id, messages.hasTenants), scopedId(tenant, id)];
+}
+
+/**
+ * Searches this service for the harm that an erasure would do. `tradewind personal-data erase` searches all services.
+ * @throws Problem `erasure-harmful`
+ */
+async function checkHarmless(
+  parts: RouteParts,
+  asked: { subject: string; accept: Harm[]; tenant: string | undefined },
+) {
+  const { subject: id, accept, tenant } = asked;
+  if (harms.every((harm) => accept.includes(harm))) return;
+  const names = namesOf(parts, tenant, id);
+  const found: FoundEvent[] = [];
+  for (let after: number | undefined = 0; after !== undefined;) {
+    const page = await scan(parts, { ...asked, after }, names);
+    found.push(...(await describeAll(parts, page.events, names)));
+    after = page.next;
+  }
+  const obstacle = findObstacles(id, found).find(({ harm }) => !accept.includes(harm));
+  if (obstacle) throw new Problem('erasure-harmful', `${obstacle.detail} To erase anyway, accept "${obstacle.harm}".`);
 }
 
 /** Returns an id with a slash if the first tenant has data that is sealed under it, without `./` in front. */
@@ -148,64 +146,4 @@ async function checkOwnKey(parts: RouteParts, caller: Caller, tenant: string | u
 
 async function keyStateOf({ hasKeys, sealer }: RouteParts, person: string) {
   return hasKeys ? sealer.keyring.stateOf(person) : 'none';
-}
-
-async function scan(
-  { store, messages }: RouteParts,
-  asked: { subject: string; after: number; tenant: string | undefined },
-  names: string[],
-  { readsAll = false } = {},
-) {
-  const { subject: id, after, tenant } = asked;
-  const seen = new Set<string>();
-  const peopleIn = (event: Envelope) => {
-    const people = [...valuesOf((replace) => messages.replace(event, replace)), ...sealedIn(event.data)].map(
-      (each) => each.subject,
-    );
-    for (const each of people) seen.add(tenant === undefined ? each : unscopedId(each));
-    return people;
-  };
-  const concerns = (event: Envelope) =>
-    event.tenant === tenant && (mentions(event.data, id) || peopleIn(event).some((each) => names.includes(each)));
-  const events: Envelope[] = [];
-  let read = 0;
-  for await (const { events: page, next } of readEventPages(store, after, readsAll ? undefined : names)) {
-    events.push(...page.filter(concerns));
-    read += page.length;
-    if (read >= SCAN.most || events.length >= SCAN.enough) return { events, seen, read, next };
-  }
-  return { events, seen, read };
-}
-
-/** Decrypts one person's values in an event. The values of other people become their placeholders. */
-async function describe(parts: RouteParts, stored: Envelope, names: string[]): Promise<FoundEvent> {
-  const { messages, sealer } = parts;
-  const own = messages.replace(stored, ({ field, subject: of, value }) => (names.includes(of) ? value : field.erased));
-  const event = await sealer.open((replace) => messages.replace(own, replace)).catch(orSealed(own));
-  const valuesIn = (message: Envelope) => valuesOf((replace) => messages.replace(message, replace));
-  const before = valuesIn(own);
-  const values = before.length > 0 ? valuesIn(event) : valuesIn(upcast(parts, own));
-  const personal = values.flatMap(({ field, subject: of, value }, at) =>
-    !names.includes(of) || isDeepStrictEqual(value, field.erased)
-      ? []
-      : [{ field: field.name, kept: isSealed(before[at]?.value) ? ('sealed' as const) : ('clear' as const), value }],
-  );
-  if (personal.some(({ value }) => isSealed(value))) return { event, personal };
-  const rest = await describeUnmarked(event, sealer.keyring, names);
-  return { event: rest.event, personal: [...personal, ...rest.personal] };
-}
-
-/**
- * Upcasts an event to its current version. That schema's `personal` fields reveal which values an earlier version
- * stored unencrypted.
- */
-function upcast({ contract }: RouteParts, event: Envelope): Envelope {
-  const decoder = new Decoder(Object.values(contract.events));
-  const known = decoder.find(event)?.definition;
-  if (!known) return event;
-  try {
-    return { ...event, type: `${known.type}.v${known.version}`, data: decoder.decode(event).data };
-  } catch {
-    return event;
-  }
 }

@@ -30,6 +30,14 @@ export class Sealer {
     return walk((found) => (keys && isDue(found) ? this.#sealValue(found, keys.get(found.subject)) : found.value));
   }
 
+  /** Whether sealing would put a placeholder in the place of a value, since its person is erased. */
+  async wouldDrop(walk: Walk<unknown>): Promise<boolean> {
+    const subjects = valuesOf(walk).flatMap(({ field, subject, value }) =>
+      this.seals(field) && !isSealed(value) && !isDeepStrictEqual(value, field.erased) ? [subject] : [],
+    );
+    return subjects.length > 0 && [...(await this.keyring.toSeal(subjects)).values()].includes('erased');
+  }
+
   /** Opens the sealed values. A value of an erased person becomes its placeholder. */
   async open<Data>(walk: Walk<Data>): Promise<Data> {
     const names = keysOf(valuesOf(walk));

@@ -11,6 +11,7 @@ import { oneDatabaseBugs } from './one-database.ts';
 import { outboxBugs } from './outbox.ts';
 import { parkingBugs } from './parking.ts';
 import { participantBugs } from './participants.ts';
+import { privacyBugs } from './privacy.ts';
 import { progressBugs } from './progress.ts';
 import { readingBugs } from './reading.ts';
 import { rebuildBugs } from './rebuild.ts';
@@ -48,4 +49,5 @@ export const mutants: Mutant[] = [
   ...rolloutBugs,
   ...retentionBugs,
   ...progressBugs,
+  ...privacyBugs,
 ];

@@ -195,10 +195,19 @@ describe('a running system', () => {
     },
   );
 
-  test('drops what is written for an erased id, and a saga that has its placeholder still ends', async () => {
-    await erase('p1');
-    await admit('p1', 'Ada Lovelace');
-    expect(await nameAt(desk, 'p1')).toBe('[erased]');
+  test('begins no new key for a late message, and a saga that has its placeholder still ends', async () => {
+    await register('p1', 'Ada Lovelace');
+    await desk.stop();
+    const late = { visitId: 'v', wardId: 'w', patientId: 'p1', name: 'Ada Lovelace' };
+    await bed.request(visits, 'POST /visits', { body: late });
+    await bed.request(visits, 'POST /personal-data/visits/erasures', {
+      body: { subject: 'p1', accept: ['open-sagas'] },
+    });
+    desk = await bed.start(patientsService);
+    await bed.clock.until(async () => (await body(visits, 'GET /visits/v'))['status'] === 'ended');
+    expect(await body(desk, 'GET /wards/w')).toMatchObject({ state: { names: ['[erased]'] } });
+    expect((await register('p1', 'Ada Lovelace', 'again')).status).toBe(409);
+    expect((await bed.memory.keys.find(['p1'])).get('p1')).toBe('erased');
     expect(await atRest()).not.toContain('Lovelace');
     expect(await breaches()).toEqual([]);
   });

@@ -92,6 +92,8 @@ export const clinicWorkload = workload({
       await sleep('5001ms');
       const shown = (await read(`/patients/${patientId}`)).body.state.name;
       if (shown !== (isErased ? '[erased]' : given)) throw new Error(`${patientId} is shown as ${shown}`);
+      const again = isErased && (await send('/patients', { patientId, name: given, mail: 'a@b.example' }));
+      if (again && again.status === 200) throw new Error(`${patientId} is erased, and has registered again`);
     },
   },
 });

@@ -1,5 +1,6 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller, RouteResponse } from '@tradewind/chassis/http/route.ts';
+import { eventTypeOf } from '@tradewind/declaration/commands/own-events.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import type { AggregatePart } from '@tradewind/declaration/routes/aggregate-routes.ts';
 import { isOwnedBy } from '@tradewind/declaration/routes/write-request.ts';
@@ -50,6 +51,9 @@ export async function commitCommand(
     const opened = before && (await executor.open(before));
     if (opened) check(opened);
     if (refusal || !write || !before || !after) throw refusal ?? new Error('a command that is not refused has a write');
+    if (context.personal)
+      for (const event of events)
+        await context.personal.checkNotErased(eventTypeOf(context.contract, event), event.data);
     const hasNoPeople = isWithoutPeople(before, opened);
     const { response, stored } = respond({ before, after: await executor.open(after), events, hasNoPeople });
     const effects = { ...(stored && { response: stored }), ...(levels && { levels }) };

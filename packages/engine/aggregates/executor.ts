@@ -14,6 +14,7 @@ import { foldOf, checkFoldable, type AggregateRules } from '@tradewind/declarati
 import { freeze, isolate } from '@tradewind/declaration/state/isolation.ts';
 import { decodeState, encodeState } from '@tradewind/declaration/state/snapshot.ts';
 import { describeUnstorable } from '@tradewind/declaration/state/warnings.ts';
+import { checkNoCopy } from '@tradewind/privacy/unmarked-copies.ts';
 import { snapshotSchemaOf } from '@tradewind/declaration/state/snapshot-schema.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { ValueTaken } from '@tradewind/declaration/unique/rule.ts';
@@ -151,8 +152,11 @@ export class AggregateExecutor implements Executor, RunningAggregate {
     const { contract, runtime } = this.#context;
     const { id, before } = loaded;
     try {
-      const decided = this.#rules.decide[type]?.(data, isolate(before.state), { now: runtime.clock.now() });
-      const events = checkEvents(contract, decided, this.#local);
+      const world = { now: runtime.clock.now() };
+      const decideOn = (given: unknown) =>
+        checkEvents(contract, this.#rules.decide[type]?.(given, isolate(before.state), world), this.#local);
+      const events = decideOn(data);
+      if (this.#context.personal) this.#checkNoCopy({ type, data }, events, decideOn);
       const stored = this.#sealing ? await this.#seal(events) : events;
       const copies = stored.map((event) => ({ ...event, data: asStored(event.type, event.data) }));
       const after = checkFoldable(() => this.#states.evolve(before, copies));
@@ -164,6 +168,13 @@ export class AggregateExecutor implements Executor, RunningAggregate {
       if (!(refusal instanceof Refusal)) throw refusal;
       return { refusal, events: [], before, write: { stream: before.stream, expected: before.version, events: [] } };
     }
+  }
+
+  #checkNoCopy({ type, data }: Named, events: Named[], decideOn: (data: unknown) => Named[]): void {
+    const { contract } = this.#context;
+    const message = this.#local.find((each) => each.type === type) ?? contract.commands[type];
+    const typed = (all: Named[]) => all.map((event) => ({ message: eventTypeOf(contract, event), data: event.data }));
+    if (message) checkNoCopy({ message, data }, typed(events), (other) => typed(decideOn(other)));
   }
 
   #seal(events: Named[]): Promise<Named[]> {

@@ -152,6 +152,7 @@ export class RouteWrites {
       return response;
     }
     if (!isOwnedBy(caller, guard, write.input)) throw actsForAnother();
+    if (this.#context.personal) await this.#context.personal.checkNotErased(saga.definition.input, write.input);
     await sagas.startParsed(write.input, {
       ...options,
       check: (state) => (checkAbsent(sagas, state), this.#startChecks.get(saga)?.(caller, id, write.input)),

@@ -81,6 +81,7 @@ function createDeferrals(context: PartContext, saga: Saga, route: RouteSpec): Re
       if (first) return first;
       checkAbsent(sagas, state);
       checkStart(request.caller, id, data);
+      await context.personal?.checkNotErased(definition.input, data);
       const envelope = await encodeStart(context, definition, { key, id, data, cause: toLineage(id, request) });
       const body: PreparedStart = { id: unscopedId(id), queue: startsQueueOf(context.contract.service), envelope };
       return { status: 200, body };

@@ -42,7 +42,7 @@ export interface StartRequest {
   admit?(): void;
 }
 
-/** Creates the function that starts a saga once for each key. It throws Problem `saga-exists`. */
+/** Creates the function that starts a saga once for each key. It throws Problem `saga-exists` · `person-erased`. */
 export function startOnce(context: PartContext, sagas: Sagas): (request: StartRequest) => Promise<RouteResponse> {
   const accept = acceptOnce(context);
   return ({ key, id, data, cause, admit }) => {
@@ -50,7 +50,10 @@ export function startOnce(context: PartContext, sagas: Sagas): (request: StartRe
       checkAbsent(sagas, state);
       admit?.();
     };
-    return accept(key, id, (respond) => sagas.startParsed(data, { cause, check, respond }));
+    return accept(key, id, async (respond) => {
+      if (context.personal) await context.personal.checkNotErased(sagas.definition.input, data);
+      return sagas.startParsed(data, { cause, check, respond });
+    });
   };
 }
 

@@ -19,6 +19,15 @@ export function createSaga(definition: SagaDefinition, context: PartContext): Cr
     start: consumer.start,
     routes: [...consumer.routes, ...routes],
     problems,
+    findOpenSaga: (stream) => findOpenSaga(sagas, stream),
     recovery: { implied: (event) => impliedBySagaEvent(definition, event) },
   };
+}
+
+async function findOpenSaga(sagas: Sagas, stream: string): Promise<string | undefined> {
+  const { name, title } = sagas.definition;
+  if (!stream.startsWith(`${name}-`)) return undefined;
+  const id = stream.slice(name.length + 1);
+  const { status } = await sagas.load(id);
+  return status === 'ended' || status === 'absent' ? undefined : `${title} ${id}`;
 }

@@ -5,6 +5,7 @@ import { toTenantedSpec, type RouteSpec } from '@tradewind/declaration/routes/ro
 import { isShown, shownSchema, toShown } from '@tradewind/declaration/routes/shown-fields.ts';
 import { isAllowed } from '@tradewind/declaration/routes/write-request.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
+import { replacePersonal, type PersonalField } from '@tradewind/messages/personal.ts';
 import { z } from 'zod';
 import type { View, ViewReader, ViewTotals } from '../declared-view.ts';
 import { toLiveViewRoute } from './changes.ts';
@@ -13,11 +14,18 @@ import { readWaitOf } from './pending.ts';
 import { QueryRefused } from './plan.ts';
 import { filterOf, orderParameters, toOrder } from './query.ts';
 
+const SUBJECT = 'personal.subject';
+const subject = z
+  .string()
+  .optional()
+  .meta({ description: "A person's id. The personal fields of all other people then have their placeholders." });
+
 const READ_PROBLEMS = ['view-behind', 'view-rebuilding', 'view-unavailable'];
 
 /** Creates the route by which the role `operator` reads a view's rows. It exists even if the service declares none. */
 export function operatorRowsRoute(view: View, service: string, reader: ViewReader): Route {
-  return { ...listRoute(view, toTenantedSpec('get', `/views/${service}.${view.name}/rows`, {}), reader), tag: 'Views' };
+  const spec = toTenantedSpec('get', `/views/${service}.${view.name}/rows`, {});
+  return { ...listRoute(view, spec, reader, view.fold.personal), tag: 'Views' };
 }
 
 export function createViewRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: string | undefined): Route {
@@ -40,19 +48,22 @@ function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: str
   });
 }
 
-function listRoute(declared: View, spec: RouteSpec, reader: ViewReader): Route {
+/** @param personal is given to let a caller ask for the personal values of only one person, as an export does. */
+function listRoute(declared: View, spec: RouteSpec, reader: ViewReader, personal?: readonly PersonalField[]): Route {
   const view = withShownIndexes(declared, spec);
   const filters = filtersOf(view, view.by, spec);
   const order = view.indexes.sort.length + view.indexes.search.length > 0 ? 'by default in' : 'in';
   return defineRoute({
     ...describeRead(view, spec, `Rows of the view ${view.name}, ${order} the order of their keys.`),
-    query: z.strictObject({ ...filters, ...orderParameters(view), ...paging }),
+    query: z.strictObject({ ...filters, ...orderParameters(view), ...paging, ...(personal && { [SUBJECT]: subject }) }),
     responses: { 200: { description: 'One page.', schema: pageOf(shownSchema(spec, view.row.shape) ?? view.row) } },
     problems: ['cursor-invalid', ...READ_PROBLEMS],
-    async handle({ params, query: { after, cursor, limit, ...fields }, caller, deadline, headers }) {
+    async handle({ params, query: { after, cursor, limit, [SUBJECT]: person, ...fields }, caller, deadline, headers }) {
       const where = restrict({ ...params, ...valuesOf(filters, fields) }, spec, caller);
       const options = { ...toOrder(view, fields), after, cursor, limit, deadline, wait: readWaitOf(headers) };
       const page = where ? await reader.list({ ...options, where }).catch(refuseQuery) : { items: [] };
+      if (personal && typeof person === 'string')
+        return { status: 200, body: { ...page, items: page.items.map((row) => withoutOthers(personal, row, person)) } };
       return { status: 200, body: spec.shows ? { ...page, items: page.items.map((row) => toShown(spec, row)) } : page };
     },
   });
@@ -140,4 +151,8 @@ export function restrict<Value>(
   if (owner === undefined || caller.role !== 'customer') return fields;
   const { [owner]: asked = caller.customerId, ...others } = fields;
   return asked === caller.customerId ? { [owner]: asked, ...others } : undefined;
+}
+
+function withoutOthers(fields: readonly PersonalField[], row: unknown, person: string): unknown {
+  return replacePersonal(fields, row, (found) => (found.subject === person ? found.value : found.field.erased));
 }

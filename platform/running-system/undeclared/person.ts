@@ -9,7 +9,7 @@ import { Keyring } from '@tradewind/privacy/keyring.ts';
 import { memoryKeyStore } from '@tradewind/privacy/keys/memory/store.ts';
 import type { KeyStore } from '@tradewind/privacy/keys/port.ts';
 import { mentions } from '@tradewind/privacy/mentions.ts';
-import type { FoundEvent } from '@tradewind/privacy/routes.ts';
+import type { FoundEvent } from '@tradewind/privacy/search.ts';
 import { describeUnmarked, openUnmarked, orSealed, sealedIn } from '@tradewind/privacy/unmarked-values.ts';
 import type { Remnant } from '@tradewind/tables/port.ts';
 import { postgresContents } from '@tradewind/tables/postgres/contents.ts';

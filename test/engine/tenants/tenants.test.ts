@@ -112,7 +112,7 @@ describe('two tenants with the same ids and keys', () => {
     const found = JSON.stringify((await platform('GET /personal-data/clinic/events?subject=p1&tenant=south')).body);
     expect([found.includes('Bea'), found.includes('north')]).toEqual([true, false]);
     expect((await platform('POST /personal-data/clinic/erasures', { subject: 'p1' })).code).toBe('tenant-missing');
-    await north('POST /personal-data/clinic/erasures', { subject: 'p1' });
+    await north('POST /personal-data/clinic/erasures', { subject: 'p1', accept: ['open-sagas'] });
     const namesOf = async (tenant: typeof north) =>
       JSON.stringify(
         await Promise.all(['/patients/p1', '/patients', '/visits/v1'].map((path) => tenant(`GET ${path}`))),

@@ -1,7 +1,8 @@
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { Erasure } from '@tradewind/privacy/keys/port.ts';
 import { textsIn } from '@tradewind/privacy/mentions.ts';
-import type { FoundEvent } from '@tradewind/privacy/routes.ts';
+import type { Obstacle } from '@tradewind/privacy/obstacles.ts';
+import type { FoundEvent } from '@tradewind/privacy/search.ts';
 import { formatCount } from '../../number-format.ts';
 import { formatTable } from '../../table.ts';
 import { formatTables, type TablesReport } from './own-tables.ts';
@@ -29,6 +30,8 @@ interface Remnant {
 export interface ErasureReport {
   subject: string;
   dryRun: boolean;
+  /** The harm that nobody has accepted. With any, nothing was erased. */
+  obstacles: Obstacle[];
   /** Absent in a dry run before the first erasure, and where nothing is sealed. */
   erasure?: Erasure;
   /** The number of events whose sealed values could be read before this run. */
@@ -45,8 +48,11 @@ const OUT_OF_REACH = [
   'the id itself, and every field that is not marked as personal',
 ];
 
+const UNSEARCHED =
+  ' Without sealed values to compare, no copy can be found: those that an earlier erasure has named are still there.';
+
 /** Works out which of a person's data becomes unreadable when their key is destroyed, and which stays readable. */
-export function assess(subject: string, holdings: Holding[]): Omit<ErasureReport, 'dryRun' | 'erasure'> {
+export function assess(subject: string, holdings: Holding[]): Omit<ErasureReport, 'dryRun' | 'obstacles' | 'erasure'> {
   const all = holdings.flatMap(({ service, found }) => found.map((each) => ({ service, ...each })));
   const texts = new Set(all.flatMap(({ personal }) => personal.flatMap(({ value }) => textsIn(value))));
   texts.delete(subject);
@@ -88,6 +94,7 @@ export function formatReport(report: ErasureReport): string {
   ];
   return [
     headline(report),
+    ...report.obstacles.map(({ harm, detail }) => `  - ${detail} To erase anyway, add --accept-${harm}.`),
     ...(rows.length > 0 ? remnants : []),
     ...tables.flatMap(formatTables),
     'No erasure reaches:',
@@ -96,10 +103,12 @@ export function formatReport(report: ErasureReport): string {
   ].join('\n');
 }
 
-function headline({ subject, dryRun, erasure, sealedEvents }: ErasureReport): string {
+function headline({ subject, dryRun, erasure, sealedEvents, obstacles }: ErasureReport): string {
+  if (obstacles.length > 0) return `Nothing was erased. An erasure of ${subject} would do harm:`;
   const sealed = `sealed values of ${formatCount(sealedEvents, 'event')}, and all their copies,`;
   if (erasure) {
-    const now = sealedEvents > 0 ? ` The ${sealed} can no longer be read; every process forgets them within 5 s.` : '';
+    const now =
+      sealedEvents > 0 ? ` The ${sealed} can no longer be read; every process forgets them within 5 s.` : UNSEARCHED;
     return `${subject} was erased at ${erasure.at} by ${erasure.by}.${now}`;
   }
   return dryRun

@@ -1,16 +1,24 @@
-import type { FoundEvent } from '@tradewind/privacy/routes.ts';
+import { findObstacles, type Harm } from '@tradewind/privacy/obstacles.ts';
+import type { FoundEvent } from '@tradewind/privacy/search.ts';
 import { UserError } from '../../terminal.ts';
 import { erasureIn, inTurn, type PersonSearch } from './search.ts';
 import type { Unserved } from './unserved.ts';
 
 /**
  * Gathers the export of a person from the routes, and from the databases what no route serves.
- * @throws UserError if the export would not be whole
+ * @throws UserError if the export would not be whole, or may show a namesake
  */
-export async function gatherExport(search: PersonSearch, { search: stored, unreached, outOfReach }: Unserved) {
+export async function gatherExport(
+  search: PersonSearch,
+  { search: stored, unreached, outOfReach }: Unserved,
+  { id, accepted }: { id: string; accepted: Harm[] },
+) {
   if (unreached[0]) throw new UserError(unreached[0]);
   const { searchable, others, views, withTables } = await search.places();
   const holdings = await inTurn(searchable, (service) => search.inStore(service));
+  const findings = holdings.flatMap((each) => each.found);
+  const namesakes = findObstacles(id, findings).find(({ harm }) => harm === 'namesakes' && !accepted.includes(harm));
+  if (namesakes) throw new UserError(`${namesakes.detail} To export the data of all of them, add --accept-namesakes`);
   const inTopic = async (service: string) =>
     inTurn(await search.inTopic(service), async (event) => (await stored?.open(event)) ?? { event });
   const found: (readonly [string, Pick<FoundEvent, 'event'>[]])[] = [

@@ -1,17 +1,22 @@
-import { createProgress } from '@tradewind/client/progress.ts';
-import type { Erasure } from '@tradewind/privacy/keys/port.ts';
+import type { Harm } from '@tradewind/privacy/obstacles.ts';
 import type { Command } from 'commander';
-import { operatorName } from '@tradewind/host/operator-name.ts';
-import { Refused, withApi, type OperatorApi } from '../../api.ts';
+import { withApi } from '../../api.ts';
 import { addCommand, addCommandGroup, tenantOption } from '../../command-help.ts';
-import { formatNumber } from '../../number-format.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
-import { assess, formatReport, type ErasureReport } from './erasure-report.ts';
+import { eraseEverywhere } from './erase.ts';
+import { formatReport } from './erasure-report.ts';
 import { backupKeys, restoreKeys } from './keys.ts';
-import { isUnclean, searchTables } from './own-tables.ts';
+import { isUnclean } from './own-tables.ts';
 import { gatherExport } from './gather.ts';
-import { erasureIn, explainAbsence, inTurn, PersonSearch, type Holding, type Person } from './search.ts';
-import { withUnserved, type Unserved } from './unserved.ts';
+import { explainAbsence, withSearch } from './search.ts';
+import { withUnserved } from './unserved.ts';
+
+interface Accepting {
+  acceptOpenSagas?: true;
+  acceptNamesakes?: true;
+}
+
+const NAMESAKES = 'say that the id names one person, although it occurs under several subjects';
 
 /** `tradewind personal-data`: exports and erases a person, and saves and restores the keys. */
 export function personalData(program: Command, context: CommandContext): void {
@@ -35,12 +40,15 @@ function exportPerson(parent: Command, context: CommandContext): void {
     exits: { 0: 'the export was printed, even if it is empty' },
   })
     .addOption(tenantOption('the tenant of the person'))
-    .action((id: string, { tenant }: { tenant?: string }, command: Command) =>
+    .option('--accept-namesakes', NAMESAKES)
+    .action((id: string, { tenant, ...flags }: { tenant?: string } & Accepting, command: Command) =>
       withApi(command, context, async (api) => {
         context.mustFinish?.();
         const person = { id, tenant };
         const { held, holdings, notIncluded } = await withUnserved(command, context, person, (unserved) =>
-          withSearch(api, person, context, (search) => gatherExport(search, unserved)),
+          withSearch(api, person, context, (search) =>
+            gatherExport(search, unserved, { id, accepted: acceptedBy(flags) }),
+          ),
         );
         const rest = notIncluded.length > 0 && { notIncluded };
         writeResult(
@@ -59,21 +67,23 @@ function erasePerson(parent: Command, context: CommandContext): void {
   addCommand(parent, 'erase <id>', {
     summary: "destroy a person's key, so that the sealed data can never be read again",
     description:
-      "Destroys a person's key for ever, records who did it, and lists what is not erased by that. It can be repeated. The id stays erased: personal values that are written for it later become the placeholder.",
+      "Destroys a person's key for ever, records who did it, and lists what is not erased by that. Open sagas of the person, and namesakes, stop it. It can be repeated. The id stays erased: a later request with personal data for it gets 409.",
     examples: ['personal-data erase c-17 --dry-run', 'personal-data erase c-17 --confirm c-17'],
     exits: {
       0: 'all marked fields of the person are erased; with --dry-run, they would be',
-      1: 'some personal data is not encrypted, and stays; the report says where',
+      1: 'open sagas or namesakes have stopped it, or some personal data stays; the report says which',
     },
     changes: true,
   })
     .option('--dry-run', 'say what would be erased and what would stay, and change nothing')
     .option('--confirm <id>', 'the same id again: an erasure cannot be undone')
+    .option('--accept-open-sagas', "erase although the person's open sagas then go on with placeholders")
+    .option('--accept-namesakes', NAMESAKES)
     .addOption(tenantOption('the tenant of the person'))
     .action(
       (
         subject: string,
-        options: { dryRun?: true; confirm?: string; tenant?: string; json?: true },
+        options: { dryRun?: true; confirm?: string; tenant?: string; json?: true } & Accepting,
         command: Command,
       ) => {
         const { dryRun = false, confirm, tenant, json } = options;
@@ -81,48 +91,15 @@ function erasePerson(parent: Command, context: CommandContext): void {
         if (!dryRun) requireConfirmation(subject, confirm);
         return withApi(command, context, async (api) => {
           const { report, isWhole } = await withUnserved(command, context, person, async (unserved) => ({
-            report: await eraseEverywhere(api, person, context, { ...unserved, dryRun }),
+            report: await eraseEverywhere(api, person, context, { ...unserved, dryRun, accepted: acceptedBy(options) }),
             isWhole: unserved.unreached.length === 0,
           }));
           writeResult(context, json, report, () => formatReport(report));
-          if (!isWhole || report.notErased.length > 0 || report.tables?.some(isUnclean)) context.exit(1);
+          const { obstacles, notErased, tables } = report;
+          if (!isWhole || obstacles.length > 0 || notErased.length > 0 || tables?.some(isUnclean)) context.exit(1);
         });
       },
     );
-}
-
-async function eraseEverywhere(
-  api: OperatorApi,
-  person: Person,
-  context: CommandContext,
-  options: Unserved & { dryRun: boolean },
-): Promise<ErasureReport> {
-  const { dryRun, unreached, outOfReach } = options;
-  const { served, holdings } = await findHoldings(api, person, context, options);
-  const erasure = dryRun
-    ? erasureIn(served)
-    : await (served.length > 0 ? erase(api, person, served) : eraseKey(options, context));
-  const tables = await searchTables(api, person, holdings, options);
-  const assessed = assess(person.id, holdings);
-  return {
-    ...assessed,
-    outOfReach: [...assessed.outOfReach, ...outOfReach, ...unreached],
-    dryRun,
-    ...(erasure && { erasure }),
-    ...(tables.length > 0 && { tables }),
-  };
-}
-
-/** Destroys the key itself, where the last service with personal data has been removed. */
-async function eraseKey({ keys, search }: Unserved, { env }: CommandContext): Promise<Erasure | undefined> {
-  if (!search || !keys || !(await keys.findIds([search.subject])).has(search.subject))
-    throw new UserError(
-      'a removed service has sealed data of the person: set PERSONAL_KEYS_URL to the store of its keys',
-    );
-  await keys.erase([
-    { subject: search.subject, by: `operator:${operatorName(env) ?? 'cli'}`, at: new Date().toISOString() },
-  ]);
-  return (await keys.erasures()).find(({ subject }) => subject === search.subject);
 }
 
 function requireConfirmation(subject: string, confirm: string | undefined): void {
@@ -134,59 +111,6 @@ function requireConfirmation(subject: string, confirm: string | undefined): void
     throw new UserError(`--confirm must repeat the id ${JSON.stringify(subject)}; nothing was erased`);
 }
 
-/**
- * Fetches what each service holds about a person.
- * @throws UserError if no service has a key or data for this id, so that a mistyped id is not erased for ever.
- */
-async function findHoldings(api: OperatorApi, person: Person, context: CommandContext, { search: stored }: Unserved) {
-  const { served, removed } = await withSearch(api, person, context, async (search) => {
-    const { personal, searchable, others } = await search.places();
-    return {
-      served: await inTurn(personal, (service) => search.inStore(service)),
-      removed: (await stored?.events([...searchable, ...others])) ?? [],
-    };
-  });
-  const holdings = [...served, ...removed.map(([service, found]): Holding => ({ service, key: 'none', found }))];
-  if (served.length === 0 && !holdings.some(({ found }) => found.some(({ personal }) => personal.length > 0)))
-    throw new UserError(
-      'no field of this system is marked as personal; docs/build/personal-data.md says how to mark one',
-    );
-  if (holdings.every(({ key, found }) => key === 'none' && found.length === 0))
-    throw new UserError(
-      `there is no key and no personal data of ${JSON.stringify(person.id)}.${explainAbsence(person, holdings)}`,
-    );
-  return { served, holdings };
-}
-
-/**
- * Sends the erasure to every service with personal data, so that each has recorded it and dropped its caches when the
- * command ends.
- */
-async function erase(
-  api: OperatorApi,
-  { id: subject, tenant }: Person,
-  holdings: Holding[],
-): Promise<Erasure | undefined> {
-  const query = tenant === undefined ? '' : `?tenant=${encodeURIComponent(tenant)}`;
-  const answers = await inTurn(holdings, ({ service }) =>
-    api
-      .request<Erasure>({ method: 'POST', path: `/personal-data/${service}/erasures${query}`, body: { subject } })
-      .catch((error: unknown) => {
-        if (!(error instanceof Refused && error.code === 'sealing-off')) throw error;
-        return undefined;
-      }),
-  );
-  return answers.find(Boolean);
-}
-
-function withSearch<Result>(
-  api: OperatorApi,
-  person: Person,
-  { screen }: CommandContext,
-  work: (search: PersonSearch) => Promise<Result>,
-): Promise<Result> {
-  if (person.id === '') throw new UserError("name the person's id");
-  const shown = createProgress(screen);
-  const search = new PersonSearch(api, person, (where, read) => shown.show(`${where}: ${formatNumber(read)} searched`));
-  return work(search).finally(() => shown.end());
+function acceptedBy({ acceptOpenSagas, acceptNamesakes }: Accepting): Harm[] {
+  return [...(acceptOpenSagas ? ['open-sagas' as const] : []), ...(acceptNamesakes ? ['namesakes' as const] : [])];
 }

@@ -1,11 +1,15 @@
+import { createProgress } from '@tradewind/client/progress.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { mentions } from '@tradewind/privacy/mentions.ts';
-import type { FoundEvent, FoundPage } from '@tradewind/privacy/routes.ts';
+import type { FoundPage } from '@tradewind/privacy/routes.ts';
+import type { FoundEvent } from '@tradewind/privacy/search.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { askIfMeant, findNearNames } from '@tradewind/messages/near-names.ts';
 import type { OperatorApi } from '../../api.ts';
+import { formatNumber } from '../../number-format.ts';
 import { fetchRoutes } from '../../served-routes.ts';
 import { partsIn } from '../../system-names.ts';
+import { UserError, type CommandContext } from '../../terminal.ts';
 
 /** What one service with personal data holds about a person. */
 export interface Holding extends Pick<FoundPage, 'key' | 'erasure' | 'near'> {
@@ -120,7 +124,7 @@ export class PersonSearch {
   async inView(view: string): Promise<unknown[]> {
     const found: unknown[] = [];
     for (let cursor = {}, read = 0; ;) {
-      const query = { ...cursor, limit: '200', ...this.#tenant };
+      const query = { ...cursor, limit: '200', 'personal.subject': this.#subject, ...this.#tenant };
       const { items, nextCursor } = await this.#get<{ items: unknown[]; nextCursor?: string }>(
         `/views/${view}/rows`,
         query,
@@ -135,4 +139,16 @@ export class PersonSearch {
   #get<Body>(path: string, query: Record<string, string>): Promise<Body> {
     return this.#api.request<Body>({ method: 'GET', path: `${path}?${new URLSearchParams(query).toString()}` });
   }
+}
+
+export function withSearch<Result>(
+  api: OperatorApi,
+  person: Person,
+  { screen }: CommandContext,
+  work: (search: PersonSearch) => Promise<Result>,
+): Promise<Result> {
+  if (person.id === '') throw new UserError("name the person's id");
+  const shown = createProgress(screen);
+  const search = new PersonSearch(api, person, (where, read) => shown.show(`${where}: ${formatNumber(read)} searched`));
+  return work(search).finally(() => shown.end());
 }
