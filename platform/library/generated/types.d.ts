@@ -1860,6 +1860,8 @@ declare module 'tradewind/internal/declaration/part.ts' {
     positions?: StoredPositions;
     /** Tells what has changed in the part's data, for routes that are served as event streams. */
     changes?: ChangeSource;
+    /** For a saga: names the saga that has this stream, if it has not ended. An erasure asks that. */
+    findOpenSaga?: (stream: string) => Promise<string | undefined>;
     /** What the part does when databases are brought up to date from the log. */
     recovery?: PartRecovery;
     /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
@@ -1912,6 +1914,8 @@ declare module 'tradewind/internal/declaration/part.ts' {
     readonly expiries?: Expiries | undefined;
     /** Set by a simulation, which checks the limits of workers. */
     readonly watchCall?: WatchCall | undefined;
+    /** Set by `tradewind start`, which builds a changed view or projection again. Any other start refuses it. */
+    readonly rebuildsChanged?: boolean | undefined;
     /** Tells whether a tenant is deleted, for a part that reads tenants from its input. The first tenant is undefined. */
     readonly isTenantDeleted?: ((tenant: string | undefined) => Promise<boolean>) | undefined;
     /** Carries hints within this process and, on one database, to the processes that wait for them. */
@@ -2043,8 +2047,8 @@ declare module 'tradewind/internal/declaration/parts/aggregate.ts' {
     /** A function for each event that changes the state. It returns the new state. */
     evolve: Evolutions<C, NoInfer<State>>;
     /**
-     * Turns on snapshots, which store the state every 200 events. Change this name whenever `evolve` or the shape
-     * of the state changes.
+     * Turns on snapshots, which store the state every 200 events. They are ignored once `initial`, `evolve` or an upcaster
+     * has changed. Change this name if a helper or a constant that those use has changed.
      */
     snapshots?: string;
     /**
@@ -3020,6 +3024,7 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   export interface ServicePorts {
     /** Set by a simulation, which checks the limits of workers. */
     watchCall?: PartContext['watchCall'];
+    rebuildsChanged?: PartContext['rebuildsChanged'];
     store?: (EventStore & Outbox) | undefined;
     /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */
     continuity?: Continuity | undefined;
@@ -6070,6 +6075,11 @@ declare module 'tradewind/internal/privacy/personal-data.ts' {
      * @throws TypeError for a value that is not under the name of its field
      */
     openWithin<Value>(value: Value): Promise<Value>;
+    /**
+     * Refuses a request whose message has a value of an erased person, which would be stored as its placeholder.
+     * @throws Problem `person-erased`
+     */
+    checkNotErased(message: Described<never>, data: unknown): Promise<void>;
     /** Decrypts the sealed values of messages that are in their wire format. */
     openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
     /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
@@ -9069,6 +9079,8 @@ declare module 'tradewind/internal/tables/projection/definition.ts' {
     fills: readonly string[];
     /** Raise it when a handler changes: the tables are then emptied, and filled again from the log. Default 1. */
     version?: number;
+    /** Raise it in the place of `version` to say that a change of the code leaves the stored rows right. Default 0. */
+    revision?: number;
     /**
      * Removes a person's data from the tables, possibly more than once. Only with this function may the handlers read
      * personal fields, which are then in clear in the tables and in their backups.
@@ -9107,6 +9119,9 @@ declare module 'tradewind/internal/tables/projection/definition.ts' {
     readonly kind: 'projection';
     readonly name: string;
     readonly version: number;
+    readonly revision: number;
+    /** Its stack has the line that declares the projection. */
+    readonly declaredAt: Error;
     readonly definition: AnyDefinition<Db>;
     readonly handlers: readonly {
       event: EventType;
@@ -9497,6 +9512,9 @@ declare module 'tradewind/internal/views/declared-view.ts' {
     readonly name: string;
     readonly storedAs: string;
     readonly version: number;
+    readonly revision: number;
+    /** Its stack has the line that declares the view. */
+    readonly declaredAt: Error;
     readonly row: z.ZodObject;
     /** The name of the field that is the key, unless a function makes the key. */
     readonly keyField: string | undefined;
@@ -9665,12 +9683,29 @@ declare module 'tradewind/internal/views/definition.ts' {
      * log. Default 1.
      */
     version?: number;
+    /** Raise it in the place of `version` to say that a change of the code leaves the stored rows right. Default 0. */
+    revision?: number;
     /** With `retention`: the saga or aggregate whose id is the key, and with which a row goes. With `never`, rows outlive their events. */
     expiresWith?: ExpiresWith | 'never';
     /** A pure function for each event that changes a row. Other events are skipped. */
     on: {
       [N in Name]: HandlerOf<Schema, DataNamed<C, N>>;
     };
+  }
+  /** A view's definition without its type parameters. */
+  export interface AnyDefinition extends Renamable {
+    from: readonly Contract[];
+    row: z.ZodObject;
+    key: string | ((data: never, event: ViewedEvent) => unknown);
+    by?: readonly string[];
+    sort?: readonly string[];
+    search?: readonly string[];
+    totals?: Record<string, TotalsDefinition>;
+    sql?: boolean;
+    version?: number;
+    revision?: number;
+    expiresWith?: ExpiresWith | 'never';
+    on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
   }
   export {};
 }
@@ -9685,10 +9720,16 @@ declare module 'tradewind/internal/views/fold/step.ts' {
   import type { EventType } from 'tradewind/internal/messages/contract.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { PersonalField } from 'tradewind/internal/messages/personal.ts';
+  import type { AnyDefinition } from 'tradewind/internal/views/definition.ts';
   /** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
   export interface Fold {
     /** The events that have a handler. */
     readonly events: readonly EventType[];
+    readonly handlers: readonly {
+      event: EventType;
+      handle: AnyDefinition['on'][string];
+    }[];
+    readonly key: AnyDefinition['key'];
     readonly folds?: Folds;
     /** The topics that carry the view's events, and the notices with which its rows expire. */
     readonly topics: readonly string[];
