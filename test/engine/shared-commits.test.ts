@@ -95,14 +95,14 @@ test('an aggregate sees the placeholder of an erased person in a shared commit t
     decide: { Greet: ({ guestId, name }) => (seen.push(name), desk.Greeted({ guestId })) },
     evolve: {},
   });
-  const visit = saga(desk, 'visit', { input: named.extend({ visitId: id }), id: 'visitId' }).step(desk.Greet, {
+  const visit = saga(desk, 'visit', { input: z.object({ visitId: id }), id: 'visitId' }).step(desk.Greet, {
+    data: () => ({ guestId: 'g', name: 'Ada' }),
     done: desk.Greeted,
   });
   const replica = await bed.start(service(desk, [guest, post('/visits', visit)]), {
     ports: () => ({ sharedCommits: new SharedCommits(bed.clock) }),
   });
-  const arrive = (visitId: string) =>
-    bed.request(replica, 'POST /visits', { body: { visitId, guestId: 'g', name: 'Ada' } });
+  const arrive = (visitId: string) => bed.request(replica, 'POST /visits', { body: { visitId } });
   await arrive('first');
   await bed.request(replica, 'POST /personal-data/desk/erasures', { body: { subject: 'g' } });
   await bed.clock.sleep(6_000);

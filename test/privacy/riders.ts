@@ -21,25 +21,25 @@ const delivery = saga(rides, 'delivery', { input: parcel.extend(rider.shape), id
   timeout: '1d',
 });
 
-export default system('riders', {
-  services: [
-    service(rides, [
-      aggregate(rides, 'rider', { id: 'riderId', ...stateless, decide: { Join: rides.Joined, Ride: rides.Ridden } }),
-      aggregate(rides, 'parcel', { id: 'parcelId', ...stateless, decide: { Pack: rides.Packed } }),
-      view('trips', { from: [rides], row: ride, key: 'rideId', on: { Ridden: (_, data) => data } }),
-      post('/riders', rides.Join),
-      post('/rides', rides.Ride),
-      post('/parcels', rides.Pack),
-      delivery,
-      post('/deliveries', delivery),
-    ]),
-    service(drivers, [
-      aggregate(drivers, 'driver', { id: 'driverId', ...stateless, decide: { Hire: drivers.Hired } }),
-      post('/drivers', drivers.Hire),
-    ]),
-    service(notes, [
-      aggregate(notes, 'note', { id: 'riderId', ...stateless, decide: { Note: notes.Noted } }),
-      post('/notes', notes.Note),
-    ]),
-  ],
-});
+const services = [
+  service(rides, [
+    aggregate(rides, 'rider', { id: 'riderId', ...stateless, decide: { Join: rides.Joined, Ride: rides.Ridden } }),
+    aggregate(rides, 'parcel', { id: 'parcelId', ...stateless, decide: { Pack: rides.Packed } }),
+    view('trips', { from: [rides], row: ride, key: 'rideId', on: { Ridden: (_, data) => data } }),
+    post('/riders', rides.Join),
+    post('/rides', rides.Ride),
+    post('/parcels', rides.Pack),
+    delivery,
+    post('/deliveries', delivery),
+  ]),
+  service(drivers, [
+    aggregate(drivers, 'driver', { id: 'driverId', ...stateless, decide: { Hire: drivers.Hired } }),
+    post('/drivers', drivers.Hire),
+  ]),
+  service(notes, [
+    aggregate(notes, 'note', { id: 'riderId', ...stateless, decide: { Note: notes.Noted } }),
+    post('/notes', notes.Note),
+  ]),
+];
+
+export default { ...system('riders', { services }), services };
