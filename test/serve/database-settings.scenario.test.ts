@@ -62,7 +62,9 @@ const alter = (url: string, settings: Record<string, string>) =>
 
 async function createDatabase(options: string): Promise<string> {
   const [server, name] = [await testServer(), `test_${randomUUID().replaceAll('-', '')}`];
-  await sql(server, `create database ${name} template template0 ${options}`);
+  // The server's own locale provider takes only UTF8.
+  const provider = options.includes('encoding') ? 'locale_provider libc' : '';
+  await sql(server, `create database ${name} template template0 ${provider} ${options}`);
   cleanUps.push(() => sql(server, `drop database ${name} with (force)`));
   return withDatabase(server, name);
 }

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import pg from 'pg';
+import { sql } from '../../../test/harness/database.ts';
 import { fallbackPath } from './binaries.ts';
 import { startPostgres } from './server.ts';
 
@@ -61,4 +62,16 @@ test('data that an earlier release kept outside of the data folder are moved int
   writeFileSync(path.join(root, 'shop/issuer-key.json'), '{}');
   expect(await products(dataOf('shop'))).toEqual(['lantern']);
   expect(existsSync(outside)).toBe(false);
+}, 60_000);
+
+test('a new data folder knows the case of letters beyond ASCII', async () => {
+  mkdirSync(path.join(root, 'shop'));
+  const server = await startPostgres({ folder: dataOf('shop'), say: () => undefined });
+  try {
+    await server.createDatabases(['guests']);
+    const found = await sql(server.url('guests'), `select 'Émile' ilike 'émile' as alike, lower('ÖL')`);
+    expect(found).toEqual([{ alike: true, lower: 'öl' }]);
+  } finally {
+    await server.stop();
+  }
 }, 60_000);

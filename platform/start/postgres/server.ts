@@ -161,6 +161,9 @@ async function initialise(folder: string, { initdb }: PostgresBinaries, who: Sys
       `--username=${USER}`,
       '--encoding=UTF8',
       '--locale=C',
+      // PostgreSQL's own tables give `ilike` and `lower` all of Unicode, and no library's update can outdate an index.
+      '--locale-provider=builtin',
+      '--builtin-locale=C.UTF-8',
       '--no-sync',
     ],
     { ...who, cwd: fresh, stdio: ['ignore', 'ignore', 'pipe'] },
