@@ -1,6 +1,7 @@
 import { abandonPart } from '@tradewind/declaration/stored-names.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
 import { judgeEdits } from './edits.ts';
+import { judgeMarks } from './marks.ts';
 import type { Finding } from './finding.ts';
 import { labelOf, type Parties } from './parties.ts';
 import { sagaOfInput, writtenVersionOf, type MessageRecord } from './record.ts';
@@ -21,7 +22,13 @@ export function judgeChanges(
     // A saga that is gone is judged as a part.
     return sagaOfInput(before) ? [] : [judgeRemoval(parties, before, everything)];
   }
-  return [...judgeOwnVersions(parties), ...judgeCopies(parties), ...judgeRoute(parties), ...judgeEdits(parties)];
+  return [
+    ...judgeOwnVersions(parties),
+    ...judgeCopies(parties),
+    ...judgeRoute(parties),
+    ...judgeEdits(parties),
+    ...judgeMarks(parties),
+  ];
 }
 
 function judgeRemoval(parties: Parties, before: MessageRecord, everything: Parties[]): Finding {

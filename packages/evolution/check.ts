@@ -3,6 +3,7 @@ import type { MissingUpcaster } from '@tradewind/messages/contract.ts';
 import { judgeChanges } from './changes.ts';
 import { judgeClients, type ClientsReport } from './clients.ts';
 import type { Finding } from './finding.ts';
+import { judgeFolds } from './folds.ts';
 import { judgeMoves } from './moves.ts';
 import { planDeployment, precedencesOf, type Precedence } from './order.ts';
 import { labelOf, partiesOf, servicesThat, type Parties } from './parties.ts';
@@ -57,6 +58,7 @@ export function checkContracts(
     ...ofQuestions.findings,
     ...ofServices,
     ...services.flatMap((declared) => judgeParts(declared, recorded, current)),
+    ...services.flatMap((declared) => judgeFolds(declared, recorded)),
     ...judgeMoves(services, { current, recorded }),
     ...judgeUpcasters(services, everything),
     ...breaks,

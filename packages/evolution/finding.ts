@@ -43,6 +43,8 @@ export type FindingCode =
   | 'event-ignored'
   | 'command-moved'
   | 'view-edited'
+  | 'mark-added'
+  | 'mark-removed'
   | 'question-edited'
   | 'service-gone'
   | 'service-renamed'

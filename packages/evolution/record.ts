@@ -14,6 +14,26 @@ const ENGINE = 'engine';
 /** What precedes the name of a saga in the name of its input. */
 const INPUT_OF = 'input of ';
 
+/** A personal field of one version of a message. */
+const markRecord = z.object({
+  version: z.int(),
+  field: z.string(),
+  subject: z.string(),
+  setting: z.string().optional(),
+});
+
+const print = z.object({ shape: z.string(), members: z.array(z.string()) });
+
+/** The code of one version of a view or a projection. */
+const foldRecord = z.object({
+  name: z.string(),
+  version: z.int(),
+  history: z.object({
+    accepted: z.array(z.object({ revision: z.int(), prints: z.record(z.string(), print) })),
+    known: z.array(z.string()),
+  }),
+});
+
 const messageRecord = z.object({
   /** The service in whose contract the message is. */
   owner: z.string(),
@@ -34,6 +54,8 @@ const messageRecord = z.object({
   versions: z.array(recordedSchema).min(1),
   /** The version that is written, if that is not the newest. */
   written: z.int().optional(),
+  /** Absent in what a start remembers, and in a record that does not say which fields are personal. */
+  personal: z.array(markRecord).optional(),
 });
 
 /** A question that a service answers or asks, with the schemas of both bodies. */
@@ -64,6 +86,7 @@ const releaseRecord = z.object({
   /** The wire types of the service's retired events. */
   retired: z.array(z.string()),
   routes: z.array(routeRecord),
+  folds: z.array(foldRecord).optional(),
 });
 
 /**
@@ -88,6 +111,8 @@ export const serviceRecord = z.object({
 });
 
 export type MessageRecord = z.infer<typeof messageRecord>;
+export type MarkRecord = z.infer<typeof markRecord>;
+export type FoldRecord = z.infer<typeof foldRecord>;
 export type QuestionRecord = z.infer<typeof questionRecord>;
 export type RouteRecord = z.infer<typeof routeRecord>;
 export type ServiceRecord = z.infer<typeof serviceRecord>;
