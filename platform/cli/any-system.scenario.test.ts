@@ -264,6 +264,28 @@ test('a backup under load has what was accepted before it, and replaces data onl
   }
 });
 
+test('a trial copy starts with paused workers, until they are resumed', async () => {
+  const [saved, trial] = [path.join(project, 'for-trial'), path.join(project, 'trial')];
+  const onTrial = (line: string) => runTradewind(trial, line.split(' '));
+  const statuses = async () =>
+    new Set(
+      (JSON.parse((await onTrial('workers list --json')).out) as { status: string }[]).map(({ status }) => status),
+    );
+  expect(await tradewind(`backup ${saved}`)).toMatchObject({ code: 0 });
+  expect(await onTrial(`restore ${saved}`)).toMatchObject({ code: 0, out: expect.stringContaining('paused workers') });
+  const copy = spawn(LAUNCHER, ['start', '--port', '0', '--data', trial], { cwd: project, env, stdio: 'ignore' });
+  try {
+    await waitUntil('the copy', () => readAnnouncement(trial) !== undefined || copy.exitCode !== null, {
+      withinMs: 60_000,
+    });
+    expect(await statuses()).toEqual(new Set(['paused']));
+    expect(await onTrial('workers resume --all')).toMatchObject({ code: 0 });
+    expect(await statuses()).toEqual(new Set(['running']));
+  } finally {
+    if (copy.kill()) await once(copy, 'exit');
+  }
+});
+
 test('recover leaves a healthy platform alone, and fills a lost log while it has the services stopped', async () => {
   const { databases, gateway } = readAnnouncement(path.join(project, '.tradewind'))!;
   await tradewind('call POST /bookings roomId=4 card=amex');

@@ -19,7 +19,10 @@ export function createToolResources(name: string): ServiceResources {
 }
 
 /** Returns the function that finds the URL of a service's database by its variable. */
-export function databaseUrlsOf(declared: DeclaredService, { databases }: ConnectionInfo): (variable: string) => string {
+export function databaseUrlsOf(
+  declared: DeclaredService,
+  { databases }: Pick<ConnectionInfo, 'databases'>,
+): (variable: string) => string {
   return (variable) => requireDatabaseUrl(databases, accessOf(declared).databases[variable] ?? variable);
 }
 
@@ -29,7 +32,7 @@ export function databaseUrlsOf(declared: DeclaredService, { databases }: Connect
  */
 export function openStoredPorts(
   declared: DeclaredService,
-  reach: ConnectionInfo,
+  reach: Pick<ConnectionInfo, 'databases'>,
   env: Environment,
   resources: ServiceResources,
 ): ReturnType<typeof openStorage> {

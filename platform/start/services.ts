@@ -5,6 +5,7 @@ import type { Announcement } from '@tradewind/running-system/connection-info.ts'
 import type { Replicas } from '@tradewind/running-system/local-config.ts';
 import type { RunningServices } from '@tradewind/running-system/platform.ts';
 import { withPrograms } from '@tradewind/programs/run.ts';
+import { pauseTrialCopy } from './backup/trial-copy.ts';
 import type { OneProcessOptions } from './one-process.ts';
 
 export interface ServicesOptions extends OneProcessOptions {
@@ -23,6 +24,7 @@ export async function startServices({
   ...options
 }: ServicesOptions): Promise<RunningServices> {
   for (const line of describePartners(partnersOf(options.system))) options.say(line);
+  await pauseTrialCopy(options);
   if (!replicas)
     return withPrograms({ ...options, logLevel }, async (all) =>
       (await import('./pausable.ts')).startPausable(all, all.say),

@@ -35,19 +35,24 @@ const problems: ProblemKinds = {
 
 /** Creates the routes by which operators see, pause and resume a service's workers, and the gauge of their states. */
 export function createWorkerStates(
-  { name: service, contract, needs, parts }: DeclaredService,
+  declared: DeclaredService,
   store: EventStore | undefined,
   runtime: ServiceRuntime,
 ): CreatedPart {
-  const queues = parts
-    .filter(({ kind }) => kind === 'worker' || kind === 'handler')
-    .flatMap((part) => part.needs?.(contract).handles ?? [])
-    .filter(hasOwnQueue)
-    .map(({ queue }) => queue);
+  const [{ name: service, needs }, queues] = [declared, workerQueuesOf(declared)];
   if (!needs.store || !store || queues.length === 0) return {};
   const workers = { service, queues, store, runtime };
   registerGauge(workers);
   return { routes: [listRoute(workers), pauseRoute(workers), resumeRoute(workers)], problems };
+}
+
+/** Lists the queues of a service's workers and hand-written handlers, which can be paused. */
+export function workerQueuesOf({ contract, parts }: DeclaredService): string[] {
+  return parts
+    .filter(({ kind }) => kind === 'worker' || kind === 'handler')
+    .flatMap((part) => part.needs?.(contract).handles ?? [])
+    .filter(hasOwnQueue)
+    .map(({ queue }) => queue);
 }
 
 /** A worker serves all tenants, so its routes are for operators of the platform. */

@@ -27,10 +27,7 @@ function list(parent: Command, context: CommandContext): void {
     exits: { 0: 'the list was printed, even if it is empty' },
   }).action(({ json }: { json?: true }, command: Command) =>
     withApi(command, context, async (api) => {
-      const { withWorkers } = partsIn(await fetchRoutes(api));
-      const ofService = (service: string) =>
-        api.request<{ workers: WorkerReport[] }>({ method: 'GET', path: `/worker-states/${service}` });
-      const all = (await Promise.all(withWorkers.map(ofService))).flatMap((each) => each.workers);
+      const all = await fetchWorkers(api);
       writeResult(context, json, all, () =>
         all.length === 0
           ? 'The system has no worker.'
@@ -38,6 +35,13 @@ function list(parent: Command, context: CommandContext): void {
       );
     }),
   );
+}
+
+async function fetchWorkers(api: OperatorApi): Promise<WorkerReport[]> {
+  const { withWorkers } = partsIn(await fetchRoutes(api));
+  const ofService = (service: string) =>
+    api.request<{ workers: WorkerReport[] }>({ method: 'GET', path: `/worker-states/${service}` });
+  return (await Promise.all(withWorkers.map(ofService))).flatMap((each) => each.workers);
 }
 
 function toRow({ worker, status, since = '', by = '', reason, lastError }: WorkerReport): string[] {
@@ -67,17 +71,22 @@ function pause(parent: Command, context: CommandContext): void {
 function resume(parent: Command, context: CommandContext): void {
   addCommand(parent, 'resume', {
     summary: 'let a paused worker go on',
-    examples: [`workers resume ${someWorker(context)}`],
+    examples: [`workers resume ${someWorker(context)}`, 'workers resume --all'],
     changes: true,
     exits: { 0: 'the worker is not paused any more' },
   })
-    .addArgument(workerArgument(context))
-    .action((worker: string, { json }: { json?: true }, command: Command) =>
-      withApi(command, context, async (api) => {
-        const state = await send(api, 'resume', { worker });
-        writeResult(context, json, state, () => `${worker} is ${state.status}`);
-      }),
-    );
+    .addArgument(workerArgument(context).argOptional())
+    .option('--all', 'resume every paused worker')
+    .action((worker: string | undefined, { all, json }: { all?: true; json?: true }, command: Command) => {
+      if ((worker === undefined) === (all === undefined)) throw new UserError('name one worker, or give --all');
+      return withApi(command, context, async (api) => {
+        const paused = async () => (await fetchWorkers(api)).filter(({ status }) => status === 'paused');
+        const names = worker === undefined ? (await paused()).map((each) => each.worker) : [worker];
+        const states = await Promise.all(names.map((each) => send(api, 'resume', { worker: each })));
+        const lines = states.map((each) => `${each.worker} is ${each.status}`);
+        writeResult(context, json, all ? states : states[0], () => lines.join('\n') || 'No worker is paused.');
+      });
+    });
 }
 
 function workerArgument({ system }: CommandContext): Argument {

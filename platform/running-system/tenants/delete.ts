@@ -106,7 +106,13 @@ async function checkKeyStore(site: TenantSite, tenant: string, standing: Standin
   const seals =
     site.system.services.some(({ personal }) => personal?.fields.some(({ setting }) => setting === undefined)) ||
     (await new Sweep(site, tenant, 'count').sealedEvents()).total > 0;
-  return seals ? ['the personal keys must be deleted too: set PERSONAL_KEYS_URL to their store'] : [];
+  if (seals) return ['the personal keys must be deleted too: set PERSONAL_KEYS_URL to their store'];
+  // Without Kafka, only the key store has a record of the deletion that a restore does not take back.
+  return site.reach.topology === 'embedded' && !(standing && isDeletion(standing))
+    ? [
+        `a restore of the database would bring ${tenant} back: set PERSONAL_KEYS_URL to a store outside of it, for this command and for the services`,
+      ]
+    : [];
 }
 
 async function findLeft(

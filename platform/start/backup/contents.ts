@@ -58,3 +58,6 @@ export function readContents(backup: string): Contents {
   if (!data) throw new Error(`${file} is damaged, or was written by a later version of Tradewind`);
   return data;
 }
+
+/** A restore leaves this file in a data folder that may be a second copy. The first start removes it. */
+export const TRIAL_FILE = 'trial-copy';

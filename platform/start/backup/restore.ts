@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { lockDataFolder } from '@tradewind/running-system/data-folder.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
@@ -7,14 +7,22 @@ import { postgresAccount } from '../postgres/binaries.ts';
 import { stopOrphan } from '../postgres/pid-file.ts';
 import { startPostgres } from '../postgres/server.ts';
 import type { BackupOptions } from './back-up.ts';
-import { FILES_FOLDER, KEY_FILES, readContents, summarise, type BackupSummary, type Contents } from './contents.ts';
+import {
+  FILES_FOLDER,
+  KEY_FILES,
+  readContents,
+  summarise,
+  TRIAL_FILE,
+  type BackupSummary,
+  type Contents,
+} from './contents.ts';
 import { FolderWriter, syncPath } from './folder-writer.ts';
 
 /** The files and folders that a restore puts into a data folder, in this order. */
 const RESTORED = [...KEY_FILES, 'postgres'];
 
 export interface RestoreOptions extends BackupOptions {
-  /** Whether to restore even if the data folder already has data, which is then moved aside. */
+  /** Whether to restore even if the data folder already has data, which is then moved aside. Without it, the folder counts as a trial copy. */
   replace: boolean;
 }
 
@@ -39,6 +47,8 @@ export async function restore(options: RestoreOptions): Promise<BackupSummary & 
     await recover(path.join(staged, 'postgres'), say);
     await stopOrphan(path.join(data, 'postgres'), say);
     options.signal?.throwIfAborted();
+    // The marker comes first, so that no crash leaves a copy without it.
+    await (replace ? rm(path.join(data, TRIAL_FILE), { force: true }) : writeFile(path.join(data, TRIAL_FILE), ''));
     const replaced = moveIn(staged, data, present);
     await syncPath(data);
     return { ...summarise(contents), replaced };

@@ -40,6 +40,7 @@ export function restoreFolder(folder: string, command: Command, context: Command
     const lines = [
       `${options.data} has ${made.system} as of ${made.takenAt}.`,
       ...(made.replaced ? [`Its former data is in ${made.replaced}; remove that when you no longer need it.`] : []),
+      ...(replace ? [] : ['It starts with paused workers, so that a trial calls no provider.']),
       ...(made.needsKeys ? [NEEDS_KEYS] : []),
     ];
     return () => writeResult(context, json, { folder: options.data, ...made }, () => lines.join('\n'));

@@ -30,7 +30,7 @@ export function describeCopies(
     hasKafka && `Kafka has its events ${until}. The services skip them, and their sealed fields have no keys.`,
     'Backups have its data, and backups of the personal keys have its keys, until you delete those from before the deletion.',
     hasKeyStore
-      ? 'The key store has the deletion on record, so a restore does not undo it. Back the keys up afterwards.'
+      ? 'The key store has the deletion on record, so a restore that leaves the keys alone does not undo it. Back the keys up afterwards.'
       : `There is no key store, so a restore of all databases${hasKafka ? ' and of Kafka' : ''} undoes the deletion. Set PERSONAL_KEYS_URL to prevent that.`,
     'Other releases, listeners and the providers of your workers keep their copies for good, unless they delete them. Each topic tells its readers by the event TenantDeleted.',
     erasedPeople > 0 &&
