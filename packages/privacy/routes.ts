@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { findNearNames } from '@tradewind/messages/near-names.ts';
 import { isSealedWithoutTenant } from './earlier-names.ts';
 import { erasureSchema } from './erasure-journal.ts';
+import { noteLeftCopies, readLeftCopies } from './left-copies.ts';
 import { findObstacles, harms, type Harm } from './obstacles.ts';
 import { describeAll, foundSchema, scan, type FoundEvent, type RouteParts } from './search.ts';
 import { subjectSchema } from './subject.ts';
@@ -23,6 +24,7 @@ const pageSchema = z.strictObject({
     .array(z.string())
     .optional()
     .meta({ description: 'On an empty page: people of the same tenant whose ids are like this one.' }),
+  copies: z.array(z.string()).optional().meta({ description: 'The `copies` that the erasure was given.' }),
   read: z.int().meta({ description: 'How many events were searched for this page.' }),
   next: z.int().optional().meta({ description: '`after` for the next page; absent on the last.' }),
 });
@@ -59,7 +61,11 @@ function findRoute(parts: RouteParts): Route {
       const isUnknown = found.length === 0 && state === 'none' && query.after === 0 && !('next' in rest);
       const others = isUnknown ? (await scan(parts, { ...query, tenant }, names, { readsAll: true })).seen : seen;
       const near = found.length > 0 ? [] : findNearNames(query.subject, others);
-      return { status: 200, body: { ...key, found, ...(near.length > 0 && { near }), ...rest } };
+      const copies = typeof state === 'string' ? [] : await readLeftCopies(parts.store, { ...query, tenant });
+      return {
+        status: 200,
+        body: { ...key, ...(copies.length > 0 && { copies }), found, ...(near.length > 0 && { near }), ...rest },
+      };
     },
   });
 }
@@ -75,6 +81,10 @@ function eraseRoute(parts: RouteParts): Route {
       "Destroy a person's key, for all services and for ever. A repeated request answers with the first erasure.",
     body: z.strictObject({
       subject,
+      copies: z
+        .array(z.string())
+        .default([])
+        .meta({ description: 'The ids of events with copies that stay, to keep on record.' }),
       accept: z.array(z.enum(harms)).default([]).meta({ description: 'The harm that is not to stop the erasure.' }),
     }),
     responses: { 200: { description: 'The key is destroyed.', schema: erasureSchema } },
@@ -89,6 +99,7 @@ function eraseRoute(parts: RouteParts): Route {
       if (!messages.fields.some(sealer.seals) && (await keyStateOf(parts, earlier ?? person)) === 'none')
         throw new Problem('sealing-off', `${contract.service} seals nothing, and this person has no key.`);
       await checkHarmless(parts, { ...body, tenant });
+      await noteLeftCopies(parts, { ...body, tenant }, body.copies);
       const asked = { subject: person, by: formatCaller(caller) };
       const at = new Date(runtime.clock.now()).toISOString();
       if (earlier !== undefined) await sealer.keyring.erase({ ...asked, subject: earlier, at });

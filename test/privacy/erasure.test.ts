@@ -58,12 +58,13 @@ test('a flag accepts an open saga, and a later request with data of the person g
   expect(await bed.dump('rider-cat|delivery-p3')).toEqual([]);
 });
 
-test('a copy in a service without marks is named, the key is destroyed, and the command ends with 1', async () => {
+test('a copy in a service without marks is named, the key is destroyed, and each run ends with 1', async () => {
   await send('POST /riders', { riderId: 'dan', name: 'Dan Brown' });
   await send('POST /notes', { riderId: 'dan', text: 'Call Dan Brown back' });
   await waitUntil('the note is in the log', async () => JSON.stringify(await send('GET /log/notes')).includes('Brown'));
   expect(await erase('dan')).toEqual(says(1, /^dan was erased[^]*note-dan #1.*an unmarked field/));
   expect(await keyOf('dan')).toBe('erased');
+  expect(await erase('dan')).toEqual(says(1, /note-dan #1.*an unmarked field/));
 });
 
 test("an export has the person's rows without the personal fields of others", async () => {

@@ -34,6 +34,7 @@ export const LEVEL_KINDS = {
     lives: 'for-good',
     isWrittenAtStart: true,
   },
+  leftCopies: { name: 'personal-data:copies:', schema: 'LeftCopies', tenant: 'in-key', lives: 'for-good' },
   workerState: { name: 'limits:state:', schema: 'WorkerState', tenant: 'in-data', lives: 'for-good' },
   workerShares: { name: 'limits:', schema: 'Share[]', tenant: 'in-data', lives: 'with-processes' },
   slowCalls: { name: 'slow-calls', schema: 'SlowCalls', tenant: 'in-data', lives: 'with-processes' },

@@ -8,6 +8,9 @@ import { searchTables } from './own-tables.ts';
 import { erasureIn, explainAbsence, inTurn, withSearch, type Holding, type Person } from './search.ts';
 import type { Unserved } from './unserved.ts';
 
+/** The ids of this many events fit into a request's body. */
+const MAX_NOTED_COPIES = 500;
+
 /** Erases a person in all services, unless that would do harm which is not accepted, and reports what stays. */
 export async function eraseEverywhere(
   api: OperatorApi,
@@ -20,11 +23,12 @@ export async function eraseEverywhere(
   const findings = holdings.flatMap(({ found }) => found);
   const obstacles = findObstacles(person.id, findings).filter(({ harm }) => !accepted.includes(harm));
   const dryRun = options.dryRun || obstacles.length > 0;
+  const assessed = assess(person.id, holdings);
+  const copies = assessed.notErased.flatMap(({ id, copied }) => (copied ? id : [])).slice(-MAX_NOTED_COPIES);
   const erasure = dryRun
     ? erasureIn(served)
-    : await (served.length > 0 ? erase(api, person, served) : eraseKey(options, context));
+    : await (served.length > 0 ? erase(api, person, served, copies) : eraseKey(options, context));
   const tables = await searchTables(api, person, holdings, { ...options, dryRun });
-  const assessed = assess(person.id, holdings);
   return {
     ...assessed,
     outOfReach: [...assessed.outOfReach, ...outOfReach, ...unreached],
@@ -87,10 +91,11 @@ async function erase(
   api: OperatorApi,
   { id: subject, tenant }: Person,
   holdings: Holding[],
+  copies: string[],
 ): Promise<Erasure | undefined> {
   const query = tenant === undefined ? '' : `?tenant=${encodeURIComponent(tenant)}`;
   // All services were searched for harm, so none needs to search its own events again.
-  const body = { subject, accept: harms };
+  const body = { subject, accept: harms, copies };
   const answers = await inTurn(holdings, ({ service }) =>
     api
       .request<Erasure>({ method: 'POST', path: `/personal-data/${service}/erasures${query}`, body })

@@ -16,6 +16,8 @@ const MIN_PART_LENGTH = 5;
 
 /** An event with personal data that no key protects. */
 interface Remnant {
+  /** The id of the event. */
+  id: string;
   service: string;
   topic: string;
   stream: string;
@@ -48,20 +50,18 @@ const OUT_OF_REACH = [
   'the id itself, and every field that is not marked as personal',
 ];
 
-const UNSEARCHED =
-  ' Without sealed values to compare, no copy can be found: those that an earlier erasure has named are still there.';
-
 /** Works out which of a person's data becomes unreadable when their key is destroyed, and which stays readable. */
 export function assess(subject: string, holdings: Holding[]): Omit<ErasureReport, 'dryRun' | 'obstacles' | 'erasure'> {
   const all = holdings.flatMap(({ service, found }) => found.map((each) => ({ service, ...each })));
   const texts = new Set(all.flatMap(({ personal }) => personal.flatMap(({ value }) => textsIn(value))));
   texts.delete(subject);
+  const noted = new Set(holdings.flatMap(({ copies = [] }) => copies));
   const notErased = all.flatMap(({ service, event, personal }) => {
     const fields = personal.flatMap(({ field, kept }) => (kept === 'clear' ? [field] : []));
-    const copied = hasCopy({ event, personal }, [...texts]);
-    const { subject: stream, streamversion: version, type } = event;
+    const copied = noted.has(event.id) || hasCopy({ event, personal }, [...texts]);
+    const { id, subject: stream, streamversion: version, type } = event;
     return fields.length > 0 || copied
-      ? [{ service, topic: topicOf(service), stream, version, type, fields, copied }]
+      ? [{ id, service, topic: topicOf(service), stream, version, type, fields, copied }]
       : [];
   });
   const sealedEvents = all.filter(({ personal }) => personal.some(({ kept }) => kept === 'sealed')).length;
@@ -107,8 +107,7 @@ function headline({ subject, dryRun, erasure, sealedEvents, obstacles }: Erasure
   if (obstacles.length > 0) return `Nothing was erased. An erasure of ${subject} would do harm:`;
   const sealed = `sealed values of ${formatCount(sealedEvents, 'event')}, and all their copies,`;
   if (erasure) {
-    const now =
-      sealedEvents > 0 ? ` The ${sealed} can no longer be read; every process forgets them within 5 s.` : UNSEARCHED;
+    const now = sealedEvents > 0 ? ` The ${sealed} can no longer be read; every process forgets them within 5 s.` : '';
     return `${subject} was erased at ${erasure.at} by ${erasure.by}.${now}`;
   }
   return dryRun

@@ -12,7 +12,7 @@ import { partsIn } from '../../system-names.ts';
 import { UserError, type CommandContext } from '../../terminal.ts';
 
 /** What one service with personal data holds about a person. */
-export interface Holding extends Pick<FoundPage, 'key' | 'erasure' | 'near'> {
+export interface Holding extends Pick<FoundPage, 'key' | 'erasure' | 'near' | 'copies'> {
   service: string;
   found: FoundEvent[];
 }
@@ -89,12 +89,16 @@ export class PersonSearch {
     let first: Holding['key'] | undefined;
     for (let after = 0, read = 0; ;) {
       const query = { subject: this.#subject, after: String(after), ...this.#tenant };
-      const { key, erasure, next, ...page } = await this.#get<FoundPage>(`/personal-data/${service}/events`, query);
+      const { key, erasure, copies, next, ...page } = await this.#get<FoundPage>(
+        `/personal-data/${service}/events`,
+        query,
+      );
       if (first === undefined || first === 'none') first = key;
       found.push(...page.found);
       near.push(...(page.near ?? []));
       this.#onProgress(service, (read += page.read));
-      if (next === undefined) return { service, key: first, ...(erasure && { erasure }), found, near };
+      if (next === undefined)
+        return { service, key: first, ...(erasure && { erasure }), ...(copies && { copies }), found, near };
       after = next;
     }
   }
