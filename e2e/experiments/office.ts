@@ -91,7 +91,17 @@ async function erase(dumpAll: () => Promise<string>): Promise<void> {
   const texts = ['Ada 7 of north', 'Zoë 7 of north', 'mail7@north', 'Zoë 7 of south'];
   const inDump = () => dumpAll().then((dump) => texts.filter((text) => dump.includes(text)));
   assert.deepEqual(await inDump(), texts.slice(1));
-  await tickets.tradewind('personal-data', 'erase', 'customer-7', '--confirm', 'customer-7', '--tenant', 'north');
+  // The customer's orders are open until their reminders are due.
+  await tickets.tradewind(
+    'personal-data',
+    'erase',
+    'customer-7',
+    '--confirm',
+    'customer-7',
+    '--tenant',
+    'north',
+    '--accept-open-sagas',
+  );
   names.delete('north/customer-7');
   assert.deepEqual(await inDump(), texts.slice(3));
   console.log(
