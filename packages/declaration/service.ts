@@ -111,7 +111,7 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
   checkStreams(name, ofParts);
   ofParts.push(tenantNeeds(contract, ofParts, options));
   const personal = findPersonal(contract, ofParts, options);
-  if (personal) checkMarks(contract, ofParts);
+  checkMarks(contract, ofParts);
   const needs = mergeNeeds(contract, [
     ...ofParts,
     personal ? erasureNeeds(contract, ofParts) : {},

@@ -12,7 +12,7 @@ type LeftCopies = { events: string[] };
 
 const leftLevels = new TypedLevels<LeftCopies>('leftCopies', { events: [] });
 
-interface Person {
+export interface Person {
   subject: string;
   tenant: string | undefined;
 }

@@ -8,7 +8,8 @@ import { z } from 'zod';
 import { findNearNames } from '@tradewind/messages/near-names.ts';
 import { isSealedWithoutTenant } from './earlier-names.ts';
 import { erasureSchema } from './erasure-journal.ts';
-import { noteLeftCopies, readLeftCopies } from './left-copies.ts';
+import type { Erasure } from './keys/port.ts';
+import { noteLeftCopies, readLeftCopies, type Person } from './left-copies.ts';
 import { findObstacles, harms, type Harm } from './obstacles.ts';
 import { describeAll, foundSchema, scan, type FoundEvent, type RouteParts } from './search.ts';
 import { subjectSchema } from './subject.ts';
@@ -56,18 +57,22 @@ function findRoute(parts: RouteParts): Route {
       const sealedAs = events.flatMap((event) => parts.messages.keysIn(event)).map((key) => key.subject);
       const state = await keyStateOf(parts, names.find((name) => sealedAs.includes(name)) ?? names[0] ?? '');
       const found = await describeAll(parts, events, names);
-      const key = typeof state === 'string' ? { key: state } : { key: 'erased' as const, erasure: state };
+      const key = typeof state === 'string' ? { key: state } : await describeErased(parts, state, { ...query, tenant });
       // An index shows nobody else, so the oldest events are searched for a name like one that is unknown.
       const isUnknown = found.length === 0 && state === 'none' && query.after === 0 && !('next' in rest);
       const others = isUnknown ? (await scan(parts, { ...query, tenant }, names, { readsAll: true })).seen : seen;
       const near = found.length > 0 ? [] : findNearNames(query.subject, others);
-      const copies = typeof state === 'string' ? [] : await readLeftCopies(parts.store, { ...query, tenant });
       return {
         status: 200,
-        body: { ...key, ...(copies.length > 0 && { copies }), found, ...(near.length > 0 && { near }), ...rest },
+        body: { ...key, found, ...(near.length > 0 && { near }), ...rest },
       };
     },
   });
+}
+
+async function describeErased({ store }: RouteParts, erasure: Erasure, person: Person) {
+  const copies = await readLeftCopies(store, person);
+  return { key: 'erased' as const, erasure, ...(copies.length > 0 && { copies }) };
 }
 
 function eraseRoute(parts: RouteParts): Route {

@@ -27,15 +27,20 @@ export function checkDefinition(name: string, definition: AnyDefinition): void {
 export function findFaultOfFold({
   from,
   on = {},
-  version = 1,
-  revision = 0,
+  version,
+  revision,
 }: Partial<Pick<AnyDefinition, 'from' | 'version' | 'revision'> & { on: object }>): string | undefined {
-  if (!Number.isInteger(version) || version < 1 || version > MAX_VERSION)
-    return `needs a whole number from 1 to ${MAX_VERSION} as its version`;
-  if (!Number.isSafeInteger(revision) || revision < 0) return 'needs a whole number from 0 on as its revision';
+  const fault = findFaultOfVersion(version, revision);
+  if (fault) return fault;
   if (!Array.isArray(from) || !from.every((each: { events?: unknown } | undefined) => each?.events))
     return 'needs a list of contracts in "from"';
   return Object.keys(on).length === 0 ? 'needs a handler for at least one event in "on"' : undefined;
+}
+
+function findFaultOfVersion(version = 1, revision = 0): string | undefined {
+  if (!Number.isInteger(version) || version < 1 || version > MAX_VERSION)
+    return `needs a whole number from 1 to ${MAX_VERSION} as its version`;
+  return Number.isSafeInteger(revision) && revision >= 0 ? undefined : 'needs a whole number from 0 on as its revision';
 }
 
 function findFaultOfKey({ key }: AnyDefinition): string | undefined {

@@ -9,9 +9,9 @@ import { listOf, parseFunction, type Code, type Node } from './syntax.ts';
  */
 export function fieldsAddedBy(upcast: Code, before: z.ZodType | undefined): string[] | undefined {
   const { shape } = asRecord(before);
-  const node = parseFunction(String(upcast))?.node;
-  const old = listOf(node?.['params'])[0]?.['name'];
-  if (!node || old === undefined || !shape) return undefined;
+  const node = asRecord(parseFunction(String(upcast))?.node);
+  const old = listOf(node['params'])[0]?.['name'];
+  if (old === undefined || !shape) return undefined;
   const result = resultOf(node);
   if (result['name'] === old) return [];
   const [spread, ...added] = listOf(result['properties']);

@@ -51,9 +51,7 @@ export async function commitCommand(
     const opened = before && (await executor.open(before));
     if (opened) check(opened);
     if (refusal || !write || !before || !after) throw refusal ?? new Error('a command that is not refused has a write');
-    if (context.personal)
-      for (const event of events)
-        await context.personal.checkNotErased(eventTypeOf(context.contract, event), event.data);
+    if (context.personal) await checkNobodyErased(context, events);
     const hasNoPeople = isWithoutPeople(before, opened);
     const { response, stored } = respond({ before, after: await executor.open(after), events, hasNoPeople });
     const effects = { ...(stored && { response: stored }), ...(levels && { levels }) };
@@ -63,6 +61,11 @@ export async function commitCommand(
   const response = await executor.inTurn(command, lineage, () => retryOnConflict(context.runtime, attempt));
   if (response === 'already-handled') throw new Error('a request has no inbox row');
   return response;
+}
+
+/** @throws Problem `person-erased` */
+async function checkNobodyErased({ personal, contract }: PartContext, events: Named[]): Promise<void> {
+  for (const event of events) await personal?.checkNotErased(eventTypeOf(contract, event), event.data);
 }
 
 /** @throws Problem `aggregate-unknown` if the aggregate with this scoped id is another customer's */

@@ -29,9 +29,9 @@ export async function pauseTrialCopy({ system, folder, databases, say }: TrialCo
   try {
     for (const declared of services) {
       const { store } = await openStoredPorts({ ...declared, ports: [] }, { databases }, {}, resources);
-      if (store)
-        for (const queue of workerQueuesOf(declared))
-          await changeState({ runtime, store }, queue, (old) => (old.paused ? undefined : { ...old, paused }));
+      if (!store) continue;
+      for (const queue of workerQueuesOf(declared))
+        await changeState({ runtime, store }, queue, (old) => (old.paused ? undefined : { ...old, paused }));
     }
   } finally {
     await resources.close();
