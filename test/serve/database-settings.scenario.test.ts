@@ -139,7 +139,7 @@ describe('the encoding and the collation', () => {
     await (await bed.serve(archiveSystem, ENV)).stop();
     await sql(
       bed.url,
-      `update pg_database set encoding = pg_char_to_encoding('LATIN1') where datname = current_database()`,
+      `update pg_database set encoding = pg_char_to_encoding('LATIN1'), datlocprovider = 'c', datlocale = null where datname = current_database()`,
     );
     expect((await file(await bed.serve(archiveSystem, ENV), 'a')).status).toBe(200);
     expect(bed.logged).toEqual([expect.stringContaining('has the encoding LATIN1')]);
