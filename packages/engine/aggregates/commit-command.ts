@@ -50,7 +50,7 @@ export async function commitCommand(
     });
     const opened = before && (await executor.open(before));
     if (opened) check(opened);
-    if (refusal || !write || !before || !after) throw refusal ?? new Error('a command that is not refused has a write');
+    if (refusal || !write || !before || !after) fail(refusal);
     if (context.personal) await checkNobodyErased(context, events);
     const hasNoPeople = isWithoutPeople(before, opened);
     const { response, stored } = respond({ before, after: await executor.open(after), events, hasNoPeople });
@@ -61,6 +61,10 @@ export async function commitCommand(
   const response = await executor.inTurn(command, lineage, () => retryOnConflict(context.runtime, attempt));
   if (response === 'already-handled') throw new Error('a request has no inbox row');
   return response;
+}
+
+function fail(refusal: Error | undefined): never {
+  throw refusal ?? new Error('a command that is not refused has a write');
 }
 
 /** @throws Problem `person-erased` */
