@@ -142,7 +142,8 @@ module.exports = {
     skipAnalysisNotInRules: true,
     doNotFollow: { path: 'node_modules' },
     exclude: { path: '^platform/library/(generated|entries)/|^bench/node_modules/' },
-    tsConfig: { fileName: 'tsconfig.json' },
+    // The cruiser does not follow the `paths` of a file that tsconfig.json extends.
+    tsConfig: { fileName: 'platform/library/generated/paths.json' },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default'] },
   },

@@ -60,7 +60,7 @@ export async function composeService(
     env,
     adapters,
     amongOthers,
-    isRehearsal = false,
+    isRehearsal,
     ...ofProcess
   }: SharedPorts,
   closing: Closing,
