@@ -42,18 +42,21 @@ await experiment(async (bed) => {
     const says = `formats ${formats.join(', ')}, after ${guests.bookings.size} bookings`;
     report(what, { holds: formats.every((each) => each === wanted), says });
   };
-  const deployInVain = async (wrong: Record<string, unknown>) => {
+  const deployInVain = async (wrong: Record<string, unknown>, says: RegExp) => {
     setValues(hotel, wrong);
-    await assert.rejects(hotel.tradewind('deploy', '--timeout', '90s'));
+    await assert.rejects(hotel.tradewind('deploy', '--timeout', '45s'), says);
     hotel.write(VALUES, values);
   };
 
   hotel.install(await packTradewind(hotel));
   hotel.copyExample('hotel', today.root);
   const stopLoad = startLoad({ perSecond: readNumber('LOAD', 3) }, guests.visit);
-  await deployInVain({ 'rooms.migration.args': ['no-such-program'] });
+  await deployInVain({ 'rooms.migration.args': ['no-such-program'] }, /pre-upgrade hooks failed/);
   await expectFormat('a Job fails', 0);
-  await deployInVain(Object.fromEntries(SERVICES.map((each) => [`${each}.env.NODE_OPTIONS`, '--no-such-flag'])));
+  await deployInVain(
+    Object.fromEntries(SERVICES.map((each) => [`${each}.args`, ['no-such-program']])),
+    /not ready: .*rooms-/,
+  );
   await expectFormat('the new pods never start', 0);
 
   const beganAt = new Date().toISOString();
@@ -63,6 +66,8 @@ await experiment(async (bed) => {
   const released = await kubectl(cluster, ['get', 'resilientservice/bookings', '--output=json']);
   report('the canary', { holds: released.includes('in another format'), says: 'is skipped' });
 
+  await sleep(20_000); // The old pods drain meanwhile.
+  const rolledAt = new Date().toISOString();
   await kubectl(cluster, ['rollout', 'undo', 'deployment/rooms', '--to-revision=1']);
   await assert.rejects(kubectl(cluster, ['rollout', 'status', '--timeout=45s', 'deployment/rooms']));
   await expectFormat(`a pod of ${release.name} starts again, and never gets ready`, FORMAT);
@@ -82,7 +87,13 @@ await experiment(async (bed) => {
   const cancelled = await ask('bookings', `select count(*) ${ENDS} and envelope ->> 'type' ~ 'cancelled'`);
   const expired = visits.filter(({ stay }) => stay.card === 'expired').length;
   report('cancelled', { holds: cancelled === expired, says: `${cancelled}, and ${expired} had an expired card` });
-  const gaps = `select extract(epoch from at - lag(at) over (order by at)) as gap ${ENDS} and at > '${beganAt}'`;
-  const pause = await ask('bookings', `select max(gap) from (${gaps}) as gaps`);
-  console.log(`No saga ended for ${seconds(pause * 1_000)}. ${retried.length} requests were sent again.`);
+  const gaps = `select at, extract(epoch from at - lag(at) over (order by at)) as gap ${ENDS}`;
+  const pauseIn = async (from: string, to: string) =>
+    seconds(
+      1_000 * (await ask('bookings', `select max(gap) from (${gaps}) as gaps where at between '${from}' and '${to}'`)),
+    );
+  console.log(
+    `In the rollout, no saga ended for ${await pauseIn(beganAt, rolledAt)}; afterwards, for ${await pauseIn(rolledAt, 'now')}.`,
+  );
+  console.log(`${retried.length} requests were sent again.`);
 });

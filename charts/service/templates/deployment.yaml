@@ -1,4 +1,8 @@
 {{- if eq .Values.workload "Deployment" }}
+{{- /* The format of the databases. Pods of another keep their partitions but do no work, so all are replaced at once, and without a canary. */}}
+{{- $format := "16" }}
+{{- $running := lookup "apps/v1" "Deployment" .Release.Namespace (include "service.name" .) | default dict }}
+{{- $changesFormat := and $running (ne $format (dig "spec" "template" "metadata" "annotations" "tradewind.dev/format" "" $running)) }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -16,14 +20,13 @@ spec:
   selector:
     matchLabels: {{- include "service.selector" . | nindent 6 }}
   strategy:
-    rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
+    rollingUpdate: { maxSurge: {{ if $changesFormat }}100%{{ else }}1{{ end }}, maxUnavailable: 0 }
   template:
     metadata:
       labels: {{- include "service.podLabels" . | nindent 8 }}
       annotations:
         checksum/secrets: {{ include "service.told" . | sha256sum }}
-        {{- /* The format of the databases. The operator gives no canary to a release that changes it. */}}
-        tradewind.dev/format: "16"
+        tradewind.dev/format: {{ $format | quote }}
         kubectl.kubernetes.io/default-container: {{ include "service.name" . }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
