@@ -75,19 +75,18 @@ test('a snapshot that a release stored as plain JSON is not believed', async () 
   expect(await cast(await bed.start(pollsWith(new Set())), 'a', 'ada')).toBe(409);
 });
 
-test('the start names an initial state that cannot be isolated or stored', () => {
-  class PlainVoters implements Voters {
-    has = () => false;
-    add = () => this;
-  }
+test('an initial state with a function or an object of a class is refused', () => {
+  const closure: Voters = { has: () => false, add: () => closure };
   expect(warningsIn(pollsWith(new Set()))).toEqual([]);
-  expect(warningsIn(pollsWith({ ...new PlainVoters() }))).toEqual([
-    expect.stringMatching(/a function at .* every poll/),
-  ]);
-  expect(warningsIn(pollsWith(new HiddenVoters()))).toEqual([expect.stringMatching(/HiddenVoters.* reach every poll/)]);
-  expect(warningsIn(pollsWith(new PlainVoters()))).toEqual([
-    expect.stringContaining('PlainVoters at state.voters, which cannot be stored'),
-  ]);
+  expect(() => pollsWith(closure)).toThrow('has a function at initial.voters.has, which every poll would share');
+  expect(() => pollsWith(new HiddenVoters())).toThrow('an object of the class HiddenVoters at initial.voters');
+  class Seat {
+    taken = false;
+  }
+  const initial = { rows: new Map([['a', [new Seat()]]]) };
+  expect(() => aggregate(polls, 'poll', { id: 'pollId', initial, decide: {}, evolve: {} })).toThrow(
+    'an object of the class Seat at initial.rows',
+  );
 });
 
 test('`evolve` gets an event as a store gives it back, and cannot change what is stored', async () => {

@@ -12,6 +12,7 @@ import type { Part } from '../part.ts';
 import { readAggregateRoute } from '../routes/aggregate-routes.ts';
 import type { Readable } from '../routes/route.ts';
 import type { AggregateRules } from '../state/fold.ts';
+import { checkInitial } from '../state/initial.ts';
 import { warningsOf } from '../state/warnings.ts';
 import { toStoredName, type Renamable } from '../stored-names.ts';
 import { checkUnique, type Unique } from '../unique/rule.ts';
@@ -53,6 +54,7 @@ type Emitted<D> = { [Name in keyof D]: D[Name] extends (...args: never[]) => inf
 export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> extends Renamable {
   /** The field in each command that holds the aggregate's id. */
   id: Id;
+  /** The state before the first event. It can hold no function, and no object of a class but sets, maps and dates. */
   initial: State;
   /**
    * A function for each command that returns the resulting events, or throws a `Refusal` if the state does not allow
@@ -136,6 +138,7 @@ export function aggregate<
   const doubts = reviewOptions(`the aggregate ${name}`, definition, OPTIONS);
   const storedAs = toStoredName('aggregate', name, definition);
   const rules = { ...definition, name, storedAs } as AggregateRules;
+  checkInitial(rules);
   checkUnique(rules);
   if (rules.leavesSealed && rules.unique)
     refuseDeclaration(

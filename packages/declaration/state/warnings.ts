@@ -1,7 +1,7 @@
 import { behaviourOf } from '@tradewind/messages/behaviour.ts';
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { conversionsIn, isConvertedBy } from '@tradewind/messages/conversions.ts';
-import { classOf, findOpaque } from './isolation.ts';
+import { findOpaque } from './isolation.ts';
 import { encodeState } from './snapshot.ts';
 
 /** The parts of an aggregate's definition that a warning can be about. */
@@ -14,19 +14,7 @@ interface AggregateRules {
 
 /** Lists what the author of an aggregate must be told at the start. */
 export function warningsOf(contract: Contract, rules: AggregateRules): string[] {
-  return [
-    describeShared(rules) ?? describeUnstorable(rules, rules.initial) ?? [],
-    describeConverted(contract, rules),
-  ].flat();
-}
-
-function describeShared({ name, initial }: AggregateRules): string | undefined {
-  const opaque = findOpaque(initial);
-  const encoded = encodeState(initial);
-  const closure = encoded.type === 'unstorable' && encoded.what.startsWith('a function') && encoded.what;
-  const shared = opaque ? `an object of the class ${classOf(opaque)}` : closure;
-  if (!shared) return undefined;
-  return `the initial state of the aggregate ${name} has ${shared}, which can be neither frozen nor copied, so a change to it would reach every ${name}: use plain objects, lists, Sets, Maps and Dates`;
+  return [describeUnstorable(rules, rules.initial) ?? [], describeConverted(contract, rules)].flat();
 }
 
 /** Names what a state holds that keeps its aggregate from having snapshots, or from being cached. */
