@@ -12,6 +12,7 @@ import { holdAppends } from '../harness/hold-appends.ts';
 import { say } from '../harness/progress.ts';
 import { startVersion } from '../harness/running-version.ts';
 import { startedReleases } from '../harness/scope.ts';
+import { upgraded } from './upgraded.ts';
 
 const FERRY = path.join(import.meta.dirname, 'ferry/system.ts');
 /** More events than an aggregate has before its first snapshot. */
@@ -75,7 +76,8 @@ async function writeDataFolder(version: Version) {
 /** Runs the ferry on a data folder for as long as `act` takes. */
 async function runOn(version: Version, folder: string, act: (ferry: Ferry, target: Target) => Promise<void>) {
   say(`The declared system opens its data folder on ${version.name}`);
-  const running = await startVersion(version, { system: FERRY, folder });
+  const system = version === today ? path.join(upgraded('ferry'), 'system.ts') : FERRY;
+  const running = await startVersion(version, { system, folder });
   try {
     await act(await Ferry.enter(running), running);
   } finally {

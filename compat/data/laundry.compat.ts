@@ -7,6 +7,7 @@ import { Laundry } from './clients/laundry.ts';
 import { say } from '../harness/progress.ts';
 import { startVersion } from '../harness/running-version.ts';
 import { startedReleases } from '../harness/scope.ts';
+import { upgraded } from './upgraded.ts';
 
 const LAUNDRY = path.join(import.meta.dirname, 'laundry/system.ts');
 
@@ -32,7 +33,8 @@ test.each(withRetention.filter((each) => startedReleases.includes(each)))(
 /** Runs the laundry on a data folder for as long as `act` takes, and then makes the checks that need no data. */
 async function runOn(version: Version, folder: string, act: (laundry: Laundry) => Promise<void>): Promise<void> {
   say(`The laundry runs on ${version.name}`);
-  const running = await startVersion(version, { system: LAUNDRY, folder });
+  const system = version === today ? path.join(upgraded('laundry'), 'system.ts') : LAUNDRY;
+  const running = await startVersion(version, { system, folder });
   try {
     const laundry = await Laundry.enter(running);
     await act(laundry);

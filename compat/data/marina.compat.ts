@@ -9,6 +9,7 @@ import { enterMarina, type Marina, type MarinaClient } from './clients/marina/ma
 import { say } from '../harness/progress.ts';
 import { startVersion, type RunningVersion } from '../harness/running-version.ts';
 import { startedReleases } from '../harness/scope.ts';
+import { upgraded } from './upgraded.ts';
 
 const withTenants = releases.slice(releases.indexOf(findRelease('0.4.0')));
 
@@ -26,7 +27,8 @@ test.each(withTenants.filter((each) => startedReleases.includes(each)))(
       await client.begin(marina, 'upgraded');
       return readStored(client, marina, running);
     });
-    await runOn(today, { ...options, system: fileIn('marina/upgraded') }, async (marina, running) => {
+    const system = findFileOf(release, path.join(upgraded('marina'), 'upgraded'));
+    await runOn(today, { ...options, system }, async (marina, running) => {
       expect(await readStored(client, marina, running)).toMatchObject(stored);
       await client.resume(marina, 'upgraded');
       await client.begin(marina, 'later');

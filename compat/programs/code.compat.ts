@@ -5,7 +5,9 @@ import { Project } from '../../test/bed/project.ts';
 import { commandOf } from '../../test/bed/versions.ts';
 import { InstallFolder } from '../../test/packages/install-folder.ts';
 import { applyEdit, instructionsIn } from '../../test/packages/page.ts';
+import { applyEdits } from '../harness/upgrade-steps.ts';
 import { released } from './release.ts';
+import { UPGRADE_STEPS } from './upgrade-steps.ts';
 
 const EXAMPLES = ['hotel', 'tickets', 'express-app', 'own-provider', 'parcels'];
 /** The manual's whole files, by the folder that gets them. Later pages build on earlier ones. */
@@ -21,7 +23,6 @@ const inFolder = (name: string) => new Project(top.bed, name);
 const tradewind = top.path(top.command);
 afterAll(() => top.remove());
 
-// The code is used as the release has it. An upgrade step of the changelog that changes code belongs at the end of this.
 beforeAll(() => {
   top.runSync(commandOf(released), 'new', 'points', '--from', String(process.env['TRADEWIND_TEST_TARBALL']));
   for (const name of EXAMPLES) cpSync(path.join(released.root, 'examples', name), top.path(name), { recursive: true });
@@ -29,6 +30,7 @@ beforeAll(() => {
   inFolder('tickets').copyExample('tickets', released.root);
   for (const [name, pages] of Object.entries(PAGES))
     for (const page of pages) follow(path.join(released.root, `docs/${page}.md`), inFolder(name));
+  applyEdits(top.path(), UPGRADE_STEPS);
 });
 
 function follow(page: string, project: Project): void {

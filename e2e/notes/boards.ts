@@ -16,8 +16,8 @@ export default system('notes', {
     service(notes, [
       stored,
       post('/notes', notes.Write),
-      get('/notes', latest, { owner: 'reader' }),
-      get('/boards/{reader}', latest, { roles: [] }),
+      get('/notes', latest, { owner: 'reader', shows: 'all' }),
+      get('/boards/{reader}', latest, { roles: [], shared: true, shows: 'all' }),
     ]),
   ],
 });

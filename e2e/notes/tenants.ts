@@ -9,7 +9,12 @@ const resting = saga(notes, 'rest', { input: note, id: 'noteId' }).wait(({ secon
 });
 
 const all = { roles: ['customer'], shared: true };
-const parts = [stored, post('/notes', notes.Write, all), get('/notes/{id}', latest, all), post('/rests', resting, all)];
+const parts = [
+  stored,
+  post('/notes', notes.Write, { ...all, takes: 'all', shows: 'all' }),
+  get('/notes/{id}', latest, { ...all, shows: 'all' }),
+  post('/rests', resting, { ...all, takes: 'all' }),
+];
 
 export default system('notes', {
   services: [service(notes, parts, { tenants: true })],

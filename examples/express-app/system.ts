@@ -50,9 +50,9 @@ export default system('hotel', {
   services: [
     service(rooms, [roomState, post('/rooms', rooms.Add)]),
     service(bookings, [
-      post('/bookings', booking, { owner: 'guestId' }),
-      get('/bookings', status, { owner: 'guestId' }),
-      get('/bookings/{bookingId}', status, { owner: 'guestId' }),
+      post('/bookings', booking, { owner: 'guestId', takes: ['bookingId', 'roomId'] }),
+      get('/bookings', status, { owner: 'guestId', shows: 'all' }),
+      get('/bookings/{bookingId}', status, { owner: 'guestId', shows: 'all' }),
     ]),
   ],
 });

@@ -26,15 +26,15 @@ const customer = aggregate(customers, 'customer', {
   },
 });
 
-const own = { owner: 'customerId' } as const;
+const own = { owner: 'customerId', shows: 'all' } as const;
 
 export default service(
   customers,
   [
     customer,
-    post('/customers', customers.SignUp, own),
-    post('/customers/{customerId}/name', customers.Rename, own),
-    post('/customers/{customerId}/email', customers.ChangeEmail, own),
+    post('/customers', customers.SignUp, { ...own, takes: ['name', 'email'] }),
+    post('/customers/{customerId}/name', customers.Rename, { ...own, takes: ['name'] }),
+    post('/customers/{customerId}/email', customers.ChangeEmail, { ...own, takes: ['email'] }),
     get('/customers/{customerId}', customer, own),
   ],
   venues,

@@ -84,4 +84,8 @@ export const orderList = query('orders', {
       .offset(offset),
 });
 
-export default service(contract('office'), [get('/office/orders', orderList, { roles: ['organiser'] })], venues);
+export default service(
+  contract('office'),
+  [get('/office/orders', orderList, { roles: ['organiser'], shared: true })],
+  venues,
+);

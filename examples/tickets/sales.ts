@@ -50,8 +50,8 @@ export default service(
       // An order's id is that of its payment too, and the ids that the schedule gives to monthly fees have dots.
       allow: (_, { orderId }) => !orderId.includes('.'),
     }),
-    get('/orders', orders, own),
-    get('/order-counts', orders.totals.perStatus, { roles: ['organiser'] }),
+    get('/orders', orders, { ...own, shows: 'all' }),
+    get('/order-counts', orders.totals.perStatus, { roles: ['organiser'], shared: true }),
     get('/orders/{orderId}', ordering, {
       roles: ['customer', 'organiser'],
       allow: (caller, order) => caller.roles.includes('organiser') || caller.id === order.customerId,
@@ -59,7 +59,7 @@ export default service(
     }),
     post('/orders/{orderId}/cancel', ordering.cancel, own),
     post('/subscriptions', sales.Subscribe, { ...own, takes: ['card'], shows: ['customerId'] }),
-    post('/subscriptions/{customerId}/end', sales.Unsubscribe, own),
+    post('/subscriptions/{customerId}/end', sales.Unsubscribe, { ...own, takes: [], shows: ['customerId'] }),
   ],
   venues,
 );

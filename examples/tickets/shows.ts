@@ -39,13 +39,13 @@ const seats = view('seats', {
   },
 });
 
-const everybody = { roles: ['customer', 'organiser', 'operator'], shared: true };
+const everybody = { roles: ['customer', 'organiser', 'operator'], shared: true, shows: 'all' } as const;
 
 export default service(
   shows,
   [
     show,
-    post('/shows', shows.Announce, { roles: ['organiser', 'operator'] }),
+    post('/shows', shows.Announce, { ...everybody, roles: ['organiser', 'operator'], takes: 'all' }),
     get('/shows', programme, everybody),
     get('/shows/{showId}/seats', seats, everybody),
     answer(shows.Title, show, ({ title }) => title),

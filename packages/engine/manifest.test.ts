@@ -21,7 +21,7 @@ const lamp = lampOf('lamp');
 const lampService = service(lamps, [
   lamp,
   post('/lamps/{id}/on', lamps.SwitchOn),
-  get('/lamps/{id}', lamp, { roles: [] }),
+  get('/lamps/{id}', lamp, { roles: [], shared: true, shows: 'all' }),
 ]);
 const nothing = () => ({});
 const roomService = (needs: Omit<Parameters<typeof part>[0], 'create'>) =>
@@ -80,7 +80,10 @@ test.each<[string, () => unknown]>([
     () => manifest(service(lamps, [switching, post('/on', lamps.SwitchOn)])),
   ],
   ['names lampId, which is not a field', () => manifest(service(lamps, [lamp, post('/on/{lampId}', lamps.SwitchOn)]))],
-  ['has the owner user, which is not a field of a lamp', () => get('/lamps/{id}', lamp, { owner: 'user' })],
+  [
+    'has the owner user, which is not a field of a lamp',
+    () => get('/lamps/{id}', lamp, { owner: 'user', shows: 'all' }),
+  ],
   ['"/lamps/:id" is not a valid path', () => get('/lamps/:id', lamp)],
   ['"Lamps" cannot name a service', () => contract('Lamps')],
   ['"lit" cannot name a message', () => contract('lamps', { events: { lit: named } })],

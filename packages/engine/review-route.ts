@@ -1,4 +1,5 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 
 const OPTIONS: KnownOptions<Route> = {
@@ -36,8 +37,13 @@ const OPTIONS: KnownOptions<Route> = {
   handle: 'plain',
 };
 
+/** The guards of `get` and `post`, which a route that is written by hand would not keep. */
+const UNKEPT = ['owner', 'allow', 'takes', 'fixed', 'shows'];
+
 /** Looks for unknown options in a route, which may be written by hand. It throws as `reviewOptions`. */
 export function reviewRoute(route: Route): string[] {
+  const unkept = UNKEPT.find((option) => option in route);
+  if (unkept) refuseDeclaration(`${route.method} ${route.path} can have no ${unkept}: its "handle" must see to that`);
   return reviewOptions(`${route.method} ${route.path}`, route, OPTIONS);
 }
 

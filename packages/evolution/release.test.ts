@@ -56,7 +56,12 @@ function roomsOf(release: Release) {
     .filter(Boolean)
     .map((command) => worker(command, { run: () => undefined }));
   const { path = '/holds', roles = ['customer', 'operator'] } = route;
-  return service(rooms, [room, stay, ...workers, post(path, rooms.Hold, { roles, shared: true })] as never);
+  return service(rooms, [
+    room,
+    stay,
+    ...workers,
+    post(path, rooms.Hold, { roles, shared: true, takes: 'all', shows: 'all' }),
+  ] as never);
 }
 
 const check = (now: Release, before: Release = {}) =>

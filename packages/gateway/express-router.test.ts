@@ -64,11 +64,16 @@ const reports = router(
     roles: ['customer', 'operator'],
     uses: [title],
     problems: { 'report-closed': { status: 409, title: 'The report is closed', help: 'Wait.' } },
+    shared: true,
   },
 );
 const echoCaller = () => express.Router().use((request, response) => void response.json(callerOf(request)));
 const declare = (...parts: Part[]) => service(contract('office'), parts);
-const office = declare(reports, router('/reports/admin', echoCaller), router('/open', echoCaller, { roles: [] }));
+const office = declare(
+  reports,
+  router('/reports/admin', echoCaller),
+  router('/open', echoCaller, { roles: [], shared: true }),
+);
 
 function manifestFor(declared = office) {
   return manifestOf(assembleSystem(system('firm', { services: [declared] }), [declared]));

@@ -1,12 +1,8 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { engine } from '@tradewind/declaration/engine.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
-import {
-  checkOwner,
-  refuseFieldOptions,
-  warnOfSharedData,
-  type RouteSpec,
-} from '@tradewind/declaration/routes/route.ts';
+import { checkExposure } from '@tradewind/declaration/routes/exposure.ts';
+import { checkOwner, refuseFieldOptions, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import type { Served } from '@tradewind/declaration/routes/served.ts';
 import { checkShown } from '@tradewind/declaration/routes/shown-fields.ts';
 import { idParam, WriteRequest } from '@tradewind/declaration/routes/write-request.ts';
@@ -25,10 +21,11 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
   const { title: name, input, id: idField } = saga.definition;
   const reader = new WriteRequest(input.definition.schema, route, idField);
   refuseFieldOptions(route, ['shows'], 'its answer has no field of the input');
-  const part = toPart(saga, { action: 'start', target: saga, route }, (context, sagas) =>
+  const [takes] = inputFieldsOf(saga.definition);
+  checkExposure(route, { method: 'POST', reach: `whatever the input of a ${name} names`, takes });
+  return toPart(saga, { action: 'start', target: saga, route }, (context, sagas) =>
     engine().createStartRoute(context, sagas, route, reader),
   );
-  return { ...part, warnings: () => warnOfSharedData(route, `whatever the input of a ${name} names`, 'POST') };
 }
 
 export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
@@ -36,20 +33,21 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
   const param = idParam(route);
   checkOwner(route, ...inputFieldsOf(saga.definition));
   refuseFieldOptions(route, ['takes', 'fixed', 'shows'], 'it only cancels');
-  const part = toPart(saga, { action: 'cancel', target: saga, route }, (context, sagas) =>
+  checkExposure(route, { method: 'POST', reach: `every ${name}` });
+  return toPart(saga, { action: 'cancel', target: saga, route }, (context, sagas) =>
     engine().createCancelRoute(context, sagas, route, param),
   );
-  return { ...part, warnings: () => warnOfSharedData(route, `every ${name}`, 'POST') };
 }
 
 /** Declares the route that returns a saga's current status from its store. */
 export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   checkOwner(route, ...inputFieldsOf(saga.definition));
   checkShown(route, ...inputFieldsOf(saga.definition));
-  const part = toPart(saga, { action: 'progress', target: saga, route }, (context, sagas) =>
+  const [shows] = inputFieldsOf(saga.definition);
+  checkExposure(route, { method: 'GET', reach: `every ${saga.definition.title}`, shows });
+  return toPart(saga, { action: 'progress', target: saga, route }, (context, sagas) =>
     engine().createProgressRoute(context, sagas, route),
   );
-  return { ...part, warnings: () => warnOfSharedData(route, `every ${saga.definition.name}`) };
 }
 
 function toPart(

@@ -1,11 +1,7 @@
 import { engine } from '@tradewind/declaration/engine.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
-import {
-  checkOwner,
-  refuseFieldOptions,
-  warnOfSharedData,
-  type RouteSpec,
-} from '@tradewind/declaration/routes/route.ts';
+import { checkExposure, ONLY_OWNER } from '@tradewind/declaration/routes/exposure.ts';
+import { checkOwner, refuseFieldOptions, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { checkShown } from '@tradewind/declaration/routes/shown-fields.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
@@ -22,11 +18,16 @@ export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
   checkOwner(spec, Object.keys(view.row.shape), `the view ${view.name}`);
   checkShown(spec, Object.keys(view.row.shape), `the view ${view.name}`);
   if (keyParam === undefined) checkList(view, spec);
+  checkExposure(spec, {
+    method: 'GET',
+    reach: `every row of the view ${view.name}`,
+    shows: Object.keys(view.row.shape),
+    ...(keyParam === undefined && { guards: ONLY_OWNER }),
+  });
   return {
     kind: 'route',
     uses: [view],
     serves: { action: keyParam ? 'get' : 'list', target: view, route: spec, keyParam },
-    warnings: () => warnOfSharedData(spec, `every row of the view ${view.name}`),
     create: (context) => ({ routes: [engine().createViewRoute(view, spec, context.use(view), keyParam)] }),
   };
 }
@@ -47,11 +48,11 @@ export function declareTotals(view: View, grouping: Grouping): View['totals'][st
         refuseDeclaration(
           `GET ${spec.path} filters the totals ${name} of the view ${view.name}: begin their "by" with ${fixed.join(', ')}`,
         );
+      checkExposure(spec, { method: 'GET', reach: `the totals ${name} of the view ${view.name}`, guards: ONLY_OWNER });
       return {
         kind: 'route',
         uses: [view],
         serves: { action: 'totals', target: totals, route: spec },
-        warnings: () => warnOfSharedData(spec, `the totals ${name} of the view ${view.name}`),
         create: (context) => ({ routes: [engine().createTotalsRoute(view, totals, spec, context.use(view))] }),
       };
     },

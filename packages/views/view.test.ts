@@ -27,10 +27,10 @@ beforeEach(() => {
 afterEach(() => bed.stop());
 
 const routes = [
-  get('/bookings/{id}', status, { owner: 'guestId' }),
-  get('/bookings', status, { owner: 'guestId' }),
+  get('/bookings/{id}', status, { owner: 'guestId', shows: 'all' }),
+  get('/bookings', status, { owner: 'guestId', shows: 'all' }),
   get('/rooms/{roomId}/bookings', status),
-  get('/guests/{guestId}/bookings/{bookingId}', status, { owner: 'guestId' }),
+  get('/guests/{guestId}/bookings/{bookingId}', status, { owner: 'guestId', shows: 'all' }),
 ];
 const book = (bookingId: string, guestId = 'ann', roomId = 'r1') =>
   bed.emit(bookingId, bookings.Requested, { bookingId, guestId, roomId });
@@ -68,8 +68,8 @@ describe('declaring', () => {
     [() => view('v', { ...base, on: {} }), 'at least one event'],
     [() => get('/states/{status}', status), 'filters by status: add that field to "by"'],
     [() => get('/floors/{floor}/bookings', status), 'filters by floor'],
-    [() => get('/bookings', status, { owner: 'status' }), 'lists by its owner status'],
-    [() => get('/bookings/{id}', status, { owner: 'guest' }), 'not a field of the view'],
+    [() => get('/bookings', status, { owner: 'status', shows: 'all' }), 'lists by its owner status'],
+    [() => get('/bookings/{id}', status, { owner: 'guest', shows: 'all' }), 'not a field of the view'],
   ])('refusal %#', (declare, line) => expect(declare).toThrow(line));
 
   test('events of the same name are told apart by their service', () => {

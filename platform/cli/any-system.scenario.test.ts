@@ -46,7 +46,7 @@ export default system('inn', { services: [service(desk, [
   post('/bookings', booking),
   aggregate(desk, 'room', { id: 'roomId', initial: 0, decide: { Clean: desk.Cleaned }, evolve: { Cleaned: (times) => times + 1 } }),
   post('/cleanings', desk.Clean),
-  get('/bookings', stays, { owner: 'card' }),
+  get('/bookings', stays, { owner: 'card', shows: 'all' }),
 ])] });
 `;
 

@@ -55,7 +55,7 @@ test('a story says that an operator has sent a request to a route that customers
   const patches = [
     inRooms(
       "post('/rooms', rooms.Add)",
-      "post('/rooms', rooms.Add, { roles: ['customer', 'operator'], shared: true })",
+      "post('/rooms', rooms.Add, { roles: ['customer', 'operator'], shared: true, takes: 'all', shows: 'all' })",
     ),
     inSystem('holds <= 1', 'holds < 1'),
   ];

@@ -33,7 +33,15 @@ const books = view('books', {
   on: { Added: (_, data) => data },
 });
 const own = { owner: 'reader' };
-const declared = service(shelf, [one, post('/books', shelf.Add, own), get('/books', books, own)], { tenants: true });
+const declared = service(
+  shelf,
+  [
+    one,
+    post('/books', shelf.Add, { ...own, takes: 'all', shows: 'all' }),
+    get('/books', books, { ...own, shows: 'all' }),
+  ],
+  { tenants: true },
+);
 const library = assembleSystem(system('library', { platformRole: 'platform', services: [declared], tenants: true }), [
   declared,
 ]);

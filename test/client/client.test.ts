@@ -43,13 +43,13 @@ const nap = saga(bank, 'nap', { input: z.object({ napId: id, ms: z.int() }), id:
 const own = { owner: 'holder' };
 const anybody = { roles: [] };
 const declared = service(bank, [
-  post('/jars/{jarId}/coins', bank.Save, own),
-  get('/jars', jars, own),
-  get('/jars/{jarId}', jars, own),
-  get('/jars/{jarId}/state', jar, own),
-  post('/naps', nap, anybody),
-  get('/naps/{napId}', nap, anybody),
-  post('/naps/{napId}/cancel', nap.cancel, anybody),
+  post('/jars/{jarId}/coins', bank.Save, { ...own, takes: 'all', shows: 'all' }),
+  get('/jars', jars, { ...own, shows: 'all' }),
+  get('/jars/{jarId}', jars, { ...own, shows: 'all' }),
+  get('/jars/{jarId}/state', jar, { ...own, shows: 'all' }),
+  post('/naps', nap, { ...anybody, shared: true, takes: 'all' }),
+  get('/naps/{napId}', nap, { ...anybody, shared: true, shows: 'all' }),
+  post('/naps/{napId}/cancel', nap.cancel, { ...anybody, shared: true }),
 ]);
 const manifest = manifestOf(assembleSystem(system('savings', { services: [declared] }), [declared]));
 

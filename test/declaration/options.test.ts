@@ -140,8 +140,9 @@ test('a route by hand is reviewed too, and the start logs each warning', async (
   const serving = (more: object) =>
     t.service(club, [members, t.part({ create: () => ({ routes: [loose.defineRoute!({ ...route, ...more })] }) })]);
   expect(() => inspect(serving({ needToken: true }))).toThrow('did you mean needsToken?');
+  expect(() => inspect(serving({ owner: 'memberId' }))).toThrow('GET /raw can have no owner');
   const bed = new SystemTestBed();
-  await bed.start(serving({ owner: 'memberId' }));
+  await bed.start(serving({ team: 'desk' }));
   await bed.stop();
-  expect(bed.logged).toEqual([expect.stringContaining('GET /raw has the option owner, which is ignored')]);
+  expect(bed.logged).toEqual([expect.stringContaining('GET /raw has the option team, which is ignored')]);
 });

@@ -3,7 +3,22 @@ import { warningsIn } from '@tradewind/declaration/service.ts';
 import { ReceiptStore } from '@tradewind/engine/commands/receipt-store.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Task } from '@tradewind/tasks/port.ts';
-import { aggregate, contract, get, id, part, post, saga, service, view, worker, z, type Part } from 'tradewind';
+import {
+  aggregate,
+  contract,
+  get,
+  id,
+  part,
+  post,
+  route,
+  router,
+  saga,
+  service,
+  view,
+  worker,
+  z,
+  type Part,
+} from 'tradewind';
 import { SystemTestBed } from '../harness/system-test-bed.ts';
 import { ending, expectLedgerToHold } from '../harness/endings.ts';
 
@@ -61,21 +76,39 @@ test("the store's migrations of all parts run", async () => {
   expect(ran).toEqual(['one', 'two']);
 });
 
-test.each([
-  ['every row of the view loans', (options: object) => get('/loans', loans, options)],
-  ['every row of the view loans', (options: object) => get('/loans/{id}', loans, options)],
-  ['every bike', (options: object) => get('/bikes/{id}', bike, options)],
-  ['every lending', (options: object) => get('/lendings/{id}', lending, options)],
-  ['every lending', (options: object) => post('/lendings/{id}/cancel', lending.cancel, options)],
-  ['whatever the input of a lending names', (options: object) => post('/lendings', lending, options)],
-  ['whatever shed.Lend names', (options: object) => post('/loans', shed.Lend, options)],
-])('a route by which every customer reaches %s gets a warning, unless it means it', (reach, route) => {
-  const warningsWith = (options: object) => warningsIn(shedWith(route(options)));
+test.each<[string, (options: object) => Part, object]>([
+  ['every row of the view loans', (options) => get('/loans', loans, options), { shows: 'all' }],
+  ['every row of the view loans', (options) => get('/loans/{id}', loans, options), { shows: ['riderId'] }],
+  ['every bike', (options) => get('/bikes/{id}', bike, options), { shows: 'all' }],
+  ['every lending', (options) => get('/lendings/{id}', lending, options), { shows: [] }],
+  ['every lending', (options) => post('/lendings/{id}/cancel', lending.cancel, options), {}],
+  ['whatever the input of a lending names', (options) => post('/lendings', lending, options), { takes: 'all' }],
+  ['whatever shed.Lend names', (options) => post('/loans', shed.Lend, options), { takes: 'all', shows: 'all' }],
+])('a route beyond operators that could reach %s must say whose data, and which fields', (reach, declare, fields) => {
+  for (const roles of [['customer'], ['operator', 'clerk'], []]) {
+    expect(() => declare({ roles, ...fields })).toThrow(`shared: true if each caller may reach ${reach}`);
+    expect(() => declare({ roles, shared: 'no', ...fields })).toThrow('whose data it reaches');
+    expect(declare({ roles, shared: true, ...fields }).kind).toBe('route');
+  }
+  for (const option of Object.keys(fields))
+    expect(() => declare({ owner: 'riderId', ...fields, [option]: undefined })).toThrow(`, or ${option}: 'all'`);
+  const said = [{ owner: 'riderId', ...fields }, { roles: ['operator'] }, {}];
+  expect(said.flatMap((options) => warningsIn(shedWith(declare(options))))).toEqual([]);
+  expect(() => declare({ owner: 'riderId', shared: true })).toThrow('choose one');
+});
+
+test.each<[string, (options: object) => Part]>([
+  ['router', (options) => router('/loans', () => () => undefined, options)],
+  [
+    'route',
+    (options) =>
+      route('GET', '/loans', { uses: [loans], answers: { 204: null }, read: () => ({ status: 204 }), ...options }),
+  ],
+])('a %s beyond operators must say that it shares its data, or checks its caller', (_, declare) => {
   const roles = ['customer'];
-  expect(warningsWith({ roles })).toEqual([expect.stringContaining(`lets every customer reach ${reach}`)]);
-  const meant = [{ roles, shared: true }, { roles, owner: 'riderId' }, { roles: [] }, {}];
-  expect(meant.flatMap(warningsWith)).toEqual([]);
-  expect(() => route({ owner: 'riderId', shared: true })).toThrow('choose one');
+  expect(() => declare({ roles })).toThrow('/loans is open to the role customer, so it must say whose data it reaches');
+  const said = [{ roles, shared: true }, { roles, checksCaller: true }, {}];
+  expect(said.flatMap((options) => warningsIn(shedWith(declare(options))))).toEqual([]);
 });
 
 test.each(['refers to', 'has a copy of'])(

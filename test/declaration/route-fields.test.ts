@@ -106,7 +106,7 @@ describe('routes that choose their fields', () => {
 });
 
 test.each<[string, () => Part]>([
-  ['does not take level, which has no default', () => post('/a', bank.Open, { ...own, takes: ['name'] })],
+  ['does not take level, which has no default', () => post('/a', bank.Open, { ...own, takes: ['name'], shows: [] })],
   ['names nmae, which is not a field', () => post('/a', opening, { ...signUp, takes: ['nmae'] })],
   ['names levl, which is not a field', () => post('/a', opening, { fixed: { levl: 'basic' } })],
   ['fixes level to a value that does not fit', () => post('/a', opening, { fixed: { level: 'gold' } })],
@@ -160,7 +160,11 @@ describe('a request for a saga', () => {
   const items = Array.from({ length: 40 }, (_, at) => at);
   const open = async (started: typeof direct, SAGA_BYTES = 100_000) =>
     (replica = await bed.start(
-      bankWith(nightly, nested, post('/batches', started, { roles: ['customer', 'operator'] })),
+      bankWith(
+        nightly,
+        nested,
+        post('/batches', started, { roles: ['customer', 'operator'], shared: true, takes: 'all' }),
+      ),
       { settings: { SAGA_BYTES } },
     ));
 

@@ -51,7 +51,10 @@ test('a hand-written route without problems and responses stands in the document
 });
 
 test('an operation has an identifier as its id, takes an optional token, and keeps its keys where releases have them', async () => {
-  const parts = [note, t.post('/notes/{noteId}/strike', notes.Strike, { roles: [] })];
+  const parts = [
+    note,
+    t.post('/notes/{noteId}/strike', notes.Strike, { roles: [], shared: true, takes: 'all', shows: 'all' }),
+  ];
   expect(describeApi(...parts).paths['/notes/{noteId}/strike']?.['post']).toMatchObject({
     operationId: 'postNotesByNoteIdStrike',
     security: [{}, { bearer: [] }],

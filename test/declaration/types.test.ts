@@ -54,7 +54,7 @@ const API = `${SHED}
   const made = view('made', { from: [shed], row: rider, key: (data) => data.riderId + data.age, by: ['age'], on: { Joined: (_, data) => data } });
   const trip = saga(shed, 'trip', { input: rider.extend({ tripId: id, km: z.string().transform(Number).pipe(z.number()) }), id: 'tripId' }).wait('1s');
   const writes = service(shed, [riders, bikes, part({ create: () => ({}) }), post('/riders', shed.Join),
-    post('/trips', trip, { owner: 'riderId' }), get('/trips/{id}', trip),
+    post('/trips', trip, { owner: 'riderId', takes: 'all' }), get('/trips/{id}', trip),
     post('/juniors', shed.Join, { fixed: { age: 7 }, shows: ['age'] }), post('/laps', trip, { owner: 'riderId', takes: ['km'], fixed: { age: 7 } }),
     get('/laps/{id}', trip, { shows: ['km'] })]);
   const lists = [get('/riders', ages), get('/riders/{riderId}', ages), get('/ages/{age}', made),

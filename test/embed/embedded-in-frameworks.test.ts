@@ -54,9 +54,9 @@ function tillOf(mark = '') {
   });
   const open = { roles: ['customer'], shared: true };
   const routes = [
-    post('/sales', till.Ring, open),
-    get('/sales', sales, open),
-    post('/payments', paying, open),
+    post('/sales', till.Ring, { ...open, takes: 'all', shows: 'all' }),
+    get('/sales', sales, { ...open, shows: 'all' }),
+    post('/payments', paying, { ...open, takes: 'all' }),
   ] as const;
   return system('till', { services: [service(till, [register, charge, hook, ...routes])] });
 }

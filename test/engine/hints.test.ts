@@ -22,8 +22,14 @@ const one = aggregate(notes, 'note', { id: 'noteId', initial: { ms: 0 }, decide:
 const latest = view('latest', { from: [notes], row: note, key: 'noteId', on: { Written: (_, data) => data } });
 const resting = saga(notes, 'rest', { input: note, id: 'noteId' }).wait(({ ms }) => `${ms}ms`);
 const all = { roles: ['customer'], shared: true };
-const routes = [get('/notes/{id}', latest, all), get('/notes/{id}/state', one, all), post('/rests', resting, all)];
-const declared = service(notes, [one, post('/notes', notes.Write, all), ...routes], { tenants: true });
+const routes = [
+  get('/notes/{id}', latest, { ...all, shows: 'all' }),
+  get('/notes/{id}/state', one, { ...all, shows: 'all' }),
+  post('/rests', resting, { ...all, takes: 'all' }),
+];
+const declared = service(notes, [one, post('/notes', notes.Write, { ...all, takes: 'all', shows: 'all' }), ...routes], {
+  tenants: true,
+});
 const manifest = manifestOf(
   assembleSystem(system('desk', { platformRole: 'platform', services: [declared], tenants: true }), [declared]),
 );

@@ -19,7 +19,12 @@ let replica: Replica;
 let begun: number;
 
 beforeAll(async () => {
-  replica = await bed.start(service(lists, [list, post('/lists', lists.Add, { roles: ['operator', 'editor'] })]));
+  replica = await bed.start(
+    service(lists, [
+      list,
+      post('/lists', lists.Add, { roles: ['operator', 'editor'], shared: true, takes: 'all', shows: 'all' }),
+    ]),
+  );
   begun = bed.clock.now();
   for (const word of WORDS) {
     await bed.clock.sleep(1_000);

@@ -19,9 +19,15 @@ const all = { roles: ['customer'], shared: true };
 const slow = router(
   '/slow',
   ({ runtime }) => express.Router().get('/', (_, response) => runtime.clock.sleep(5_000).then(() => response.json({}))),
-  { roles: ['customer'], tenanted: true },
+  { roles: ['customer'], tenanted: true, shared: true },
 );
-const parts = [one, slow, post('/notes', notes.Write, all), get('/notes', list, all), post('/rests', resting, all)];
+const parts = [
+  one,
+  slow,
+  post('/notes', notes.Write, { ...all, takes: 'all', shows: 'all' }),
+  get('/notes', list, { ...all, shows: 'all' }),
+  post('/rests', resting, { ...all, takes: 'all' }),
+];
 const declared = service(notes, parts, { tenants: true });
 const manifest = manifestOf(
   assembleSystem(system('desk', { platformRole: 'platform', services: [declared], tenants: true }), [declared]),

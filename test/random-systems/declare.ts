@@ -113,9 +113,9 @@ function declareAggregate(plan: AggregatePlan, { of, command, event }: Messages)
   });
   const access = ownedBy(plan.owned);
   return [
-    post(`/${name}/take`, Take, access),
-    post(`/${name}/give`, Give, access),
-    get(`/${name}/{id}`, stock, access),
+    post(`/${name}/take`, Take, { ...access, takes: 'all', shows: 'all' }),
+    post(`/${name}/give`, Give, { ...access, takes: 'all', shows: 'all' }),
+    get(`/${name}/{id}`, stock, { ...access, shows: 'all' }),
   ];
 }
 
@@ -156,9 +156,9 @@ function declareSaga(plan: SagaPlan, { fields }: Plan, messages: Messages): Part
   return [
     bell,
     post(`/${name}/signal`, Signal),
-    post(`/${name}/start`, flow, access),
+    post(`/${name}/start`, flow, { ...access, takes: 'all' }),
     post(`/${name}/{id}/cancel`, flow.cancel, access),
-    get(`/${name}/{id}`, flow, access),
+    get(`/${name}/{id}`, flow, { ...access, shows: 'all' }),
   ];
 }
 
@@ -221,5 +221,8 @@ function declareView({ name, from, key, owned }: ViewPlan, { of, event }: Messag
       ]),
     ),
   });
-  return [get(`/${name}`, list, ownedBy(owned)), get(`/${name}/{key}`, list, ownedBy(owned))];
+  return [
+    get(`/${name}`, list, { ...ownedBy(owned), shows: 'all' }),
+    get(`/${name}/{key}`, list, { ...ownedBy(owned), shows: 'all' }),
+  ];
 }

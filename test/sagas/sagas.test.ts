@@ -94,9 +94,9 @@ const paying = (before: typeof holding) =>
 const tripService = (trip: Saga<z.infer<typeof ride>, unknown, 'Booked' | 'Dropped'>) =>
   service(trips, [
     trip,
-    post('/trips', trip, { owner: 'guest' }),
+    post('/trips', trip, { owner: 'guest', takes: 'all' }),
     post('/trips/{id}/cancel', trip.cancel, { owner: 'guest' }),
-    get('/trips/{id}', trip, { owner: 'guest' }),
+    get('/trips/{id}', trip, { owner: 'guest', shows: 'all' }),
   ]);
 const plain = tripService(paying(holding));
 const screened = (retired = false) => tripService(paying(holding.step(bank.Screen, { done: bank.Screened, retired })));
@@ -527,7 +527,7 @@ test.each<[string, () => unknown]>([
   ['no timeout can cancel it', () => holding.confirm().waitFor(seats.Signed, { key: 'tripId', timeout: '1s' })],
   ['no step to run alongside', () => holding.confirm().wait('1s', { alongside: true })],
   ['has the option parallel', () => holding.step(seats.Sign, { done: seats.Signed, ...{ parallel: true } })],
-  ['not a field of the input of a trip', () => get('/trips/{id}', holding, { owner: 'host' })],
+  ['not a field of the input of a trip', () => get('/trips/{id}', holding, { owner: 'host', shows: 'all' })],
   ['write 1ms to 3650d', () => holding.wait('-1s')],
   ['as done and as rejected', () => holding.step(seats.Sign, { done: seats.Signed, rejected: seats.Signed })],
   ['needs a step', () => service(contract('trips'), [saga(trips, 'trip', { input: ride, id: 'tripId' })])],
@@ -761,7 +761,7 @@ describe('who caused an event', () => {
           if (id === 'slow') void bed.clock.sleep(500).then(() => write(context, 'afterwards'));
           response.json({});
         }),
-      { store: true, roles: [] },
+      { store: true, roles: [], shared: true },
     );
     const bookers = view('bookers', {
       from: [trips],

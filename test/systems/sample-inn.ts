@@ -46,11 +46,11 @@ export default system('inn', {
   services: [
     service(rooms, [roomState, post('/rooms', rooms.Add)]),
     service(stays, [
-      post('/rooms/{roomId}/stays', stay, { owner }),
+      post('/rooms/{roomId}/stays', stay, { owner, takes: 'all' }),
       post('/stays/{stayId}/cancel', stay.cancel, { owner }),
-      get('/stays/{stayId}/progress', stay, { owner }),
-      get('/stays', status, { owner }),
-      get('/stays/{stayId}', status, { owner }),
+      get('/stays/{stayId}/progress', stay, { owner, shows: 'all' }),
+      get('/stays', status, { owner, shows: 'all' }),
+      get('/stays/{stayId}', status, { owner, shows: 'all' }),
     ]),
   ],
 });

@@ -37,9 +37,9 @@ const declared = service(board, [
   post('/cards', board.Write),
   post('/drops', board.Drop),
   post('/timers', timer),
-  get('/cards', cards, { owner: 'holder' }),
+  get('/cards', cards, { owner: 'holder', shows: 'all' }),
   get('/counts', cards.totals.perHolder, { owner: 'holder' }),
-  get('/cards/{cardId}', cards, { owner: 'holder' }),
+  get('/cards/{cardId}', cards, { owner: 'holder', shows: 'all' }),
   get('/cards/{cardId}/state', stored),
   get('/timers/{timerId}', timer),
 ]);

@@ -5,13 +5,16 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { RequestHandler } from 'express';
 import { NEEDS, type Needs, type Part, type PartContext } from '../part.ts';
+import { checkExposure, OWN_CHECK } from '../routes/exposure.ts';
 import { operationIdOf, toRouteSpec, type RouteOptions } from '../routes/route.ts';
 
 export { callerOf } from '@tradewind/chassis/http/express/serve-in-memory.ts';
 
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
 
-interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
+interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
+  /** In the place of `shared`: says that the router keeps each caller to their own data, by `callerOf(request)`. */
+  checksCaller?: boolean;
   uses?: readonly Part[];
   /** Says that the router keeps tenants apart, by the `tenant` of `callerOf(request)`. Views and aggregates do so by themselves. */
   tenanted?: boolean;
@@ -22,6 +25,8 @@ interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
 const OPTIONS: KnownOptions<RouterOptions> = {
   ...NEEDS,
   roles: 'guard',
+  shared: 'plain',
+  checksCaller: 'plain',
   tenanted: 'plain',
   summary: 'plain',
   bodyLimit: 'plain',
@@ -45,13 +50,18 @@ export function router(path: string, create: CreateRouter, options: RouterOption
     roles: given,
     tenanted = false,
     bodyLimit,
+    shared = false,
+    checksCaller,
     ...needs
   } = options;
-  const { params, roles } = toRouteSpec('get', path, given ? { roles: given } : {});
+  const spec = toRouteSpec('get', path, { shared, ...(given && { roles: given }) });
+  const { params, roles } = spec;
   if (params.length > 0) refuseDeclaration(`the path of the router ${path} has a parameter: move it into the router`);
   const doubts = reviewOptions(`the router ${path}`, options, { ...OPTIONS, owner: 'guard', allow: 'guard' });
   const unkept = ['owner', 'allow'].find((guard) => guard in options);
   if (unkept) refuseDeclaration(`the router ${path} can have no ${unkept}: check callerOf(request) in it`);
+  if (checksCaller !== true)
+    checkExposure(spec, { method: 'the router', reach: 'all that it serves', guards: OWN_CHECK });
   return {
     kind: 'router',
     name: path,

@@ -1,9 +1,11 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
 import type { RunningAggregate } from '../commands/execution.ts';
 import { engine } from '../engine.ts';
 import type { Part } from '../part.ts';
 import type { AggregateRules } from '../state/fold.ts';
-import { checkOwner, warnOfSharedData, type RouteSpec } from './route.ts';
+import { checkExposure } from './exposure.ts';
+import { checkOwner, type RouteSpec } from './route.ts';
 import { checkShown } from './shown-fields.ts';
 import { idParam } from './write-request.ts';
 
@@ -19,20 +21,21 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
   checkOwner(route, ...ownedFieldsOf(aggregate.rules));
   const fields = Object.keys(aggregate.rules.initial ?? {});
   checkShown(route, fields, `the initial state of a ${name}`);
+  checkExposure(route, { method: 'GET', reach: `every ${name}`, shows: fields });
   return {
     kind: 'route',
     uses: [aggregate],
-    warnings: () => warnOfSharedData(route, `every ${name}`),
     create: (context) => engine().createStateRoute({ aggregate, route, param, fields }, context),
   };
 }
 
 /** Declares the `POST` route that hands a command to its aggregate, and responds with the resulting events. */
 export function commandRoute(command: CommandType, route: RouteSpec): Part<undefined, never> {
+  const takes = Object.keys(asRecord(asRecord(command.definition.schema)['shape']));
+  checkExposure(route, { method: 'POST', reach: `whatever ${nameOf(command)} names`, takes, shows: [] });
   return {
     kind: 'route',
     serves: { action: 'send', target: command, route },
-    warnings: () => warnOfSharedData(route, `whatever ${nameOf(command)} names`, 'POST'),
     create: (context) => engine().createCommandRoute(command, route, context),
   };
 }

@@ -1,7 +1,7 @@
 import type { Contract, EventIn } from '@tradewind/messages/contract.ts';
 import type { z } from 'zod';
 import type { Part } from '../part.ts';
-import type { RouteOptions, RuleCaller } from './spec.ts';
+import type { RouteOptions, RouteSpec, RuleCaller } from './spec.ts';
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
@@ -138,8 +138,10 @@ export type ResultOf<Used, Write> = Write extends { type: infer Command }
     : undefined;
 
 export interface OwnRouteOptions extends Omit<RouteOptions, 'shared'> {
-  /** With `owner`: the parts of `uses` that have no owner. Without it, `true` says that customers share all that the route reaches. */
+  /** With `owner`: the parts of `uses` that have no owner. Without it, `true` says that its callers share all that the route reaches. */
   shared?: boolean | readonly Usable[];
+  /** In the place of `owner`: says that the route's own functions keep each `caller` to the data that is theirs. */
+  checksCaller?: boolean;
   /** Default: one that is made of the method and the path. Idempotency keys are kept under it. */
   operationId?: string;
   /** The route's tag in the OpenAPI document. Default: the service's name. */
@@ -185,7 +187,7 @@ export interface OwnRoute extends OwnRouteDefinition<OwnRequest, Usable, Answers
   method: Method;
   path: string;
   operationId: string;
-  roles: NonNullable<RouteOptions['roles']>;
+  roles: RouteSpec['roles'];
   uses: readonly Usable[];
   params?: z.ZodObject | undefined;
   query?: z.ZodObject | undefined;

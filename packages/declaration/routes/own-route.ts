@@ -7,6 +7,7 @@ import type { Part } from '../part.ts';
 import { isAggregate } from '../parts/aggregate.ts';
 import { ownedFieldsOf } from './aggregate-routes.ts';
 import type { OwnOffering } from './endpoint.ts';
+import { checkExposure, ONLY_OWNER, OWN_CHECK } from './exposure.ts';
 import type {
   Answers,
   Method,
@@ -19,7 +20,7 @@ import type {
   Usable,
   WriteTo,
 } from './own-route-types.ts';
-import { operationIdOf, toRouteSpec, warnOfSharedData } from './route.ts';
+import { operationIdOf, toRouteSpec } from './route.ts';
 
 type Empty = z.ZodObject<Record<never, never>>;
 type PathParams<Path, Given> = Record<Exclude<ParamsIn<Path>, keyof Given>, string> & Given;
@@ -37,6 +38,7 @@ const OPTIONS: KnownOptions<Omit<OwnRoute, 'method' | 'path'>> = {
   roles: 'guard',
   owner: 'guard',
   shared: 'plain',
+  checksCaller: 'plain',
   key: 'guard',
   conditional: 'plain',
   uses: 'plain',
@@ -114,15 +116,16 @@ export function route(method: Method, path: string, definition: OwnRouteOptions)
   if (fault) refuseDeclaration(`${subject} ${fault}`);
   checkOwners(subject, declared);
   const { uses } = declared;
+  if (uses.some(({ kind }) => kind !== 'settings') && definition.checksCaller !== true) {
+    const guards = uses.some(fieldsOf) ? `${ONLY_OWNER}, or ${OWN_CHECK}` : OWN_CHECK;
+    checkExposure(spec, { method, reach: 'all that its functions look up or write', guards });
+  }
   const queries = uses.filter(({ kind }) => kind === 'query').map(({ name }) => `the query ${name}`);
   return {
     kind: 'route',
     uses: uses.flatMap(partsOf),
     unplayed: queries.join(', ') || undefined,
-    warnings: () => [
-      ...doubts,
-      ...(uses.some(fieldsOf) ? warnOfSharedData(spec, 'all that its functions look up or write', method) : []),
-    ],
+    warnings: () => doubts,
     create: (context) => engine().createOwnRoute(declared, context),
   };
 }

@@ -78,9 +78,11 @@ export function declareRoute(
 ): Part {
   const subject = `${verb.toUpperCase()} ${path}`;
   const doubts = reviewOptions(subject, options, OPTIONS);
-  const { roles, takes, shows } = options;
-  for (const [option, list = []] of Object.entries({ roles, takes, shows }))
-    if (!Array.isArray(list)) refuseDeclaration(`the option ${option} of ${subject} must be a list`);
+  const { roles = [], takes, shows } = options;
+  if (!Array.isArray(roles)) refuseDeclaration(`the option roles of ${subject} must be a list`);
+  for (const [option, fields = 'all'] of Object.entries({ takes, shows }))
+    if (fields !== 'all' && !Array.isArray(fields))
+      refuseDeclaration(`the option ${option} of ${subject} must be a list, or 'all'`);
   const spec = toTenantedSpec(verb, path, options);
   const route = {
     ...spec,
@@ -103,21 +105,6 @@ export function refuseFieldOptions(route: RouteSpec, options: (keyof FieldOption
   if (given) refuseDeclaration(`${route.path} cannot have the option ${given}, since ${reason}`);
 }
 
-/**
- * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
- * @param reach what a customer reaches, such as `every row of the view status`.
- */
-export function warnOfSharedData(
-  { path, roles, owner, shared, allow }: RouteSpec,
-  reach: string,
-  method = 'GET',
-): string[] {
-  if (!roles.includes('customer') || owner !== undefined || shared || allow) return [];
-  return [
-    `${method} ${path} lets every customer reach ${reach}: name its "owner", or say "shared: true" if that is meant`,
-  ];
-}
-
 /** Describes a route that reaches the data of one tenant only, in a system that has tenants. */
 export function toTenantedSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec {
   if ('allow' in options && typeof options.allow !== 'function')
@@ -135,7 +122,7 @@ export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOp
   if (owner !== undefined && roles.length === 0) refuseDeclaration(`${path} has an owner, so it needs roles`);
   if (owner !== undefined && options.shared) refuseDeclaration(`${path} has an owner and is shared: choose one`);
   const params = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name);
-  return { ...options, path, params, roles, operationId: verb + pascalCase(path.replaceAll('{', 'by-')) };
+  return { ...options, path, params, roles: [...roles], operationId: verb + pascalCase(path.replaceAll('{', 'by-')) };
 }
 
 /**

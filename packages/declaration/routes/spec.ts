@@ -11,12 +11,12 @@ export interface RouteOptions {
    * The roles that may call the route; if empty, everyone may, without a token. Default: `operator`, and also
    * `customer` if `owner` is set. The system lists any other role in its `roles`.
    */
-  roles?: ('customer' | 'operator' | (string & {}))[];
+  roles?: readonly ('customer' | 'operator' | (string & {}))[];
   /**
    * The field that holds the owner's id. All but operators can read and write only data that has their own id there.
    */
   owner?: string;
-  /** Says that every customer is meant to reach everybody's data here, so that the start does not warn of it. */
+  /** Says that each caller is meant to reach everybody's data here. A route beyond operators needs this, `owner` or `allow`. */
   shared?: boolean;
   /** For a route that takes a body: its largest size in bytes, up to 16 MiB. Default 100 KB. */
   bodyLimit?: number;
@@ -38,16 +38,16 @@ export interface RuledOptions<Thing, State = unknown> extends RouteOptions {
 export interface FieldOptions<Takes = string, Fixed = Readonly<Record<string, unknown>>, Shows = string> {
   /**
    * For a `POST`: the only fields that the body may have, besides the `owner`. Any other field gets its value from the
-   * path, from `fixed` or from its default, and an id is generated. Default: the caller sets every field.
+   * path, from `fixed` or from its default, and an id is generated. A route beyond operators must say it.
    */
-  takes?: readonly Takes[];
+  takes?: readonly Takes[] | 'all';
   /** For a `POST`: values that the route gives to fields. The caller cannot send these fields. */
   fixed?: Fixed;
   /**
    * The only fields that the answer has: of a row, of an aggregate's state, of a saga's input, or of the events of a
-   * command. Default: all.
+   * command. A route beyond operators must say it.
    */
-  shows?: readonly Shows[];
+  shows?: readonly Shows[] | 'all';
 }
 
 /** A route's options together with its parsed path, as passed to the aggregate, saga or view that serves it. */
@@ -62,5 +62,10 @@ export interface RouteSpec extends RuledOptions<never, never>, FieldOptions {
   takesToken?: true;
   /** Whether the route runs for the tenant of each request. */
   tenanted?: boolean;
-  roles: NonNullable<RouteOptions['roles']>;
+  roles: NonNullable<RouteOptions['roles']>[number][];
+}
+
+/** Returns the fields that `takes` or `shows` lists; undefined if the option lets all through. */
+export function listedIn(option: FieldOptions['takes']): readonly string[] | undefined {
+  return option === 'all' ? undefined : option;
 }

@@ -11,7 +11,7 @@ import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { fromText } from './from-text.ts';
-import type { RuleCaller } from './spec.ts';
+import { listedIn, type RuleCaller } from './spec.ts';
 import { ID_RULE, isStreamId, toStreamId } from '../commands/stream-id.ts';
 import { ValueTaken } from '../unique/rule.ts';
 import { isolate } from '../state/isolation.ts';
@@ -40,7 +40,8 @@ export class WriteRequest {
 
   /** @throws CodedError `declaration-invalid` */
   constructor(schema: z.ZodType, route: RouteSpec, idField: string) {
-    const { path, params, owner, takes = [], fixed = {} } = route;
+    const { path, params, owner, fixed = {} } = route;
+    const takes = listedIn(route.takes) ?? [];
     if (!('shape' in schema)) refuseDeclaration(`POST ${path} needs a schema that is a z.object`);
     const { shape, def } = schema as z.ZodObject;
     const named = [...params, ...(owner === undefined ? [] : [owner]), ...takes, ...Object.keys(fixed)];
@@ -108,18 +109,16 @@ export function toPathSchema(field: z.ZodType): z.ZodType {
 
 function isInBody({ params, owner, takes, fixed = {} }: RouteSpec, field: string): boolean {
   return (
-    !params.includes(field) && !Object.hasOwn(fixed, field) && (field === owner || (takes?.includes(field) ?? true))
+    !params.includes(field) &&
+    !Object.hasOwn(fixed, field) &&
+    (field === owner || (listedIn(takes)?.includes(field) ?? true))
   );
 }
 
 /** Checks that each field that no caller can send gets a value that fits it. */
-function checkFilled(
-  { path, params, owner, takes = [], fixed = {} }: RouteSpec,
-  filled: string[],
-  shape: z.ZodRawShape,
-) {
+function checkFilled({ path, params, owner, takes, fixed = {} }: RouteSpec, filled: string[], shape: z.ZodRawShape) {
   for (const field of filled) {
-    if ([...params, ...takes, owner].includes(field))
+    if ([...params, ...(listedIn(takes) ?? []), owner].includes(field))
       refuseDeclaration(`POST ${path} fixes ${field}, and also takes it from its caller: choose one`);
     const { error } = z.safeParse(shape[field] ?? z.never(), fixed[field]);
     if (!error) continue;

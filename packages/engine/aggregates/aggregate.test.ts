@@ -36,10 +36,10 @@ const account = aggregate(accounts, 'account', {
 const owner = 'holder';
 const declared = service(accounts, [
   account,
-  post('/accounts', accounts.Open, { owner }),
-  post('/accounts/{accountId}/payments', accounts.Pay, { owner }),
-  post('/accounts/{accountId}/spoil', accounts.Spoil, { owner }),
-  get('/accounts/{id}', account, { owner }),
+  post('/accounts', accounts.Open, { owner, takes: 'all', shows: 'all' }),
+  post('/accounts/{accountId}/payments', accounts.Pay, { owner, takes: 'all', shows: 'all' }),
+  post('/accounts/{accountId}/spoil', accounts.Spoil, { owner, takes: 'all', shows: 'all' }),
+  get('/accounts/{id}', account, { owner, shows: 'all' }),
 ]);
 
 let bed: SystemTestBed;

@@ -6,6 +6,7 @@ import { ownedFieldsOf, type AggregatePart } from '@tradewind/declaration/routes
 import { describeRoute } from '@tradewind/declaration/routes/describe-route.ts';
 import { checkOwner, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { checkShown, shownSchema, toShown } from '@tradewind/declaration/routes/shown-fields.ts';
+import { listedIn } from '@tradewind/declaration/routes/spec.ts';
 import {
   answerRefusals,
   checkAllowed,
@@ -161,7 +162,7 @@ function remakeResponse({ contract }: PartContext, route: RouteSpec): RemakeResp
 }
 
 function toShownEvents(route: RouteSpec, events: readonly Named[]): readonly Named[] {
-  return route.shows ? events.map(({ type, data }) => ({ type, data: toShown(route, data) })) : events;
+  return listedIn(route.shows) ? events.map(({ type, data }) => ({ type, data: toShown(route, data) })) : events;
 }
 
 function eventFieldsOf({ contract }: PartContext): string[] {

@@ -1,11 +1,7 @@
 import { engine } from '@tradewind/declaration/engine.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
-import {
-  checkOwner,
-  refuseFieldOptions,
-  warnOfSharedData,
-  type RouteSpec,
-} from '@tradewind/declaration/routes/route.ts';
+import { checkExposure, ONLY_OWNER } from '@tradewind/declaration/routes/exposure.ts';
+import { checkOwner, refuseFieldOptions, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { refuseRule } from '@tradewind/views/declared-routes.ts';
 import type { Query } from './definition.ts';
@@ -30,11 +26,16 @@ export function queryRoute(query: Query, spec: RouteSpec, doubts: string[]): Par
     checkOwner(spec, Object.keys(query.input.shape), `the "input" of ${subject}`);
     refuseRule(spec);
   }
+  checkExposure(spec, {
+    method: 'GET',
+    reach: `every row of ${subject}`,
+    ...(!query.single && { guards: ONLY_OWNER }),
+  });
   return {
     kind: 'route',
     uses: [query.tables, ...query.projections, csvExports],
     serves: { action: 'query', target: query, route: spec },
-    warnings: () => [...doubts, ...warnOfSharedData(spec, `every row of ${subject}`)],
+    warnings: () => doubts,
     unplayed: subject,
     create: (context) => engine().createQueryRoute(query, spec, context),
   };

@@ -23,7 +23,7 @@ afterEach(() => bed.stop());
 
 const base = { from: [till], row: sale, key: 'saleId', on: { Sold: (_: unknown, sold: Sale) => sold } } as const;
 const routes = [
-  get('/sales', sales, { owner: 'buyerId' }),
+  get('/sales', sales, { owner: 'buyerId', shows: 'all' }),
   get('/halls/{hall}/sales', sales),
   get('/totals', sales.totals.perBuyer, { owner: 'buyerId' }),
   get('/count', sales.totals.all),

@@ -3,6 +3,7 @@ import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/ro
 import { jsonPointer, requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { toTenantedSpec, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { isShown, shownSchema, toShown } from '@tradewind/declaration/routes/shown-fields.ts';
+import { listedIn } from '@tradewind/declaration/routes/spec.ts';
 import { isAllowed } from '@tradewind/declaration/routes/write-request.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { replacePersonal, type PersonalField } from '@tradewind/messages/personal.ts';
@@ -64,7 +65,10 @@ function listRoute(declared: View, spec: RouteSpec, reader: ViewReader, personal
       const page = where ? await reader.list({ ...options, where }).catch(refuseQuery) : { items: [] };
       if (personal && typeof person === 'string')
         return { status: 200, body: { ...page, items: page.items.map((row) => withoutOthers(personal, row, person)) } };
-      return { status: 200, body: spec.shows ? { ...page, items: page.items.map((row) => toShown(spec, row)) } : page };
+      return {
+        status: 200,
+        body: listedIn(spec.shows) ? { ...page, items: page.items.map((row) => toShown(spec, row)) } : page,
+      };
     },
   });
 }

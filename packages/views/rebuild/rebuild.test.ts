@@ -181,7 +181,10 @@ describe('a new version', () => {
       version: 2,
       on: { Requested: (_, data) => ({ ...data, floor: 3 }) },
     });
-    const pod = await bed.start([get('/b', changed), get('/b/{id}', changed, { owner: 'guestId' })], slowBuilds(5_000));
+    const pod = await bed.start(
+      [get('/b', changed), get('/b/{id}', changed, { owner: 'guestId', shows: 'all' })],
+      slowBuilds(5_000),
+    );
     for (const path of ['/b/a', '/b?floor=3'])
       expect((await pod.get(path)).body).toMatchObject({ code: 'view-rebuilding' });
     expect((await pod.get('/b/a', 'customer:bob')).status).toBe(404);

@@ -148,7 +148,7 @@ const render = worker(prints.Render, { uses: [press], async run({ jobId }) {
   return new Promise(() => setInterval(() => 0, 99));
 } });
 const printing = saga(prints, 'printing', { input: job, id: 'jobId' }).step(prints.Render, { done: prints.Rendered, timeout: '1s' });
-const routes = [post('/jobs', printing), get('/jobs/{id}', printing, { roles: ['customer'] })];
+const routes = [post('/jobs', printing), get('/jobs/{id}', printing, { sumary: 'A job.' })];
 export default system('printshop', { services: [service(prints, [render, ...routes])] });
 `;
 const print = (jobId: string) => runTradewind(inProject('.tradewind'), ['call', 'POST', '/jobs', `jobId=${jobId}`]);
@@ -157,7 +157,7 @@ test('a worker that hangs is named by the terminal, `status` and the console, an
   save('system.ts', PRINTS);
   const { child, ended, says } = start();
   const welcome = await says(/platform\.log\n/);
-  expect(welcome).toContain('prints: GET /jobs/{id} lets every customer reach every printing');
+  expect(welcome).toContain('prints: GET /jobs/{id} has the option sumary, which is ignored');
   await print('j1');
   await says(/the worker prints\.render has not returned for j1/);
   expect((await runTradewind(inProject('.tradewind'), ['status'])).out).toContain('The worker prints.render hangs');

@@ -1528,7 +1528,9 @@ declare module 'tradewind/internal/declaration/express/router.ts' {
   import { type Needs, type Part, type PartContext } from 'tradewind/internal/declaration/part.ts';
   import { type RouteOptions } from 'tradewind/internal/declaration/routes/route.ts';
   export { callerOf } from 'tradewind/internal/chassis/http/express/serve-in-memory.ts';
-  interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
+  interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
+    /** In the place of `shared`: says that the router keeps each caller to their own data, by `callerOf(request)`. */
+    checksCaller?: boolean;
     uses?: readonly Part[];
     /** Says that the router keeps tenants apart, by the `tenant` of `callerOf(request)`. Views and aggregates do so by themselves. */
     tenanted?: boolean;
@@ -2038,6 +2040,7 @@ declare module 'tradewind/internal/declaration/parts/aggregate.ts' {
   export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> extends Renamable {
     /** The field in each command that holds the aggregate's id. */
     id: Id;
+    /** The state before the first event. It can hold no function, and no object of a class but sets, maps and dates. */
     initial: State;
     /**
      * A function for each command that returns the resulting events, or throws a `Refusal` if the state does not allow
@@ -2725,8 +2728,10 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     events: EventIn<C>[];
   } : never : never : Write extends object ? Written : undefined;
   export interface OwnRouteOptions extends Omit<RouteOptions, 'shared'> {
-    /** With `owner`: the parts of `uses` that have no owner. Without it, `true` says that customers share all that the route reaches. */
+    /** With `owner`: the parts of `uses` that have no owner. Without it, `true` says that its callers share all that the route reaches. */
     shared?: boolean | readonly Usable[];
+    /** In the place of `owner`: says that the route's own functions keep each `caller` to the data that is theirs. */
+    checksCaller?: boolean;
     /** Default: one that is made of the method and the path. Idempotency keys are kept under it. */
     operationId?: string;
     /** The route's tag in the OpenAPI document. Default: the service's name. */
@@ -2868,12 +2873,12 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
      * The roles that may call the route; if empty, everyone may, without a token. Default: `operator`, and also
      * `customer` if `owner` is set. The system lists any other role in its `roles`.
      */
-    roles?: ('customer' | 'operator' | (string & {}))[];
+    roles?: readonly ('customer' | 'operator' | (string & {}))[];
     /**
      * The field that holds the owner's id. All but operators can read and write only data that has their own id there.
      */
     owner?: string;
-    /** Says that every customer is meant to reach everybody's data here, so that the start does not warn of it. */
+    /** Says that each caller is meant to reach everybody's data here. A route beyond operators needs this, `owner` or `allow`. */
     shared?: boolean;
     /** For a route that takes a body: its largest size in bytes, up to 16 MiB. Default 100 KB. */
     bodyLimit?: number;
@@ -2893,16 +2898,16 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
   export interface FieldOptions<Takes = string, Fixed = Readonly<Record<string, unknown>>, Shows = string> {
     /**
      * For a `POST`: the only fields that the body may have, besides the `owner`. Any other field gets its value from the
-     * path, from `fixed` or from its default, and an id is generated. Default: the caller sets every field.
+     * path, from `fixed` or from its default, and an id is generated. A route beyond operators must say it.
      */
-    takes?: readonly Takes[];
+    takes?: readonly Takes[] | 'all';
     /** For a `POST`: values that the route gives to fields. The caller cannot send these fields. */
     fixed?: Fixed;
     /**
      * The only fields that the answer has: of a row, of an aggregate's state, of a saga's input, or of the events of a
-     * command. Default: all.
+     * command. A route beyond operators must say it.
      */
-    shows?: readonly Shows[];
+    shows?: readonly Shows[] | 'all';
   }
   /** A route's options together with its parsed path, as passed to the aggregate, saga or view that serves it. */
   export interface RouteSpec extends RuledOptions<never, never>, FieldOptions {
@@ -2916,7 +2921,7 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
     takesToken?: true;
     /** Whether the route runs for the tenant of each request. */
     tenanted?: boolean;
-    roles: NonNullable<RouteOptions['roles']>;
+    roles: NonNullable<RouteOptions['roles']>[number][];
   }
 }
 

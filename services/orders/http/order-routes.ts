@@ -59,7 +59,7 @@ export const place = route('POST', '/orders', {
   priority: 2,
   roles: ['customer', 'operator'],
   // All customers share one space of ids, so another customer's id gets `order-exists`.
-  shared: true,
+  checksCaller: true,
   key: 'required',
   conditional: false,
   uses: [order, prices],

@@ -58,6 +58,7 @@ const ofGuests = { owner: 'guest', refusals: { 'stay-unknown': 404 } };
 export const innService = service(inn, [
   route('POST', '/rooms', {
     roles: ['manager', 'operator'],
+    shared: true,
     uses: [room, rate],
     body: z.object({ room: details }),
     answers: { 201: roomBody },
@@ -76,6 +77,7 @@ export const innService = service(inn, [
   route('GET', '/rooms/{number}', {
     ...byNumber,
     roles: [],
+    shared: true,
     uses: [room],
     answers: { 200: roomBody },
     async read({ params }, { use }) {
@@ -116,6 +118,7 @@ export const innService = service(inn, [
   }),
   route('GET', '/rooms', {
     roles: [],
+    shared: true,
     uses: [rooms],
     query: z.object({ beds: z.int().optional() }),
     answers: { 200: z.array(details) },

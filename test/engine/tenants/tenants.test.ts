@@ -272,7 +272,7 @@ describe('a declaration', () => {
       assembleSystem(system('tested', { platformRole: 'platform', services: [declared], ...more }), [declared]),
     );
   const within = (...listed: Parameters<typeof service>[1]) => service(desk, listed as never, { tenants });
-  const byHand = (roles: string[]) => router('/raw', () => express.Router(), { roles });
+  const byHand = (roles: string[]) => router('/raw', () => express.Router(), { roles, shared: true });
   const rows = view('rows', {
     from: [clinic],
     row: z.object({ patientId: z.string(), tenant: z.string() }),

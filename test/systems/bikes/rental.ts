@@ -45,8 +45,11 @@ export function rental(release: keyof typeof FORMS) {
   const renting = greeted.step(fleet.Rent, { done: fleet.Rented, timeout: '10m' }).wait('30d');
   return system('rental', {
     services: [
-      service(fleet, [bike, get('/bikes', bikes, { roles: [] })]),
-      service(desk, [worker(desk.Greet, { run: desk.Greeted }), post('/rentals', renting, { roles: [] })]),
+      service(fleet, [bike, get('/bikes', bikes, { roles: [], shared: true, shows: 'all' })]),
+      service(desk, [
+        worker(desk.Greet, { run: desk.Greeted }),
+        post('/rentals', renting, { roles: [], shared: true, takes: 'all' }),
+      ]),
     ],
     workload: visitors,
   });

@@ -93,23 +93,30 @@ const cards = router(
       const { state } = await use(patients).load(String(request.query['of'] ?? request.params.id));
       response.json({ tenant: callerOf(request).tenant, state });
     }),
-  { uses: [patients], roles: ['doctor'], tenanted: true },
+  { uses: [patients], roles: ['doctor'], tenanted: true, shared: true },
 );
 
 export const parts = [
   ...[treat, bill, noteTreatment, checkUp, bank, cards],
-  post('/patients', clinic.Admit, { roles: ['doctor', 'operator'] }),
+  post('/patients', clinic.Admit, { roles: ['doctor', 'operator'], shared: true, takes: 'all', shows: 'all' }),
   post('/patients/{patientId}/notes', clinic.Note, {
     roles: ['doctor'],
     allow: (caller, note, state: { doctorId: string }) => caller.id === state.doctorId && note.by !== 'nobody',
+    takes: 'all',
+    shows: 'all',
   }),
   get('/patients/{id}', patients, {
     roles: ['doctor', 'operator'],
     allow: (caller, state) => caller.roles.includes('operator') || caller.id === state.doctorId,
+    shows: 'all',
   }),
   get('/patients', list),
-  get('/names/{patientId}', list, { roles: [], allow: (_, row) => row.doctorId !== 'secret' }),
-  post('/visits', visiting, { roles: ['doctor', 'operator'], allow: (_, input) => input.doctorId !== 'retired' }),
+  get('/names/{patientId}', list, { roles: [], allow: (_, row) => row.doctorId !== 'secret', shows: 'all' }),
+  post('/visits', visiting, {
+    roles: ['doctor', 'operator'],
+    allow: (_, input) => input.doctorId !== 'retired',
+    takes: 'all',
+  }),
   get('/visits/{id}', visiting),
 ];
 

@@ -177,11 +177,19 @@ export default system('ferry', {
   services: [
     service(ferries, [
       ...[ferry, wallet, post('/signatures', ferries.Sign), get('/ferries/{id}', ferry)],
-      ...[post('/wallets', ferries.TopUp, { owner }), get('/wallets/{id}', wallet, { owner })],
+      ...[
+        post('/wallets', ferries.TopUp, { owner, takes: 'all', shows: 'all' }),
+        get('/wallets/{id}', wallet, { owner, shows: 'all' }),
+      ],
     ]),
     service(trips, [
-      ...[charge, refund, post('/trips', crossing, { owner }), post('/trips/{id}/cancel', crossing.cancel, { owner })],
-      ...[get('/trips', journeys, { owner }), get('/trips/{tripId}', journeys, { owner })],
+      ...[
+        charge,
+        refund,
+        post('/trips', crossing, { owner, takes: 'all' }),
+        post('/trips/{id}/cancel', crossing.cancel, { owner }),
+      ],
+      ...[get('/trips', journeys, { owner, shows: 'all' }), get('/trips/{tripId}', journeys, { owner, shows: 'all' })],
     ]),
   ],
   invariants: [signedTwice, holdsItsSeat, neverOverbooked],

@@ -12,4 +12,7 @@ const user = aggregate(users, 'user', {
   evolve: { EmailSet: (_, { email }) => ({ email }) },
 });
 
-export default service(users, [user, post('/users/{userId}/email', users.SetEmail, { owner: 'userId' })]);
+export default service(users, [
+  user,
+  post('/users/{userId}/email', users.SetEmail, { owner: 'userId', takes: ['email'], shows: 'all' }),
+]);

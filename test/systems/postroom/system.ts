@@ -98,8 +98,8 @@ export const postroomService = service(postroom, [
   sender,
   post('/mailings', mailing),
   get('/mailings/{id}', mailing),
-  post('/letters', postroom.Draft, { roles: [], bodyLimit: BODY_LIMIT }),
-  post('/postcards', postroom.Draft, { roles: [] }),
+  post('/letters', postroom.Draft, { roles: [], bodyLimit: BODY_LIMIT, shared: true, takes: 'all', shows: 'all' }),
+  post('/postcards', postroom.Draft, { roles: [], shared: true, takes: 'all', shows: 'all' }),
   get('/mails/{id}', mails),
 ]);
 

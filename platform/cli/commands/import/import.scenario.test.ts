@@ -20,7 +20,7 @@ export default system('club', { platformRole: 'platform', tenants: true, service
   aggregate(club, 'member', { id: 'memberId', initial: {}, decide: { Join: club.Joined }, evolve: {} }),
   aggregate(club, 'account', { id: 'accountId', initial: {}, decide: { Pay: pay }, evolve: {} }),
   post('/members', club.Join),
-  post('/payments', club.Pay, { owner: 'accountId' }),
+  post('/payments', club.Pay, { owner: 'accountId', takes: 'all', shows: 'all' }),
   post('/accounts/{accountId}/payments', club.Pay),
 ], { tenants: true })] });
 `;

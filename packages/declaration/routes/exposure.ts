@@ -1,0 +1,61 @@
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { RouteSpec } from './spec.ts';
+
+/** What a kind of route would expose if its options said nothing. */
+interface Exposure {
+  method: string;
+  /** What a caller would reach, such as `every row of the view status`. */
+  reach: string;
+  /** The fields of the input, if the route takes a body that no schema of its own describes. */
+  takes?: readonly string[];
+  /** The fields of the answer, if no schema of the route's own chooses them. An empty list stands for unknown ones. */
+  shows?: readonly string[];
+  /** The options that can bind a caller to their own data. Default: `owner` and `allow`. */
+  guards?: string;
+}
+
+export const ONLY_OWNER = `owner: 'FIELD'`;
+export const OWN_CHECK = 'checksCaller: true if its own code keeps each caller to their data';
+
+function isBeyondOperators({ roles }: Pick<RouteSpec, 'roles'>): boolean {
+  return roles.length === 0 || roles.some((role) => role !== 'operator');
+}
+
+/**
+ * Refuses a route beyond operators that does not say whose data it reaches, which fields it takes, and which it shows. The
+ * message names all that is missing.
+ * @throws CodedError `declaration-invalid`
+ */
+export function checkExposure(route: RouteSpec, exposure: Exposure): void {
+  if (!isBeyondOperators(route)) return;
+  const missing = [missingReach(route, exposure), missingTakes(route, exposure), missingShows(route, exposure)];
+  const cures = missing.filter((each) => each !== undefined);
+  if (cures.length === 0) return;
+  const callers = route.roles.filter((role) => role !== 'operator').join(', ');
+  const openTo = callers ? `the role ${callers}` : 'everybody';
+  refuseDeclaration(`${exposure.method} ${route.path} is open to ${openTo}, so it must say ${cures.join('; and ')}`);
+}
+
+function missingReach({ owner, allow, shared, roles }: RouteSpec, { reach, guards }: Exposure): string | undefined {
+  if (owner !== undefined || allow || shared === true) return undefined;
+  // A caller without a token owns nothing.
+  const binding = roles.length === 0 ? '' : `${guards ?? `${ONLY_OWNER} or allow`}, or `;
+  return `whose data it reaches: add ${binding}shared: true if each caller may reach ${reach}`;
+}
+
+function missingTakes(route: RouteSpec, { takes }: Exposure): string | undefined {
+  if (!takes || route.takes !== undefined) return undefined;
+  const given = [...route.params, route.owner, ...Object.keys(route.fixed ?? {})];
+  const open = takes.filter((field) => !given.includes(field));
+  return `which fields a caller may set: add takes: ${toList(open)} without those that are not theirs to set, or takes: 'all'`;
+}
+
+function missingShows(route: RouteSpec, { shows }: Exposure): string | undefined {
+  if (!shows || route.shows !== undefined) return undefined;
+  const list = shows.length > 0 ? `${toList(shows)} without those that are not theirs to see` : `['FIELD', …]`;
+  return `which fields a caller may see: add shows: ${list}, or shows: 'all'`;
+}
+
+function toList(fields: readonly string[]): string {
+  return `[${fields.map((field) => `'${field}'`).join(', ')}]`;
+}
