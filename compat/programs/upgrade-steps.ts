@@ -10,6 +10,14 @@ export const UPGRADE_STEPS: Edits = {
     ["Report, { owner: 'guestId'", "Report, { takes: 'all', owner: 'guestId'"],
     ["owner: 'guestId'", "shows: 'all', owner: 'guestId'"],
   ],
+  'parcels/billing/billing.ts': [['billing.InvoiceSent })', 'billing.InvoiceSent, pivot: true })']],
+  'tables/invoices.ts': [['fleet.Lent })', 'fleet.Lent, pivot: true })']],
+  'tickets/billing.ts': [['attempts: Infinity', 'pivot: true']],
+  'tickets/orders.ts': [['attempts: Infinity', 'pivot: true']],
+  'tickets/subscriptions.ts': [
+    ['Declined, attempts: Infinity', 'Declined, mayStay: true'],
+    ['attempts: Infinity', 'pivot: true'],
+  ],
   'tickets/customers.ts': [
     ['customer, own)', "customer, { ...own, shows: 'all' })"],
     [', own)', ", { ...own, takes: 'all', shows: 'all' })"],

@@ -26,7 +26,7 @@ const insertions = [
   ['services/orders/saga/saga.ts', "import { fraud } from '@tradewind/contracts/fraud.ts';", 'import { inventory }'],
   [
     'services/orders/saga/saga.ts',
-    '.step(fraud.CheckFraud, { done: fraud.Cleared, rejected: fraud.Suspected })',
+    '.step(fraud.CheckFraud, { done: fraud.Cleared, rejected: fraud.Suspected, mayStay: true })',
     '.step(payments.TakePayment,',
   ],
 ] as const;

@@ -45,7 +45,7 @@ const till = aggregate(billing, 'till', {
 });
 
 const payout = saga(billing, 'payout', { input: z.object({ runId: id }), id: 'runId' })
-  .step(billing.Empty, { data: () => ({ tillId: 'main' }), done: billing.Emptied, attempts: Infinity })
+  .step(billing.Empty, { data: () => ({ tillId: 'main' }), done: billing.Emptied, pivot: true })
   .confirm()
   .step(billing.Transfer, {
     when: billing.Emptied,

@@ -8,7 +8,7 @@ const showsOf = (held: Held) => [...new Map(Object.values(held).map((each) => [e
 
 const reminding = saga(sales, 'reminder', { input: reminder.extend({ reminderId: id }), id: 'reminderId' })
   .waitUntil(({ startsAt }) => Date.parse(startsAt) - DAY_MS)
-  .step(sales.Remind, { done: sales.Reminded, attempts: Infinity });
+  .step(sales.Remind, { done: sales.Reminded, pivot: true });
 
 export const ordering = saga(sales, 'order', {
   input: payer.extend({ orderId: id, seats: z.array(seat).min(1).max(20) }),

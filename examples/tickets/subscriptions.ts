@@ -23,10 +23,10 @@ const renewal = saga(sales, 'renewal', { input: payer.extend({ runId: id }), id:
     (steps) =>
       steps
         .wait((_, __, { round }) => `${2 * round}d`, { when: (_, __, { round }) => round > 1 })
-        .step(billing.Charge, { data: feeOf, done: billing.Charged, tolerated: billing.Declined, attempts: Infinity }),
+        .step(billing.Charge, { data: feeOf, done: billing.Charged, tolerated: billing.Declined, mayStay: true }),
     { until: billing.Charged, atMost: TRIES, tolerated: true },
   )
-  .step(sales.Unsubscribe, { when: billing.Declined, done: sales.Unsubscribed, attempts: Infinity });
+  .step(sales.Unsubscribe, { when: billing.Declined, done: sales.Unsubscribed, pivot: true });
 
 export const monthly = schedule('monthly', {
   key: 'customerId',

@@ -250,7 +250,9 @@ test("a new required field in a saga's input is a break", () => {
   const rooms = contract('rooms', { commands: { Hold: hold }, events: { Held: hold } });
   const bookings = contract('bookings');
   const withInput = (input: typeof hold) =>
-    service(bookings, [saga(bookings, 'booking', { input, id: 'roomId' }).step(rooms.Hold, { done: rooms.Held })]);
+    service(bookings, [
+      saga(bookings, 'booking', { input, id: 'roomId' }).step(rooms.Hold, { done: rooms.Held, mayStay: true }),
+    ]);
   const { verdict, findings } = checkContracts([withInput(longer as never)], [recordOf(withInput(hold))]);
   expect(verdict).not.toBe('compatible');
   expect(findings).toContainEqual(

@@ -44,7 +44,7 @@ function roomsOf(release: Release) {
   const room = aggregate(rooms, 'room', { id: 'roomId', initial: {}, decide: { Hold: rooms.Held }, evolve });
   const base = saga(rooms, 'stay', { input: hold, id: 'roomId' });
   const notifying = (flow: typeof base) =>
-    flow.step(rooms.Notify, { done: rooms.Notified, retired: notify === 'retired' });
+    flow.step(rooms.Notify, { done: rooms.Notified, retired: notify === 'retired', mayStay: true });
   const stay = {
     none: () => base.wait('30d'),
     retired: () => notifying(base.wait('30d')),

@@ -66,7 +66,9 @@ export interface CommandStep extends AnyStep {
   reason: string;
   detail?(event: unknown): string;
   attempts: number;
-  /** Set if the step declares neither `attempts` nor `timeout`. Unlike `attempts: Infinity`, that does not make it final. */
+  pivot?: boolean;
+  mayStay?: boolean;
+  /** Set if the step declares neither `attempts` nor `timeout`. */
   declaresNoLimit?: boolean;
 }
 

@@ -4,6 +4,7 @@ import { hasDeadline } from './deadlines/limits.ts';
 import type { SagaDefinition, StepDefinition, Trigger } from './definition.ts';
 import type { Plan, Trait } from './domain/events.ts';
 import { flowOf, hasTrait } from './domain/flow.ts';
+import { isPivot } from './lasting-effects.ts';
 
 /** Describes the steps that a new saga gets, as JSON for the console. */
 export function sagaOutline({ contract, title: name, plan, steps, triggers }: SagaDefinition): SagaOutline {
@@ -75,7 +76,8 @@ function notesOf(step: StepDefinition, plan: Plan): string[] {
     check: 'may cancel the saga',
   };
   const others = step.kind === 'event' ? (step.others ?? []) : [];
-  return [...others.map(({ type }) => `or ${type}`), ...traits.map((trait) => notes[trait])];
+  const pivot = isPivot(step) ? ['the pivot'] : [];
+  return [...others.map(({ type }) => `or ${type}`), ...traits.map((trait) => notes[trait]), ...pivot];
 }
 
 function blocksOf(step: string, plan: Plan): NonNullable<StepOutline['blocks']> {

@@ -24,6 +24,7 @@ import { cancelRoute, readRoute, startRoute } from './declared-routes.ts';
 import type { SagaDefinition, SagaFormat, SagaSubject, Trigger } from './definition.ts';
 import type { Cancellation } from './domain/state.ts';
 import { sagaHost } from './host.ts';
+import { checkPivotIsLast } from './lasting-effects.ts';
 import { sagaNeeds } from './needs.ts';
 import { sagaOutline } from './outline.ts';
 import type { Sagas } from './runtime/sagas.ts';
@@ -122,7 +123,10 @@ export class Saga<
     this.definition = definition;
   }
 
-  /** Sends a command, and waits for its answer. With `each`, it does so for each item of a list. */
+  /**
+   * Sends a command, and waits for its answer. With `each`, it does so for each item of a list. Before `confirm()`, a step
+   * needs an `undo`, `pivot` or `mayStay`.
+   */
   step<
     Command extends CommandType,
     Done extends AnswerOf<Command>,
@@ -259,7 +263,7 @@ export class Saga<
     return this.#withTrigger({ type: 'start', event, read: toInput });
   }
 
-  /** Cancels the saga that `which` names, unless it is confirmed already. */
+  /** Cancels the saga that `which` names, unless it is confirmed already, or has sent its pivot. */
   cancelOn<Event extends EventType>(
     event: Event,
     which: (event: DataOf<Event>) => ({ id: string } & Cancellation) | undefined,
@@ -286,7 +290,10 @@ export class Saga<
   }
 
   needs(contract: Contract): Needs {
-    return sagaNeeds(this.definition, contract);
+    const needs = sagaNeeds(this.definition, contract);
+    if (this.definition.owedUndo) throw this.definition.owedUndo;
+    checkPivotIsLast(this.definition);
+    return needs;
   }
 
   warnings(): string[] {

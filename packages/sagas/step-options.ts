@@ -39,9 +39,16 @@ export interface CommandOptions<Done extends EventType, Rejected extends EventTy
 export interface StepOptions extends PlacementOptions {
   /**
    * The number of unanswered attempts after which the saga is cancelled. Default: 3 with a `timeout`, and
-   * otherwise no limit. Write `Infinity` for a step that cannot be undone.
+   * otherwise no limit.
    */
   attempts?: number;
+  /**
+   * In the place of an undo: once this step is sent, only its own rejection cancels the saga. It must be the last step before
+   * the confirmation, and takes no time limit.
+   */
+  pivot?: boolean;
+  /** In the place of an undo: the step has no effect, or one that may stay if the saga is cancelled. */
+  mayStay?: boolean;
   /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
   reason?: string;
 }

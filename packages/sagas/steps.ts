@@ -5,6 +5,7 @@ import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
 import type { ChildStep, CommandStep, EventStep, SagaDefinition, StepDefinition, TimeStep } from './definition.ts';
 import type { Plan, StepFlow } from './domain/events.ts';
+import { checkPivot, oweUndo } from './lasting-effects.ts';
 import { answerNamesOf } from './needs.ts';
 import { checkOptions, defaultData, flowingOf, functionOf, type FlowOptions } from './step-flow.ts';
 
@@ -14,6 +15,8 @@ export interface Draft extends SagaDefinition {
   section: 'steps' | 'afterwards';
   /** The step that was declared last, and whether its stage is in the plan. */
   last: { name: string; planned: boolean } | undefined;
+  /** The refusal that is due unless an undo follows the last step. */
+  owedUndo?: Error | undefined;
   /** The repeat that the next step is part of. */
   within?: string | undefined;
   /** What is probably a mistake in the options of the saga and of its steps. */
@@ -22,7 +25,8 @@ export interface Draft extends SagaDefinition {
 
 const MAX_NAME_LENGTH = 48;
 
-interface CommandOptions extends FlowOptions, Partial<Pick<CommandStep, 'name' | 'key' | 'reason' | 'attempts'>> {
+interface CommandOptions
+  extends FlowOptions, Partial<Pick<CommandStep, 'name' | 'key' | 'reason' | 'attempts' | 'pivot' | 'mayStay'>> {
   done: EventType | readonly EventType[];
   rejected?: EventType | readonly EventType[];
   tolerated?: EventType | readonly EventType[];
@@ -36,7 +40,7 @@ const PLACEMENT = 'name alongside retired when';
 
 export function commandStep(saga: string, send: CommandType, options: CommandOptions): CommandStep {
   checkCommand(saga, send);
-  const known = `done rejected tolerated data timeout attempts key reason detail each by atOnce ${PLACEMENT}`;
+  const known = `done rejected tolerated data timeout attempts pivot mayStay key reason detail each by atOnce ${PLACEMENT}`;
   checkOptions(`${nameOf(send)} in the saga ${saga}`, options, known);
   const { name = kebabCase(send.formerly ?? send.type), timeout, data = defaultData } = options;
   const { attempts = timeout === undefined ? Infinity : ATTEMPTS_WITH_TIMEOUT } = options;
@@ -155,7 +159,9 @@ export function addStep(
 ): Draft {
   const { section, last, plan, within } = draft;
   const step = { ...declared, afterwards: section === 'afterwards', ...(within && { within }) };
+  if (draft.owedUndo) throw draft.owedUndo;
   checkPlace(draft, step, alongside);
+  checkPivot(draft.title, step, alongside);
   const joins = alongside && last?.planned === true;
   const stages = placed(plan[section], step.name, joins);
   const added: Draft = {
@@ -163,6 +169,7 @@ export function addStep(
     steps: withStep(draft, step),
     plan: retired ? plan : withFlow({ ...plan, [section]: stages }, step),
     last: { name: step.name, planned: joins || !retired },
+    owedUndo: oweUndo(draft.title, step),
   };
   if (added.plan.flow) checkFlow(added);
   return added;
@@ -220,7 +227,10 @@ export function addCompensation(draft: Draft, compensation: CommandStep, retired
   if (compensation.send.service !== step.send.service)
     refuseDeclaration(`${what} must go to ${step.send.service}, which alone knows whether the step was done`);
   checkCompensation(what, compensation, step);
-  return withCompensation(draft, step, compensation, retired);
+  // A retired compensation leaves the step of new sagas without one.
+  const undoes = !retired || !draft.plan.steps.flat().includes(step.name);
+  if (!retired && step.pivot) refuseDeclaration(`${what} follows a pivot, which is never undone: keep one of them`);
+  return { ...withCompensation(draft, step, compensation, retired), ...(undoes && { owedUndo: undefined }) };
 }
 
 function checkCompensation(what: string, { traits = [], key }: CommandStep, { list }: CommandStep): void {

@@ -299,7 +299,10 @@ test("a port of the system's own is refused and loses answers, with the errors t
   });
   const outcomes: unknown[] = [];
   const lean = contract('loans', {});
-  const returning = saga(lean, 'loan', { input: loan, id: 'loanId' }).step(desk.Return, { done: desk.Returned });
+  const returning = saga(lean, 'loan', { input: loan, id: 'loanId' }).step(desk.Return, {
+    done: desk.Returned,
+    mayStay: true,
+  });
   const services = [service(desk, [sending]), service(lean, [returning, post('/loans', returning)])];
   const declared = assembleSystem(system('library', { services }), services);
   const checks: WorkloadDefinition['checks'] = { sent: ({ use }) => `${use(mail).sent.length} sent` };

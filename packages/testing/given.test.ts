@@ -107,7 +107,7 @@ describe('a saga', () => {
   })
     .step(seats.Hold, { done: seats.Held, rejected: seats.Refused })
     .undo(seats.Release, { done: seats.Released });
-  const trip = begun.step(trips.Pay, { done: trips.Paid, timeout: '5s', attempts: 2 });
+  const trip = begun.step(trips.Pay, { done: trips.Paid, timeout: '5s', attempts: 2, mayStay: true });
   const paying = given(trip, mine, seats.Held(mine));
 
   test('each answer leads to the next command, and the last one confirms', () => {
@@ -179,7 +179,7 @@ describe('a saga', () => {
   });
 
   test('an answer that two steps wait for needs the name of its step', () => {
-    const both = given(begun.step(cars.Rent, { done: cars.Held, alongside: true }), mine);
+    const both = given(begun.step(cars.Rent, { done: cars.Held, alongside: true, mayStay: true }), mine);
     expect(() => both.when(cars.Held(mine))).toThrow("waits for Held in hold and rent: add { step: 'hold' }");
     both.when(cars.Held(mine), { step: 'rent' }).thenWaitsFor('hold').when(seats.Held(mine)).thenConfirmed();
   });

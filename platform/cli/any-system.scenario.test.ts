@@ -30,7 +30,7 @@ function unlessBroken(given) {
 const booking = saga(desk, 'booking', { input: stay, id: 'bookingId', started: desk.Requested })
   .step(desk.Hold, { done: desk.Held })
   .undo(desk.Release, { done: desk.Released })
-  .step(desk.Charge, { done: desk.Charged, rejected: desk.Declined });
+  .step(desk.Charge, { done: desk.Charged, rejected: desk.Declined, mayStay: true });
 const stays = view('stays', { from: [desk], row: stay, key: 'bookingId', by: ['card'], on: { Requested: (_, given) => unlessBroken(given) } });
 let rings = 0;
 const bell = part({ create: () => ({ routes: [defineRoute({

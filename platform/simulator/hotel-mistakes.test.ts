@@ -79,7 +79,7 @@ describe('an ordinary mistake in the hotel is found within 200 seeds, and told i
   const mistakes = [
     {
       mistake: 'the room is not released',
-      patches: [inBookings('.undo(rooms.Release, { done: rooms.Released })', '')],
+      patches: [inBookings(' })\n  .undo(rooms.Release, { done: rooms.Released })', ', mayStay: true })')],
       breaks: 'a booking holds its room if, and only if, it is confirmed',
       tells: [/POST \/bookings \{ bookingId: 'guest-\d+'/, /rooms +guest-\d+: Hold → Held/, /the saga ends cancelled/],
     },

@@ -21,8 +21,8 @@ const item = aggregate(own, '${name}-item', {
   evolve: { Marked: (count) => count + 1 },
 });
 const flow = saga(own, '${name}-flow', { input: one, id: 'itemId', confirmed: own.Done })
-  .step(own.Mark, { done: own.Marked })
-  .step(own.Send, { done: own.Sent });
+  .step(own.Mark, { done: own.Marked, mayStay: true })
+  .step(own.Send, { done: own.Sent, mayStay: true });
 const sender = worker(own.Send, { run: async (data) => own.Sent(data) });
 const done = view('${name}-done', { from: [own], row: one, key: 'itemId', on: { Done: (_, data) => data } });
 

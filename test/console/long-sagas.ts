@@ -16,7 +16,7 @@ function sagaOf(name: string, steps: number) {
     const own = `${isLong ? LONG_NAME : 'stamp'}-${step}`;
     const rejected = isLong ? [paperwork.CountersignatureWasRefusedForGood] : [];
     const stamp = (before: typeof built) =>
-      before.step(paperwork.Stamp, { name: own, done: paperwork.Stamped, rejected });
+      before.step(paperwork.Stamp, { name: own, done: paperwork.Stamped, rejected, mayStay: true });
     const undone = () => stamp(built).undo(paperwork.Unstamp, { name: `un${own}`, done: paperwork.Unstamped });
     if (step === 8) built = built.branch(LONG_NAME, { when: () => true, then: stamp }) as typeof built;
     else built = (step % 2 === 0 ? undone() : stamp(built)) as typeof built;

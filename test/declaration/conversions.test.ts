@@ -31,8 +31,8 @@ const charge = worker(tills.Charge, { run: (data) => (seen.push(data.amount), ti
 const refund = worker(tills.Refund, { run: (data) => void seen.push(data.amount) });
 const paying = saga(tills, 'paying', { input: payment, id: 'paymentId', started: tills.Begun })
   .startOn(tills.Recorded, (data) => data)
-  .step(tills.Charge, { done: tills.Charged })
-  .step(tills.Refund, { done: tills.Charged, data: (input, answers) => answers.Charged ?? input });
+  .step(tills.Charge, { done: tills.Charged, mayStay: true })
+  .step(tills.Refund, { done: tills.Charged, data: (input, answers) => answers.Charged ?? input, mayStay: true });
 const paid = view('paid', {
   from: [tills],
   row: payment,
@@ -83,9 +83,9 @@ test('a step converts a plain input, and not an answer that it reads', () => {
   const bank = contract('bank', { commands: { Pay: due, Tip: due, Book: due }, events: { Paid: due } });
   const done = bank.Paid;
   const part = saga(bank, 'paying', { input: plain, id: 'paymentId' })
-    .step(bank.Pay, { done })
-    .step(bank.Tip, { done })
-    .step(bank.Book, { done, alongside: true, data: (input, answers) => answers.Paid ?? input });
+    .step(bank.Pay, { done, mayStay: true })
+    .step(bank.Tip, { done, mayStay: true })
+    .step(bank.Book, { done, alongside: true, data: (input, answers) => answers.Paid ?? input, mayStay: true });
   const converted = { paymentId: 'p1', amount: 1200 };
   given(part, { paymentId: 'p1', amount: 12 })
     .thenSent(bank.Pay(converted))
@@ -167,7 +167,9 @@ describe('two functions that only seem to be the same', () => {
     const selling = contract('shop', { events: { Sold: from } });
     return [
       service(own, [worker(own.Do, { run: own.Done })]),
-      service(desk, [saga(desk, 'paying', { input: from, id: 'paymentId' }).step(bank.Pay, { done: bank.Paid })]),
+      service(desk, [
+        saga(desk, 'paying', { input: from, id: 'paymentId' }).step(bank.Pay, { done: bank.Paid, mayStay: true }),
+      ]),
       service(desk, [on(selling.Sold).send(bank.Pay)]),
       service(desk, [
         view('sold', { from: [selling], row: second, key: 'paymentId', on: { Sold: (_, data) => data } }),

@@ -38,7 +38,7 @@ const declarations: Record<string, (more: object) => readonly string[] | undefin
   aggregate: (more) => ofPart(t.aggregate(club, 'member', { ...rules, ...more })),
   view: (more) => ofPart(loose.view!('members', { ...rows, ...more })),
   totals: (more) => ofPart(loose.view!('members', { ...rows, totals: { all: { by: [], ...more } } })),
-  saga: (more) => ofPart(joining(more).step(club.Join, { done: club.Joined })),
+  saga: (more) => ofPart(joining(more).step(club.Join, { done: club.Joined, mayStay: true })),
   wait: (more) => ofPart(joining().wait('1s', more).confirm()),
   waitUntil: (more) => ofPart(joining().waitUntil(() => '2030-01-01', more)),
   waitFor: (more) => ofPart(joining().waitFor(club.Joined, { key: 'memberId', ...more })),

@@ -37,7 +37,7 @@ const bill = worker(shed.Bill, { run: shed.Billed });
 const lending = saga(shed, 'lending', { input: loan, id: 'loanId' })
   .step(shed.Lend, { done: shed.Lent })
   .undo(shed.TakeBack, { done: shed.TakenBack })
-  .step(shed.Bill, { done: shed.Billed })
+  .step(shed.Bill, { done: shed.Billed, mayStay: true })
   .wait('1h');
 const loans = view('loans', {
   from: [shed],

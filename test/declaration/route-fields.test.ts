@@ -30,7 +30,10 @@ const list = view('list', {
   totals: { all: { by: [] } },
   on: { Opened: (_, data) => data },
 });
-const opening = saga(bank, 'opening', { input: account, id: 'accountId' }).step(bank.Open, { done: bank.Opened });
+const opening = saga(bank, 'opening', { input: account, id: 'accountId' }).step(bank.Open, {
+  done: bank.Opened,
+  mayStay: true,
+});
 const own = { owner: 'customerId' };
 const signUp = { ...own, takes: ['name'], fixed: { level: 'basic' } };
 const bankWith = (...parts: Part[]) => service(bank, [accounts, posting, ...parts]);
@@ -129,11 +132,12 @@ describe('a request for a saga', () => {
   const batch = z.object({ batchId: id, note: z.string().default(''), items: z.array(z.int()).default([]) });
   const each = ({ items }: { items: number[] }) => items.map((item) => ({ item }));
   const begin = (name: string) => saga(bank, name, { input: batch, id: 'batchId' });
-  const direct = begin('direct').step(bank.Post, { each, done: bank.Posted });
+  const direct = begin('direct').step(bank.Post, { each, done: bank.Posted, mayStay: true });
   const slim = begin('slim').step(bank.Post, {
     each,
     data: (_, __, { item }) => ({ ...item, note: '' }),
     done: bank.Posted,
+    mayStay: true,
   });
   const answered = slim.step(bank.Post, {
     name: 'again',
@@ -142,12 +146,14 @@ describe('a request for a saga', () => {
         .slice(0, 2)
         .map(({ item }) => ({ item })),
     done: bank.Posted,
+    mayStay: true,
   });
   const greeting = slim.step(bank.Post, {
     name: 'again',
     each,
     data: ({ note }, { Posted }, { item }) => ({ ...item, note: `${Posted[item.item]?.note.trim()} ${note}` }),
     done: bank.Posted,
+    mayStay: true,
   });
   const nested = begin('nested').child(direct, { each, data: ({ items }) => ({ items, note: '' }) });
   const nightly = schedule('nightly', {

@@ -35,7 +35,10 @@ const print = worker(desk.Print, {
   limits: { each: { by: 'login', atOnce: 1 } },
   run: (data, { runtime }) => runtime.clock.sleep(5_000).then(() => desk.Printed(data)),
 });
-const printing = saga(desk, 'printing', { input: card, id: 'cardId' }).step(desk.Print, { done: desk.Printed });
+const printing = saga(desk, 'printing', { input: card, id: 'cardId' }).step(desk.Print, {
+  done: desk.Printed,
+  mayStay: true,
+});
 const list = view('list', { from: [desk], row: card, key: 'cardId', on: { Issued: (_, data) => data } });
 const parts = [
   cards,

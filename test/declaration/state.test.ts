@@ -109,8 +109,12 @@ test("a step that changes its saga's input changes it for no later step", async 
   const printed: number[][] = [];
   const print = worker(jobs.Print, { run: (data) => (printed.push(data.pages), jobs.Printed(data)) });
   const printing = saga(jobs, 'printing', { input: job, id: 'jobId' })
-    .step(jobs.Print, { done: jobs.Printed, data: ({ jobId, pages }) => ({ jobId, pages: pages.splice(1) }) })
-    .step(jobs.Print, { done: jobs.Printed, name: 'all' });
+    .step(jobs.Print, {
+      done: jobs.Printed,
+      data: ({ jobId, pages }) => ({ jobId, pages: pages.splice(1) }),
+      mayStay: true,
+    })
+    .step(jobs.Print, { done: jobs.Printed, name: 'all', mayStay: true });
   const replica = await bed.start(
     service(jobs, [print, printing, post('/jobs', printing), get('/jobs/{id}', printing)]),
   );

@@ -29,8 +29,8 @@ function largeSystem(count: number): string {
       });
       const ship${n} = worker(all.Ship${n}, { deadline: '5s', run: async (data, { signal }) => (signal.aborted ? [] : all.Shipped${n}(data)) });
       const order${n} = saga(all, 'order${n}', { input: s${n}, id: 'id${n}' })
-        .step(all.Make${n}, { done: all.Made${n}, rejected: all.Full${n} })
-        .step(all.Ship${n}, { done: all.Shipped${n} });
+        .step(all.Make${n}, { done: all.Made${n}, rejected: all.Full${n}, mayStay: true })
+        .step(all.Ship${n}, { done: all.Shipped${n}, pivot: true });
       const list${n} = view('list${n}', { from: [all], row: s${n}, key: 'id${n}', on: { Made${n}: (_, data) => data } });`,
     )}
     export default system('large', { services: [service(all, [
@@ -145,7 +145,7 @@ const RUNNING: Record<string, string> = {
   'an id that the route makes, and is optional in the schema': `
     const note = z.object({ noteId: id.optional(), text: z.string() });
     const k = contract('k', { commands: { Write: note }, events: { Written: note } });
-    const writing = saga(k, 'writing', { input: note, id: 'noteId' }).step(k.Write, { done: k.Written }).waitFor(k.Written, { name: 'again', key: 'noteId' });
+    const writing = saga(k, 'writing', { input: note, id: 'noteId' }).step(k.Write, { done: k.Written, mayStay: true }).waitFor(k.Written, { name: 'again', key: 'noteId' });
     export default system('k', { services: [service(k, [
       aggregate(k, 'note', { id: 'noteId', initial: 0, decide: { Write: (data) => k.Written(data) }, evolve: {} }),
       view('notes', { from: [k], row: note, key: 'noteId', on: { Written: (_, data) => data } }),
@@ -155,16 +155,16 @@ const RUNNING: Record<string, string> = {
     const job = z.object({ jobId: id });
     const k = contract('k', { commands: { Do: job }, events: { Begun: job, Done: job } });
     const doer = aggregate(k, 'doer', { id: 'jobId', initial: 0, decide: { Do: k.Done }, evolve: {} });
-    const doing = saga(k, 'doing', { input: job, id: 'jobId', started: k.Begun }).step(k.Do, { done: k.Done });
+    const doing = saga(k, 'doing', { input: job, id: 'jobId', started: k.Begun }).step(k.Do, { done: k.Done, pivot: true });
     export default system('k', { services: [service(k, [get('/doers/{id}', doer), post('/jobs', doing)])] });`,
   'a saga that counts on answers by its conditions, and reads those of lists and children': `${SHED}
     const tour = z.object({ tourId: id, riders: z.array(id) });
-    const joining = saga(shed, 'joining', { input: rider, id: 'riderId' }).step(shed.Join, { done: shed.Joined });
+    const joining = saga(shed, 'joining', { input: rider, id: 'riderId' }).step(shed.Join, { done: shed.Joined, mayStay: true });
     const touring = saga(shed, 'touring', { input: tour, id: 'tourId' })
       .child(joining, { each: (input) => input.riders, data: (_, __, { item }) => ({ age: item.length }) })
-      .step(shed.Lend, { done: shed.Lent, data: (_, { joining }) => ({ bikeId: Object.values(joining).map((child) => child.id).join() }) })
+      .step(shed.Lend, { done: shed.Lent, mayStay: true, data: (_, { joining }) => ({ bikeId: Object.values(joining).map((child) => child.id).join() }) })
       .waitUntil((_, { Lent }) => Lent.bikeId, { when: shed.Lent })
-      .branch('lent', { when: shed.Lent, then: (arm) => arm.step(shed.Join, { done: shed.Joined, data: (_, { Lent }) => ({ riderId: Lent.bikeId, age: 1 }) }) })
+      .branch('lent', { when: shed.Lent, then: (arm) => arm.step(shed.Join, { done: shed.Joined, mayStay: true, data: (_, { Lent }) => ({ riderId: Lent.bikeId, age: 1 }) }) })
       .child(saga(shed, 'resting', { input: tour.extend({ restId: id }), id: 'restId' }).wait('1s'))
       .cancelIf('young', (_, { Joined }) => Joined?.age === 1);
     export default system('shed', { services: [service(shed, [riders, bikes, touring])] });`,

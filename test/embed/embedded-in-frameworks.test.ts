@@ -25,7 +25,10 @@ const bank = port<{ charge(id: string): unknown; close?(): void }>('bank', {
   open: () => Promise.reject(new Error('the port was opened')),
   simulate: () => ({ charge: () => undefined }),
 });
-const paying = saga(till, 'paying', { input: sale, id: 'saleId' }).step(till.Charge, { done: till.Charged });
+const paying = saga(till, 'paying', { input: sale, id: 'saleId' }).step(till.Charge, {
+  done: till.Charged,
+  mayStay: true,
+});
 const sales = view('sales', { from: [till], row: sale, key: 'saleId', on: { Rung: (_, rung) => rung } });
 const sign = (body: string | Uint8Array) => createHmac('sha256', 'secret').update(body).digest('hex');
 

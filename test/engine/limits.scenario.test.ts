@@ -27,7 +27,10 @@ test('two hosts on one PostgreSQL share the limits of a worker', async () => {
       return mails.Sent(data);
     },
   });
-  const mailing = saga(mails, 'mailing', { input: mail, id: 'mailId' }).step(mails.Send, { done: mails.Sent });
+  const mailing = saga(mails, 'mailing', { input: mail, id: 'mailId' }).step(mails.Send, {
+    done: mails.Sent,
+    mayStay: true,
+  });
   const services = [service(mails, [send, post('/mails', mailing)])];
   const mailer = assembleSystem(system('mailer', { services }), services);
   const hosts = [await bed.serve(mailer), await bed.serve(mailer)];

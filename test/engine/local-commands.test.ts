@@ -56,7 +56,10 @@ const closing = (path: string, kept: boolean) =>
     write: ({ params }) => desk.Close(params),
     answer: () => ({ status: 200, body: {} }),
   });
-const visiting = saga(gym, 'visit', { input: visit, id: 'visitId' }).step(gym.Enter, { done: gym.Entered });
+const visiting = saga(gym, 'visit', { input: visit, id: 'visitId' }).step(gym.Enter, {
+  done: gym.Entered,
+  mayStay: true,
+});
 
 const declared = service(gym, [
   member,
@@ -101,6 +104,7 @@ test('a local command has no queue, and only a route can send it', () => {
   expect(taskTopologyOf(declared).queues.map(({ name }) => name)).toEqual(['gym.enter']);
   const joining = saga(gym, 'joining', { input: desk.Join.definition.schema, id: 'memberId' }).step(desk.Join, {
     done: gym.Joined,
+    mayStay: true,
   });
   expect(() => service(gym, [member, joining])).toThrow('gym.Join is local');
   expect(() => service(desk, [member])).toThrow('needs its contract itself');
@@ -137,7 +141,10 @@ test('a counter starts at 0 for each value, and counts what was committed', asyn
 
 test('a command that has the field of correlatedBy gives its value to its events', async () => {
   await join();
-  const tours = saga(gym, 'tour', { input: visit, id: 'memberId' }).step(gym.Enter, { done: gym.Entered });
+  const tours = saga(gym, 'tour', { input: visit, id: 'memberId' }).step(gym.Enter, {
+    done: gym.Entered,
+    mayStay: true,
+  });
   await bed.stop();
   const touring = await bed.start(service(gym, [member, tours, post('/tours', tours)]));
   await bed.request(touring, 'POST /tours', { body: { memberId: 'ada', visitId: 'v7', room: 'pool' } });

@@ -29,6 +29,7 @@ async function startPod({ step, work, afterCommit }: Options = {}) {
   const mailing = saga(office, 'mailing', { input: letter, id: 'letterId' }).step(office.Send, {
     done: office.Sent,
     ...step,
+    mayStay: true,
   });
   const sender = worker(office.Send, {
     async run(data) {

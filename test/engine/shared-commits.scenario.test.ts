@@ -37,8 +37,8 @@ const holding = (name: string) =>
     .step(seats.Hold, { done: seats.Held, rejected: seats.Taken })
     .undo(seats.Release, { done: seats.Released });
 const booking = holding('booking')
-  .step(seats.Name, { done: seats.Named, rejected: seats.Taken })
-  .step(trips.Pay, { done: trips.Paid, rejected: trips.Declined });
+  .step(seats.Name, { done: seats.Named, rejected: seats.Taken, mayStay: true })
+  .step(trips.Pay, { done: trips.Paid, rejected: trips.Declined, mayStay: true });
 const option = holding('option').cancelOn(seats.Recalled, ({ tripId }) => ({ id: tripId, reason: 'recalled' }));
 const services = [service(seats, [seat]), service(trips, [pay, post('/bookings', booking), post('/options', option)])];
 const travel = assembleSystem(system('travel', { services }), services);

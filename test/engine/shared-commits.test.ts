@@ -22,11 +22,11 @@ const pad = aggregate(pads, 'pad', {
 });
 const other = aggregate(pads, 'other', { id: 'noteId', initial: {}, decide: { Other: pads.Done }, evolve: {} });
 const input = note.extend({ runId: id });
-const once = saga(pads, 'once', { input, id: 'runId' }).step(pads.First, { done: pads.Jotted });
+const once = saga(pads, 'once', { input, id: 'runId' }).step(pads.First, { done: pads.Jotted, mayStay: true });
 const together = saga(pads, 'together', { input, id: 'runId' })
-  .step(pads.First, { done: pads.Jotted })
-  .step(pads.Other, { done: pads.Done, alongside: true })
-  .step(pads.Second, { done: pads.Jotted, alongside: true });
+  .step(pads.First, { done: pads.Jotted, mayStay: true })
+  .step(pads.Other, { done: pads.Done, alongside: true, mayStay: true })
+  .step(pads.Second, { done: pads.Jotted, alongside: true, mayStay: true });
 const routes = [
   post('/notes', pads.Jot),
   post('/once', once),
@@ -98,6 +98,7 @@ test('an aggregate sees the placeholder of an erased person in a shared commit t
   const visit = saga(desk, 'visit', { input: z.object({ visitId: id }), id: 'visitId' }).step(desk.Greet, {
     data: () => ({ guestId: 'g', name: 'Ada' }),
     done: desk.Greeted,
+    mayStay: true,
   });
   const replica = await bed.start(service(desk, [guest, post('/visits', visit)]), {
     ports: () => ({ sharedCommits: new SharedCommits(bed.clock) }),
@@ -114,7 +115,7 @@ test('an aggregate sees the placeholder of an erased person in a shared commit t
 test('an event, the saga that it starts, and the steps of that saga are one commit', async () => {
   const follow = saga(pads, 'follow', { input: note, id: 'noteId' })
     .startOn(pads.Jotted, ({ noteId }) => ({ noteId }))
-    .step(pads.Other, { done: pads.Done });
+    .step(pads.Other, { done: pads.Done, mayStay: true });
   const following = service(pads, [pad, other, follow, post('/notes', pads.Jot), get('/follows/{id}', follow)]);
   const commits: string[][] = [];
   const sharedCommits = new SharedCommits(bed.clock, {

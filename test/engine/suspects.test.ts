@@ -33,7 +33,10 @@ const printing = saga(desk, 'printing', { input: job, id: 'jobId' })
   .step(prints.Render, { done: prints.Rendered })
   .undo(prints.Shred, { done: prints.Shredded })
   .wait('20s');
-const mailing = saga(desk, 'mailing', { input: job, id: 'jobId' }).step(posts.Send, { done: posts.Sent });
+const mailing = saga(desk, 'mailing', { input: job, id: 'jobId' }).step(posts.Send, {
+  done: posts.Sent,
+  mayStay: true,
+});
 const office = service(desk, [
   ...[post('/jobs', printing), post('/jobs/{id}/cancel', printing.cancel), get('/jobs/{id}', printing)],
   ...[post('/mails', mailing), get('/mails/{id}', mailing)],

@@ -99,7 +99,10 @@ test('a refusal does not count while an earlier call may still take effect', asy
       return prints.Rendered(data);
     },
   });
-  const printing = saga(prints, 'printing', { input: job, id: 'jobId' }).step(prints.Render, { done: prints.Rendered });
+  const printing = saga(prints, 'printing', { input: job, id: 'jobId' }).step(prints.Render, {
+    done: prints.Rendered,
+    mayStay: true,
+  });
   const shred = worker(prints.Shred, { run: prints.Shredded });
   const declared = service(prints, [render, shred, post('/jobs', printing), get('/jobs/{id}', printing)]);
   const replica = await bed.start(declared);

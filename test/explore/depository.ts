@@ -75,7 +75,7 @@ const parts = [
   worker(depot.Count, { run: ({ itemId }, { tenant }) => note('schedule', itemId, tenant) }),
   saga(depot, 'checking', { input: named, id: 'itemId' })
     .startOn(depot.Stored, ({ itemId }) => ({ itemId }))
-    .step(depot.Check, { done: depot.Checked }),
+    .step(depot.Check, { done: depot.Checked, mayStay: true }),
   on(depot.Stored).run(({ itemId }, { tenant }) => note('reaction', itemId, tenant)),
   schedule('count', {
     key: 'itemId',

@@ -53,7 +53,7 @@ const register = aggregate(guests, 'guest', {
 const stay = saga(desk, 'booking', { input: named, id: 'guestId', confirmed: desk.Left })
   .step(guests.Admit, { done: guests.Admitted, timeout: '1h' })
   .undo(guests.Dismiss, { done: guests.Dismissed, rejected: guests.Refused })
-  .step(desk.Charge, { done: desk.Charged, rejected: desk.Declined, timeout: '1h' })
+  .step(desk.Charge, { done: desk.Charged, rejected: desk.Declined, timeout: '1h', mayStay: true })
   .waitFor(guests.Dismissed, { key: 'guestId', timeout: '1d', when: ({ guestId }) => guestId.startsWith('open') });
 
 const list = view('list', {

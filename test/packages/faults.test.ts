@@ -21,7 +21,7 @@ const jobs = contract('jobs', { commands: { Decide: job, Work: job }, events: { 
 const make = (where: string, { jobId, card }: z.infer<typeof job>) => mistakes[jobId.replace(where + '-', '')]?.(card);
 const open = () => (mistakes[process.env.MISTAKE ?? '']?.('none'), {});
 const bank = port('bank', { open, simulate: () => ({}) });
-const run = saga(jobs, 'run', { input: job, id: 'jobId' }).step(jobs.Work, { done: jobs.Worked });
+const run = saga(jobs, 'run', { input: job, id: 'jobId' }).step(jobs.Work, { done: jobs.Worked, mayStay: true });
 const parts = [
   aggregate(jobs, 'job', { id: 'jobId', initial: 0, decide: { Decide: (data) => (make('decide', data), jobs.Decided(data)) }, evolve: {} }),
   worker(jobs.Work, { uses: [bank], run: (data) => (make('work', data), jobs.Worked(data)) }),

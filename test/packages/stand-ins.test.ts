@@ -22,7 +22,7 @@ test('a simulation holds with derived stand-ins, which also reject, and finds a 
   const { status, stdout } = simulate(5);
   for (const text of [STOOD_IN, 'Declined ×', 'Refunded ×', 'Unreachable ×']) expect(stdout).toContain(text);
   expect(status).toBe(0);
-  edit('shipping.ts', /\.undo.*/, '');
+  edit('shipping.ts', / \}\)\s*\.undo.*/, ', mayStay: true })');
   expect(simulate(5)).toMatchObject({
     status: 1,
     stdout: expect.stringContaining('breaks "a parcel is paid and routed if'),

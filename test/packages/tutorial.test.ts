@@ -3,7 +3,7 @@ import { waitUntil } from '../harness/wait-until.ts';
 import { InstallFolder } from './install-folder.ts';
 import { applyEdit, instructionsIn, writeFilesOf, type Instruction } from './page.ts';
 
-const BROKEN = 'only confirmed bookings are paid';
+const BROKEN = 'no guest pays twice';
 const project = new InstallFolder();
 let stop: (() => Promise<void>) | undefined;
 let isFixed = false;

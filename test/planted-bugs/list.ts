@@ -3,6 +3,7 @@ import { automationBugs } from './automation.ts';
 import { byHandBugs } from './by-hand.ts';
 import { callBugs } from './calls.ts';
 import { declaredBugs } from './declared.ts';
+import { defaultBugs } from './defaults.ts';
 import { flowBugs } from './flows.ts';
 import { limitBugs } from './limits.ts';
 import { logBugs } from './log.ts';
@@ -50,4 +51,5 @@ export const mutants: Mutant[] = [
   ...retentionBugs,
   ...progressBugs,
   ...privacyBugs,
+  ...defaultBugs,
 ];

@@ -131,7 +131,7 @@ export const participantBugs: Mutant[] = [
   {
     name: 'refund-given-up',
     description: 'a refund is rejected when payments does not answer in time, although its outcome is unknown',
-    patches: [{ file: 'services/orders/refunds/saga.ts', find: 'attempts: Infinity', replace: 'attempts: 1' }],
+    patches: [{ file: 'services/orders/refunds/saga.ts', find: 'pivot: true', replace: 'mayStay: true, attempts: 1' }],
   },
   {
     name: 'credit-refused-though-there',

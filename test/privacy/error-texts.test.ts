@@ -42,7 +42,10 @@ test.each(Object.entries(quotes))('no reason and no log line quotes a personal v
     run: async ({ guestId }, { use }) =>
       fail('worker', (await use(one).load(guestId)).state) ?? guests.Texted({ guestId }),
   });
-  const texting = saga(guests, 'texting', { input: who, id: 'guestId' }).step(guests.Text, { done: guests.Texted });
+  const texting = saga(guests, 'texting', { input: who, id: 'guestId' }).step(guests.Text, {
+    done: guests.Texted,
+    mayStay: true,
+  });
   const commands = [guests.Register, guests.Visit, guests.Leave].map((each) => post(`/${each.type}`, each));
   const declared = service(guests, [one, list, text, post('/Text', texting), ...commands]);
   bed = new SystemTestBed();

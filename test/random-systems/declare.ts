@@ -184,6 +184,7 @@ function addStep(
     name,
     done: event(verbs.done),
     rejected: event(verbs.rejected),
+    mayStay: true,
   });
   return step.undone
     ? sent.undo(messages.command(verbs.undo, step.of), { ...common, name: `undo-${name}`, done: event(verbs.undone) })

@@ -720,8 +720,8 @@ describe('a declared system', () => {
     ] as const;
     const announcing = { confirmed: bookings.Confirmed, cancelled: bookings.Cancelled };
     const paying = saga(bookings, 'booking', { input: stay, id: 'bookingId', ...announcing })
-      .step(bookings.Charge, { done: bookings.Charged })
-      .step(bookings.Refund, { done: bookings.Refunded });
+      .step(bookings.Charge, { done: bookings.Charged, mayStay: true })
+      .step(bookings.Refund, { done: bookings.Refunded, mayStay: true });
     const services = [service(bookings, [...workers, post('/bookings', paying)])];
     bed = await new RestoreTestBed(assembleSystem(system('hotel', { services }), services)).open();
     await book('kept');

@@ -87,17 +87,24 @@ function deskParts(desk: typeof wholeDesk, { removed = [], keepsMembers }: Relea
 
 function sagaParts(till: typeof wholeTill, desk: typeof wholeDesk, { removed = [] }: Release) {
   const ordering = saga(till, 'order', { input: order, id: 'id' })
-    .step(desk.Note, { done: desk.Noted, data: ({ memberId }) => ({ id: memberId, mark: '' }), attempts: Infinity })
-    .step(till.Charge, { done: till.Charged, attempts: Infinity });
+    .step(desk.Note, {
+      done: desk.Noted,
+      data: ({ memberId }) => ({ id: memberId, mark: '' }),
+      attempts: Infinity,
+      mayStay: true,
+    })
+    .step(till.Charge, { done: till.Charged, attempts: Infinity, mayStay: true });
   const inquiry = saga(till, 'inquiry', { input: marked, id: 'id' }).step(till.Ask, {
     done: till.Asked,
     attempts: 1,
     timeout: '1h',
+    mayStay: true,
   });
   const survey = () =>
     saga(till, 'survey', { input: marked, id: 'id' }).step(till.Thank, {
       done: till.Thanked,
       attempts: Infinity,
+      mayStay: true,
     });
   const ask = worker(till.Ask, {
     async run(data) {
@@ -142,7 +149,11 @@ function foldParts(till: typeof wholeTill, { removed = [] }: Release) {
   ];
 }
 
-const talk = saga(chat, 'talk', { input: marked, id: 'id' }).step(chat.Say, { done: chat.Said, attempts: Infinity });
+const talk = saga(chat, 'talk', { input: marked, id: 'id' }).step(chat.Say, {
+  done: chat.Said,
+  attempts: Infinity,
+  mayStay: true,
+});
 
 const lines = view('lines', {
   from: [chat],

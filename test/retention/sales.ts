@@ -30,7 +30,7 @@ const customer = aggregate(shop, 'customer', {
 });
 const ordering = saga(shop, 'order', { input: sale, id: 'orderId', confirmed: (input) => shop.Sold(input) }).step(
   shop.Greet,
-  { done: shop.Greeted },
+  { done: shop.Greeted, mayStay: true },
 );
 const ofCustomer = { from: [shop], key: 'customerId', expiresWith: 'shop.customer' } as const;
 

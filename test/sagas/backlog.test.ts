@@ -21,6 +21,7 @@ test.each([
   const mailing = saga(office, 'mailing', { input: letter, id: 'letterId' }).step(office.Send, {
     done: office.Sent,
     ...step,
+    mayStay: true,
   });
   const declared = service(office, [
     worker(office.Send, { run: async (data) => office.Sent(data) }),

@@ -31,7 +31,7 @@ const ordering = saga(shop, 'order', {
   .undo(shop.Release, { done: shop.Released })
   .waitFor(shop.Approved, { key: 'orderId', timeout: '1h' })
   .wait('10s', { name: 'rest' })
-  .step(bank.Pay, { done: bank.Paid, attempts: Infinity, timeout: '5s' });
+  .step(bank.Pay, { done: bank.Paid, pivot: true, attempts: Infinity, timeout: '5s' });
 
 const declared = service(shop, [
   worker(shop.Hold, {

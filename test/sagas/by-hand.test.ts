@@ -69,7 +69,9 @@ const charging = begin()
   .step(bank.Charge, CHARGE)
   .undo(bank.Void, { done: bank.Voided });
 const waiting = charging.wait('30d');
-const billing = charging.step(bank.Bill, { data: (_, { Charged }) => Charged!, done: bank.Billed }).wait('30d');
+const billing = charging
+  .step(bank.Bill, { data: (_, { Charged }) => Charged!, done: bank.Billed, mayStay: true })
+  .wait('30d');
 
 const everyChargeIsVoided = invariant('a charge is voided', {
   from: [bank],
@@ -214,7 +216,7 @@ describe('a skip', () => {
 
   test('withdraws the command of a hand-written handler', async () => {
     before = { stamp: fail };
-    await start(begin().step(bank.Stamp, { done: bank.Signed, attempts: Infinity }).wait('30d'));
+    await start(begin().step(bank.Stamp, { done: bank.Signed, attempts: Infinity, mayStay: true }).wait('30d'));
     await pass(40);
     const depths = await banks.ports.tasks!.depths();
     expect(depths.find(({ queue }) => queue === 'bank.stamp')?.retrying).toBeGreaterThan(0);
@@ -230,12 +232,17 @@ describe('a skip', () => {
   const BILL = { done: bank.Billed };
   test.each<[string, object, string]>([
     ['a later step', billing, 'step bill'],
-    ['a function that a step calls', charging.step(bank.Bill, { data: (_, all) => toBill(all), ...BILL }), 'step bill'],
+    [
+      'a function that a step calls',
+      charging.step(bank.Bill, { data: (_, all) => toBill(all), ...BILL, mayStay: true }),
+      'step bill',
+    ],
     [
       'a step that does so only for some later answers',
       charging.waitFor(bank.Signed, { key: 'jobId' }).step(bank.Bill, {
         data: (input, all) => (all.Signed?.jobId === 'j1' ? all.Charged! : { ...input, chargeId: '' }),
         ...BILL,
+        mayStay: true,
       }),
       'step bill',
     ],
@@ -260,9 +267,9 @@ describe('a skip', () => {
     before = { charge: fail, free: (key) => key.includes('free.1') && fail() };
     await start(
       begin()
-        .step(bank.Hold, { done: bank.Held })
-        .step(bank.Charge, { ...CHARGE, alongside: true })
-        .step(bank.Free, { each: () => ['a', 'b', 'c'], data: (input) => input, done: bank.Freed })
+        .step(bank.Hold, { done: bank.Held, mayStay: true })
+        .step(bank.Charge, { ...CHARGE, alongside: true, mayStay: true })
+        .step(bank.Free, { each: () => ['a', 'b', 'c'], data: (input) => input, done: bank.Freed, mayStay: true })
         .waitFor(bank.Signed, { key: 'jobId' })
         .wait('30d'),
     );
@@ -283,7 +290,7 @@ describe('a skip', () => {
 
   test("of a child's step is done in the child, and the parent says so", async () => {
     before = { charge: fail };
-    await start(begin().child(begin('part').step(bank.Charge, CHARGE)));
+    await start(begin().child(begin('part').step(bank.Charge, { ...CHARGE, mayStay: true })));
     expect((await skip('part')).body['detail']).toMatch(/waits for the part j1\. Skip or answer/);
     await bed.request(api, 'POST /sagas/part/j1/skip', { body: { step: 'charge', reason: 'not needed' } });
     await pass(30);
@@ -293,7 +300,7 @@ describe('a skip', () => {
 
   test('is refused with the error of a next step whose code throws, and that saga needs an operator', async () => {
     const data = () => JSON.parse('no JSON') as never;
-    await start(begin().wait('5s').step(bank.Hold, { data, done: bank.Held }));
+    await start(begin().wait('5s').step(bank.Hold, { data, done: bank.Held, mayStay: true }));
     await pass(130);
     expect(await story()).toMatchObject({ state: 'running', needsOperator: { step: 'wait' } });
     expect((await skip('wait')).body['detail']).toMatch(/^Nothing has changed.*no JSON/);

@@ -49,24 +49,27 @@ const receivers = () => [
 
 const SHIP = { done: shop.Shipped, attempts: Infinity };
 const begin = (name: string) => saga(shop, name, { input: order, id: 'orderId' });
-const plain = begin('plain').step(shop.Ship, SHIP);
+const plain = begin('plain').step(shop.Ship, { ...SHIP, mayStay: true });
 const parent = begin('parent').child(plain, { data: (input) => input });
 const sagas = {
   plain,
   parent,
-  hurried: begin('hurried').step(shop.Ship, { done: shop.Shipped, timeout: '2s', attempts: 1 }),
-  beside: begin('beside').step(shop.Ship, SHIP).step(shop.Charge, { done: shop.Charged, alongside: true }),
+  hurried: begin('hurried').step(shop.Ship, { done: shop.Shipped, timeout: '2s', attempts: 1, mayStay: true }),
+  beside: begin('beside')
+    .step(shop.Ship, { ...SHIP, mayStay: true })
+    .step(shop.Charge, { done: shop.Charged, alongside: true, mayStay: true }),
   listed: begin('listed').step(shop.Ship, {
     ...SHIP,
     each: () => [{ orderId: 'i1' }, { orderId: 'i2' }],
     by: 'orderId',
+    mayStay: true,
   }),
   undone: begin('undone')
     .step(shop.Ship, SHIP)
     .undo(shop.Recall, { done: shop.Recalled })
     .step(shop.Charge, { done: shop.Charged, alongside: true })
     .undo(shop.Refund, { done: shop.Refunded }),
-  stamped: begin('stamped').step(shop.Stamp, { done: shop.Stamped, attempts: Infinity }),
+  stamped: begin('stamped').step(shop.Stamp, { done: shop.Stamped, attempts: Infinity, mayStay: true }),
 };
 const routesOf = (name: string, each: typeof plain): Part[] => [
   post(`/${name}`, each),
@@ -136,7 +139,7 @@ test('a command is withdrawn while its compensation waits for that of another st
 });
 
 test('a receiver in another process gets the notice by its queue, and tries a failing command no more', async () => {
-  const remote = saga(desk, 'remote', { input: order, id: 'orderId' }).step(shop.Ship, SHIP);
+  const remote = saga(desk, 'remote', { input: order, id: 'orderId' }).step(shop.Ship, { ...SHIP, mayStay: true });
   const office = service(desk, [post('/remote', remote), post('/remote/{id}/cancel', remote.cancel)]);
   const store = service(shop, receivers());
   await bed.start(store);

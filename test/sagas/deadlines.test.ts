@@ -43,6 +43,7 @@ const awaitingReturn = (options = {}) =>
         if (broken.has('release')) throw new TypeError('this release has a bug');
         return input;
       },
+      mayStay: true,
     });
 
 function libraryWith(declared: ReturnType<typeof lending>): DeclaredService {
@@ -213,7 +214,7 @@ describe('a command with one attempt', () => {
   let declared: DeclaredService, pod: Replica;
   beforeEach(async () => {
     declared = libraryWith(
-      lending().step(library.Shelve, { done: library.Shelved, timeout: '30s', attempts: 1 }) as never,
+      lending().step(library.Shelve, { done: library.Shelved, timeout: '30s', attempts: 1, mayStay: true }) as never,
     );
     pod = await start(declared);
   });

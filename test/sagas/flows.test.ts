@@ -60,7 +60,7 @@ describe('a condition', () => {
 
   test('that skips every step confirms the saga with its start, and publishes both', () => {
     const announcing = saga(box, 'short', { input: seat, id: 'cartId', started: box.Held, confirmed: box.Done });
-    given(announcing.step(box.Call, { ...call, when: () => false }))
+    given(announcing.step(box.Call, { ...call, when: () => false, mayStay: true }))
       .whenStarted(s('a'))
       .thenPublished(box.Held(s('a')), box.Done(s('a')))
       .thenStatus('ended');
@@ -76,10 +76,10 @@ describe('a condition', () => {
       then: (some) =>
         some.branch('many', {
           when: (input) => input.seats.length > 1,
-          then: (many) => many.step(box.Charge, charge),
-          otherwise: (one) => one.step(box.Call, call),
+          then: (many) => many.step(box.Charge, { ...charge, mayStay: true }),
+          otherwise: (one) => one.step(box.Call, { ...call, mayStay: true }),
         }),
-      otherwise: (none) => none.step(box.Sign, { done: box.Signed }),
+      otherwise: (none) => none.step(box.Sign, { done: box.Signed, mayStay: true }),
     });
     const answer = { sign: box.Signed(c), call: box.Called(c), charge: charged() }[step]!;
     given(branching, cartOf(...chosen))
@@ -91,9 +91,9 @@ describe('a condition', () => {
   test('that is an event does not hold for an event of the same name from another service', () => {
     const bank = contract('bank', { commands: { Lend: ofCart }, events: { Signed: ofCart, Denied: ofCart } });
     const lending = buying
-      .step(box.Sign, { done: box.Signed })
-      .step(bank.Lend, { done: bank.Signed, tolerated: bank.Denied })
-      .step(box.Call, { ...call, when: bank.Signed });
+      .step(box.Sign, { done: box.Signed, mayStay: true })
+      .step(bank.Lend, { done: bank.Signed, tolerated: bank.Denied, mayStay: true })
+      .step(box.Call, { ...call, when: bank.Signed, mayStay: true });
     given(lending, cartOf(), box.Signed(c)).when(bank.Denied(c)).thenSent().thenConfirmed();
     given(lending, cartOf(), box.Signed(c)).when(bank.Signed(c)).thenSent(box.Call(c));
   });
@@ -133,6 +133,7 @@ describe('a list', () => {
           .map(([key, { seatId }]) => `${key}=${seatId}`)
           .join(),
       }),
+      mayStay: true,
     });
     given(listing, cartOf('__proto__', 'a.1~:'))
       .when(box.Held(s('a.1~:')), { item: 'a.1~:' })
@@ -183,9 +184,12 @@ describe('a list', () => {
 });
 
 describe('time', () => {
-  const reminding = buying.waitUntil(({ at }) => at ?? '').step(box.Call, call);
+  const reminding = buying.waitUntil(({ at }) => at ?? '').step(box.Call, { ...call, mayStay: true });
   const inDays = (days: number) =>
-    given(buying.waitUntil((_, __, { now }) => now + days * 86_400_000).step(box.Call, call), cartOf());
+    given(
+      buying.waitUntil((_, __, { now }) => now + days * 86_400_000).step(box.Call, { ...call, mayStay: true }),
+      cartOf(),
+    );
 
   test('a wait ends at its date, also one in the past or in 20 years', () => {
     inDays(30).whenTimePasses('2591999s').thenSent().whenTimePasses('1s').thenSent(box.Call(c));
@@ -200,11 +204,14 @@ describe('time', () => {
 
   test.each([1_800_000_000, new Date(1_800_000_000), 86_400_000])(
     'epoch seconds or a duration in the place of a date cancel the saga: %j',
-    (date) => void given(buying.waitUntil(() => date).step(box.Call, call), cartOf()).thenCancelled('wait-invalid'),
+    (date) =>
+      void given(buying.waitUntil(() => date).step(box.Call, { ...call, mayStay: true }), cartOf()).thenCancelled(
+        'wait-invalid',
+      ),
   );
 
   test('a wait until 0 ends at once', () => {
-    given(buying.waitUntil(() => 0).step(box.Call, call), cartOf())
+    given(buying.waitUntil(() => 0).step(box.Call, { ...call, mayStay: true }), cartOf())
       .whenTimePasses('1ms')
       .thenSent(box.Call(c));
   });
@@ -219,7 +226,7 @@ describe('time', () => {
       given(
         buying
           .waitFor([box.Signed, box.Declined], { key: 'cartId', until: (_, __, { now }) => now + 60_000, tolerated })
-          .step(box.Call, { ...call, when: (_, { Signed }) => !Signed }),
+          .step(box.Call, { ...call, when: (_, { Signed }) => !Signed, mayStay: true }),
         cartOf(),
       );
     racing(false).when(box.Signed(c)).thenConfirmed();
@@ -240,7 +247,10 @@ describe('time', () => {
   const dunning = (atMost: number) =>
     buying.repeat(
       'dunning',
-      (round) => round.step(box.Charge, charge).wait((_, __, { round }) => `${round}d`, { when: box.Declined }),
+      (round) =>
+        round
+          .step(box.Charge, { ...charge, mayStay: true })
+          .wait((_, __, { round }) => `${round}d`, { when: box.Declined }),
       { until: box.Charged, atMost },
     );
 
@@ -261,7 +271,12 @@ describe('time', () => {
   test('a round with an empty list forgets the answers of the round before', () => {
     const draining = buying.repeat(
       'pages',
-      (page) => page.step(box.Hold, { ...held, each: (input, _, { round }) => (round === 1 ? input.seats : []) }),
+      (page) =>
+        page.step(box.Hold, {
+          ...held,
+          each: (input, _, { round }) => (round === 1 ? input.seats : []),
+          mayStay: true,
+        }),
       { until: (_, { Held }) => Object.keys(Held).length === 0, atMost: 3 },
     );
     given(draining, cartOf('a'), box.Held(s('a'))).thenConfirmed();
@@ -294,9 +309,15 @@ const single = saga(box, 'single', { input: seat, id: 'seatId', confirmed: box.D
 
 test.each<[string, () => unknown]>([
   ['cannot wait alongside a list', () => holding.wait('1s', { alongside: true })],
-  ['the option key cannot tell its answers apart', () => buying.step(box.Hold, { ...seats, ...held, key: 'cartId' })],
-  ['needs atOnce from 1 to 100', () => buying.step(box.Hold, { ...seats, ...held, atOnce: 101 })],
-  ['for a list and for a single step', () => holding.step(box.Hold, { ...held, name: 'again', data: () => s('a') })],
+  [
+    'the option key cannot tell its answers apart',
+    () => buying.step(box.Hold, { ...seats, ...held, key: 'cartId', mayStay: true }),
+  ],
+  ['needs atOnce from 1 to 100', () => buying.step(box.Hold, { ...seats, ...held, atOnce: 101, mayStay: true })],
+  [
+    'for a list and for a single step',
+    () => holding.step(box.Hold, { ...held, name: 'again', data: () => s('a'), mayStay: true }),
+  ],
   ['no child can cancel it: give it tolerated: true', () => holding.confirm().child(single, seats)],
   ['no check can cancel it', () => holding.confirm().cancelIf('late', () => true)],
   ['cannot wait for an async function', () => holding.cancelIf('late', (async () => false) as never)],
@@ -412,7 +433,9 @@ describe('in a service', () => {
 
   test('an operator sees items and children, and cancels a parent but not its child', async () => {
     const slow = saga(box, 'slow', { input: seat, id: 'seatId' }).wait('1h');
-    const tolerant = buying.step(box.Call, { ...call, when: () => false }).child(slow, { ...seats, tolerated: true });
+    const tolerant = buying
+      .step(box.Call, { ...call, when: () => false, mayStay: true })
+      .child(slow, { ...seats, tolerated: true });
     const { send, end } = await begin(tolerant, cartOf('a'));
     expect((await send('GET /sagas/buying/c1')).body).toMatchObject({
       waits: [{ step: 'slow.0', item: 'a', for: 'child', saga: 'slow a' }],
@@ -448,20 +471,6 @@ describe('in a service', () => {
     expect((await send('GET /carts/c1')).body).toMatchObject({ status: 'ended', reason: 'step-timed-out' });
   });
 
-  test('an operator cannot cancel a saga whose grandchild is at a step that cannot be undone', async () => {
-    const payout = saga(box, 'payout', { input: ofCart, id: 'cartId' }).step(box.Call, {
-      done: box.Signed,
-      key: 'cartId',
-      attempts: Infinity,
-    });
-    const middle = saga(box, 'middle', { input: ofCart, id: 'cartId' }).child(payout);
-    const { send, end } = await begin(buying.child(middle), cartOf());
-    const { body } = await send('POST /sagas/buying/cancellations', { dryRun: false });
-    expect(body.skipped).toEqual([{ id: 'c1', why: expect.stringContaining('its step call may have been done') }]);
-    await send('POST /signatures', c);
-    expect(await end()).toMatchObject({ outcome: 'confirmed' });
-  });
-
   test('a saga that has the id of a child already is left alone', async () => {
     const late = buying.waitFor(box.Signed, { key: 'cartId' }).child(single, seats);
     const { send, end } = await begin(late, cartOf('a'));
@@ -484,7 +493,10 @@ describe('in a service', () => {
 
   test('a condition that a release adds counts once no process would ignore it, and never for sagas in flight', async () => {
     const waiting = buying.waitFor(box.Signed, { key: 'cartId' });
-    const [before, after] = [waiting.step(box.Call, call), waiting.step(box.Call, { ...call, when: () => false })];
+    const [before, after] = [
+      waiting.step(box.Call, { ...call, mayStay: true }),
+      waiting.step(box.Call, { ...call, when: () => false, mayStay: true }),
+    ];
     const { replica: old } = await begin(before, cartOf());
     const current = await bed.start(serviceOf(after));
     const run = (line: string, cartId: string) =>

@@ -10,9 +10,12 @@ const courier = contract('courier', { commands: { Send: letter }, events: { Sent
 const couriers = service(courier, [worker(courier.Send, { run: async (data) => courier.Sent(data) })]);
 const stamping = worker(office.Stamp, { run: async (data) => office.Stamped(data) });
 const mailing = () => saga(office, 'mailing', { input: letter, id: 'letterId' });
-const stamped = () => mailing().step(office.Stamp, { done: office.Stamped });
+const stamped = () => mailing().step(office.Stamp, { done: office.Stamped, mayStay: true });
 const before = service(office, [stamping, post('/letters', stamped())]);
-const after = service(office, [stamping, post('/letters', stamped().step(courier.Send, { done: courier.Sent }))]);
+const after = service(office, [
+  stamping,
+  post('/letters', stamped().step(courier.Send, { done: courier.Sent, mayStay: true })),
+]);
 const HISTORY = 3_000;
 
 let bed: SystemTestBed;
@@ -66,7 +69,7 @@ test('an open saga gets its answer from a topic that its group has never read', 
   const participant = await bed.start(couriers);
   const sending = service(office, [
     stamping,
-    post('/letters', mailing().step(courier.Send, { done: courier.Sent, timeout: '1h' })),
+    post('/letters', mailing().step(courier.Send, { done: courier.Sent, timeout: '1h', mayStay: true })),
   ]);
   const subscribe = async () => ({ assigned: () => [], stop: async () => undefined });
   const deaf = await bed.start(sending, { ports: ({ log }) => ({ log: { ...log!, subscribe } }) });

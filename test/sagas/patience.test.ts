@@ -17,6 +17,7 @@ function bakery({ step = {}, oven = {}, bakeMs = 0 }: { step?: object; oven?: ob
   const order = saga(counter, 'order', { input: cake, id: 'cakeId' }).step(kitchen.Bake, {
     done: kitchen.Baked,
     ...step,
+    mayStay: true,
   });
   const bake = worker(kitchen.Bake, {
     ...oven,

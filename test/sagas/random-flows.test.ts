@@ -127,7 +127,15 @@ class Flows {
     const flow = { alongside, ...(hasWhen && { when }), ...(isList && { each, atOnce }) };
     return {
       declare(job) {
-        const next = job.step(works.Do, { name, done, tolerated, rejected: works.Failed, data, ...flow } as never);
+        const next = job.step(works.Do, {
+          name,
+          done,
+          tolerated,
+          rejected: works.Failed,
+          data,
+          mayStay: true,
+          ...flow,
+        } as never);
         const undo = { name: `undo-${name}`, done: works.Undone, rejected: works.Failed, data };
         return (isUndone ? next.undo(works.Undo, undo as never) : next) as Job;
       },

@@ -196,6 +196,7 @@ describe('a command', () => {
       done: fleet.Priced,
       timeout,
       attempts: 1,
+      mayStay: true,
     });
     return service(desk, [post('/repricings', repricing)]);
   };
@@ -245,6 +246,7 @@ describe('a command', () => {
     const sending = saga(mail, 'sending', { input: price, id: 'itemId' }).step(mail.Send, {
       done: mail.Sent,
       timeout: '1h',
+      mayStay: true,
     });
     const declared = service(mail, [worker(mail.Send, { run, retries: { attempts: 1 } }), post('/mails', sending)]);
     await send(await bed.start(declared), 1, '/mails');
@@ -330,7 +332,7 @@ describe('a release that lacks a step', () => {
       get('/jobs/{jobId}', flow),
     ]);
   const done = { done: jobs.Notified };
-  const notified = base.step(jobs.Notify, done);
+  const notified = base.step(jobs.Notify, { ...done, mayStay: true });
   const former = jobsOf(base.wait('1m'));
 
   async function runThenStop(flow: unknown): Promise<void> {
@@ -342,12 +344,12 @@ describe('a release that lacks a step', () => {
 
   test.each<[string, unknown]>([
     ['is done', notified.wait('1m')],
-    ['was left out by its condition', base.step(jobs.Notify, { ...done, when: () => false }).wait('1m')],
+    ['was left out by its condition', base.step(jobs.Notify, { ...done, when: () => false, mayStay: true }).wait('1m')],
     [
       'is done for each item',
-      base.step(jobs.Notify, { ...done, each: () => [1, 2], data: (input) => input }).wait('1m'),
+      base.step(jobs.Notify, { ...done, each: () => [1, 2], data: (input) => input, mayStay: true }).wait('1m'),
     ],
-    ['is done beside a wait', base.wait('1m').step(jobs.Notify, { ...done, alongside: true })],
+    ['is done beside a wait', base.wait('1m').step(jobs.Notify, { ...done, alongside: true, mayStay: true })],
   ])('starts, and ends the sagas, if that step %s', async (_, flow) => {
     await runThenStop(flow);
     const older = await bed.start(former);
@@ -372,11 +374,14 @@ describe('a release that lacks a step', () => {
   });
 
   test.each<[string, unknown]>([
-    ['is still ahead', base.wait('1m').step(jobs.Notify, done)],
+    ['is still ahead', base.wait('1m').step(jobs.Notify, { ...done, mayStay: true })],
     ['may have to be undone', notified.undo(jobs.Retract, { done: jobs.Retracted }).wait('1m')],
     [
       'may come in another round',
-      base.repeat('again', (round) => round.step(jobs.Notify, done).wait('1m'), { atMost: 3, until: () => false }),
+      base.repeat('again', (round) => round.step(jobs.Notify, { ...done, mayStay: true }).wait('1m'), {
+        atMost: 3,
+        until: () => false,
+      }),
     ],
   ])('is refused if that step %s', async (_, flow) => {
     await runThenStop(flow);

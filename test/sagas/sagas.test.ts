@@ -99,7 +99,8 @@ const tripService = (trip: Saga<z.infer<typeof ride>, unknown, 'Booked' | 'Dropp
     get('/trips/{id}', trip, { owner: 'guest', shows: 'all' }),
   ]);
 const plain = tripService(paying(holding));
-const screened = (retired = false) => tripService(paying(holding.step(bank.Screen, { done: bank.Screened, retired })));
+const screened = (retired = false) =>
+  tripService(paying(holding.step(bank.Screen, { done: bank.Screened, retired, mayStay: true })));
 
 let bed: SystemTestBed;
 let api: Replica;
@@ -421,7 +422,7 @@ test('alone, such a process refuses to start and names the cure, which works', a
 
 test('a step that replaces another beside running processes is refused, so that no saga goes without both', async () => {
   await startAll();
-  const replaced = tripService(holding.step(bank.Screen, { done: bank.Screened }));
+  const replaced = tripService(holding.step(bank.Screen, { done: bank.Screened, mayStay: true }));
   await expect(bed.start(replaced)).rejects.toThrow('other processes still give the saga trip the step charge');
 });
 
@@ -476,7 +477,7 @@ test('an answer that the step does not list cancels the saga, is named, and coun
 
 test('sagas whose timers cannot be handled hold up no others', async () => {
   const data = ({ tripId }: { tripId: string }) => ({ tripId, price: tripId === 'good' ? 1 : 0.5 });
-  await startAll(tripService(holding.wait('1s').step(bank.Charge, { data, done: bank.Charged })));
+  await startAll(tripService(holding.wait('1s').step(bank.Charge, { data, done: bank.Charged, mayStay: true })));
   for (let at = 0; at < 101; at += 1) await book(`bad${at}`);
   await bed.clock.sleep(3_000);
   await book('good');
@@ -487,7 +488,7 @@ test('a new saga beside an old process gets every event that starts it, and its 
   await startAll();
   const review = saga(trips, 'review', { input: ofTrip, id: 'tripId' })
     .startOn(seats.Held, ({ tripId }) => ({ tripId: tripId === 't0' ? '' : tripId }))
-    .step(bank.Screen, { done: bank.Screened });
+    .step(bank.Screen, { done: bank.Screened, mayStay: true });
   await bed.start(service(trips, [paying(holding), review]));
   const ids = Array.from({ length: 8 }, (_, at) => `t${at}`);
   for (const id of ids) await book(id);
@@ -500,13 +501,18 @@ test('a compensation is part of the stored steps: a process that lacks it does n
   await bankReplica.stop();
   await book();
   await api.stop();
-  const bare = holding.step(bank.Charge, { data: ({ tripId }) => ({ tripId, price: 1 }), done: bank.Charged });
+  const bare = holding.step(bank.Charge, {
+    data: ({ tripId }) => ({ tripId, price: 1 }),
+    done: bank.Charged,
+    mayStay: true,
+  });
   await expect(bed.start(tripService(bare))).rejects.toThrow('may need the step refund');
   await bed.start(tripService(bare.undo(bank.Refund, { done: bank.Refunded, retired: true })));
 });
 
 test('a process with shorter timeouts leaves the longer ones of sagas in flight as they are', async () => {
-  const screening = (timeout: '2h' | '1s') => tripService(holding.step(bank.Screen, { done: bank.Screened, timeout }));
+  const screening = (timeout: '2h' | '1s') =>
+    tripService(holding.step(bank.Screen, { done: bank.Screened, timeout, mayStay: true }));
   const { bankReplica } = await startAll(screening('2h'));
   await bankReplica.stop();
   await book();
@@ -517,7 +523,7 @@ test('a process with shorter timeouts leaves the longer ones of sagas in flight 
 });
 
 test.each<[string, () => unknown]>([
-  ['two steps called hold', () => holding.step(seats.Hold, { done: seats.Held })],
+  ['two steps called hold', () => holding.step(seats.Hold, { done: seats.Held, mayStay: true })],
   ['has one already', () => holding.undo(seats.Sign, { done: seats.Signed })],
   [
     'must go to seats',
@@ -526,10 +532,16 @@ test.each<[string, () => unknown]>([
   ['where nothing is undone', () => paying(holding.confirm())],
   ['no timeout can cancel it', () => holding.confirm().waitFor(seats.Signed, { key: 'tripId', timeout: '1s' })],
   ['no step to run alongside', () => holding.confirm().wait('1s', { alongside: true })],
-  ['has the option parallel', () => holding.step(seats.Sign, { done: seats.Signed, ...{ parallel: true } })],
+  [
+    'has the option parallel',
+    () => holding.step(seats.Sign, { done: seats.Signed, ...{ parallel: true }, mayStay: true }),
+  ],
   ['not a field of the input of a trip', () => get('/trips/{id}', holding, { owner: 'host', shows: 'all' })],
   ['write 1ms to 3650d', () => holding.wait('-1s')],
-  ['as done and as rejected', () => holding.step(seats.Sign, { done: seats.Signed, rejected: seats.Signed })],
+  [
+    'as done and as rejected',
+    () => holding.step(seats.Sign, { done: seats.Signed, rejected: seats.Signed, mayStay: true }),
+  ],
   ['needs a step', () => service(contract('trips'), [saga(trips, 'trip', { input: ride, id: 'tripId' })])],
 ])('a saga that cannot work is refused: %s', (fault, declare) => {
   expect(declare).toThrow(fault);
@@ -537,9 +549,9 @@ test.each<[string, () => unknown]>([
 
 test('mistakes that types can tell are type errors', () => {
   // @ts-expect-error The input lacks the price, so the step needs `data`.
-  holding.step(bank.Charge, { done: bank.Charged });
+  holding.step(bank.Charge, { done: bank.Charged, mayStay: true });
   // @ts-expect-error Only bank can answer a command of bank.
-  holding.step(bank.Screen, { done: seats.Signed });
+  holding.step(bank.Screen, { done: seats.Signed, mayStay: true });
   // @ts-expect-error No part publishes Booked or Dropped.
   service(trips, [saga(trips, 'trip', { input: ride, id: 'tripId' }).wait('1s')]);
   // @ts-expect-error The input has no such field.
@@ -586,7 +598,7 @@ test.each([
   ['are handled one by one if that commit is refused', true, ['trip-t1:1', 'trip-t1:1', 'trip-t1:3']],
 ])('answers that come together %s', async (_, isRefused, wanted) => {
   const commits: string[] = [];
-  const both = tripService(holding.step(bank.Screen, { done: bank.Screened, alongside: true }));
+  const both = tripService(holding.step(bank.Screen, { done: bank.Screened, alongside: true, mayStay: true }));
   const options = noteCommits(commits, (writes) => isRefused && writes[0]?.events.length === 4);
   const gate = Promise.withResolvers<void>();
   const gated = (log: Log): Log => ({
@@ -710,7 +722,7 @@ test('a dormant saga reads the log only once it is in use, and then goes on with
     service(trips, [
       saga(trips, 'trip', { ...outcomes, input: ride, id: 'tripId', dormant: part({ create: () => ({ value }) }) })
         .startOn(seats.Signed, (given) => given)
-        .step(seats.Hold, { done: seats.Held }),
+        .step(seats.Hold, { done: seats.Held, mayStay: true }),
     ]);
   const seatReplica = await bed.start(seatService);
   api = await bed.start(sleeping(true));
@@ -812,7 +824,7 @@ describe('who caused an event', () => {
     let isBroken = true;
     const following = saga(trips, 'trip', { input: ride, id: 'tripId' })
       .startOn(seats.Signed, (given) => (isBroken ? ride.parse({}) : given))
-      .step(seats.Hold, { done: seats.Held });
+      .step(seats.Hold, { done: seats.Held, mayStay: true });
     const seatReplica = await bed.start(seatService);
     api = await bed.start(service(contract('trips'), [following]));
     await bed.request(seatReplica, 'POST /seats/s1/signature', { body: { tripId: 't1', guest: 'ada' } });

@@ -46,9 +46,14 @@ test.each([
   ['still to come', payout.wait('1s').waitFor(claims.Approved, first).waitFor(claims.Approved, second)],
   [
     'steps that a callback answers',
-    payout.step(claims.Ask, { ...asking, ...first }).step(claims.Ask, { ...asking, ...second }),
+    payout
+      .step(claims.Ask, { ...asking, ...first, mayStay: true })
+      .step(claims.Ask, { ...asking, ...second, mayStay: true }),
   ],
-  ['such a step and a wait', payout.step(claims.Ask, { ...asking, ...first }).waitFor(claims.Approved, second)],
+  [
+    'such a step and a wait',
+    payout.step(claims.Ask, { ...asking, ...first, mayStay: true }).waitFor(claims.Approved, second),
+  ],
 ])('one event ends one of two waits: %s', async (_, part) => {
   const { declared, approve } = await begin(part);
   expect([await approve(), await approve()]).toEqual([['second'], 'confirmed']);
@@ -56,14 +61,16 @@ test.each([
 });
 
 test("the answer to a saga's own command does not end its wait as well", async () => {
-  const { progress, approve } = await begin(payout.step(claims.Approve, asking).waitFor(claims.Approved, second));
+  const { progress, approve } = await begin(
+    payout.step(claims.Approve, { ...asking, mayStay: true }).waitFor(claims.Approved, second),
+  );
   expect([await progress(), await approve()]).toEqual([['second'], 'confirmed']);
 });
 
 test("an answer that its step no longer needs ends the saga's wait", () => {
   const forms = contract('forms', { commands: { Submit: claim }, events: { Submitted: claim, Accepted: claim } });
   const submitting = saga(forms, 'submitting', { input: claim, id: 'claimId' })
-    .step(forms.Submit, { done: [forms.Submitted, forms.Accepted] })
+    .step(forms.Submit, { done: [forms.Submitted, forms.Accepted], mayStay: true })
     .waitFor(forms.Accepted, { key });
   const data = { claimId: 'c1' };
   given(submitting, data, forms.Submitted(data)).when(forms.Accepted(data)).thenConfirmed();

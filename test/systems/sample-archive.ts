@@ -31,9 +31,9 @@ const file = aggregate(archive, 'file', {
   evolve: { Filed: (_, { author }) => ({ author }) },
 });
 const submission = saga(desk, 'submission', { input: filing, id: 'paperId' })
-  .step(desk.Stamp, { done: desk.Stamped })
+  .step(desk.Stamp, { done: desk.Stamped, mayStay: true })
   .wait('10ms')
-  .step(archive.File, { done: archive.Filed });
+  .step(archive.File, { done: archive.Filed, mayStay: true });
 
 const services = [
   service(archive, [

@@ -33,8 +33,8 @@ export const ward = aggregate(patients, 'ward', {
 });
 
 const visiting = saga(visits, 'visit', { input: admission, id: 'visitId' })
-  .step(patients.Admit, { done: patients.Admitted })
-  .step(visits.Greet, { done: visits.Greeted });
+  .step(patients.Admit, { done: patients.Admitted, mayStay: true })
+  .step(visits.Greet, { done: visits.Greeted, mayStay: true });
 
 /** A name with this word makes the worker and the view fail with an error that quotes it. */
 export const POISON = 'Poison';

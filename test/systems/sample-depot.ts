@@ -109,9 +109,9 @@ function renting(own: Contract, release: Release & { aggregate: Name }): Part[] 
     input: release.input,
     id: release.sagaId as never,
   })
-    .step(Lend!, { done: Lent!, data })
+    .step(Lend!, { done: Lent!, data, mayStay: true })
     .waitFor(Paid!, { key: 'rentalId' })
-    .step(Bill!, { done: Billed!, data });
+    .step(Bill!, { done: Billed!, data, mayStay: true });
   return [
     worker(Bill!, { uses: [till], run: (bill) => Billed!(bill) }),
     post('/lend', Lend!),

@@ -27,7 +27,7 @@ export const stay = saga(stays, 'stay', {
   id: 'stayId',
   started: ({ stayId, roomId, guestId }) => stays.Requested({ stayId, roomId, guestId }),
   confirmed: ({ stayId, roomId, guestId }) => stays.Confirmed({ stayId, roomId, guestId }),
-}).step(rooms.Hold, { done: rooms.Held, timeout: '1s', attempts: 3 });
+}).step(rooms.Hold, { done: rooms.Held, timeout: '1s', attempts: 3, mayStay: true });
 
 export const status = view('status', {
   from: [stays],

@@ -18,7 +18,10 @@ export function lender(name: string) {
     },
     evolve: { Lent: (_, { loanId }) => ({ loanId }) },
   });
-  const lending = saga(books, `${name}-loan`, { input: loan, id: 'loanId' }).step(books.Lend, { done: books.Lent });
+  const lending = saga(books, `${name}-loan`, { input: loan, id: 'loanId' }).step(books.Lend, {
+    done: books.Lent,
+    mayStay: true,
+  });
   const routes = [
     post(`/${name}/lend`, books.Lend),
     post(`/${name}/loans`, lending),

@@ -126,6 +126,7 @@ export function bookshop({
 
   const invoice = worker(books.Invoice, {
     transaction: shelves,
+    confined: true,
     async run(data, { db }) {
       const counted = await db.query(
         'insert into counters (last) values (1) on conflict (tenant) do update set last = counters.last + 1 returning last',
@@ -144,6 +145,7 @@ export function bookshop({
   });
   const voiding = worker(books.Void, {
     transaction: shelves,
+    confined: true,
     async run(data, { db }) {
       await db.query('update invoices set is_void = not is_void where sale = $1', [data.saleId]);
       return books.Voided(data);
@@ -156,7 +158,7 @@ export function bookshop({
   const selling = saga(books, 'sale', { input: sale, id: 'saleId' })
     .step(books.Invoice, { done: books.Invoiced })
     .undo(books.Void, { done: books.Voided })
-    .step(readers.Buy, { done: readers.Bought });
+    .step(readers.Buy, { done: readers.Bought, mayStay: true });
 
   const office = service(
     books,

@@ -72,6 +72,18 @@ describe('on PostgreSQL, with two processes', () => {
     expect({ ...(await office.settle()), rings }).toEqual({ seated: ['owner'], answers: [], rings: 0 });
   });
 
+  test('a step that does not say that it is confined may have acted outside, so it is finished and undone', async () => {
+    const gate = Promise.withResolvers<void>();
+    let calls = 0;
+    const office = await serve({ confined: false, afterTake: () => ((calls += 1), gate.promise) });
+    await office.start('fetches');
+    await waitUntil('the call', () => calls > 0);
+    await office.cancel('fetches');
+    gate.resolve();
+    expect(await office.settle()).toEqual({ seated: ['owner'], answers: ['free:fetches', 'take:fetches'] });
+    expect(() => seating({ confined: true, listsBell: true })).toThrow('uses the port bell');
+  });
+
   test.each([true, false])('a step that has used a port is finished and undone (listed: %s)', async (listsBell) => {
     let [rings, isMended] = [0, false];
     const afterTake: Variant['afterTake'] = async (_, ring) => {

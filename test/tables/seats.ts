@@ -29,6 +29,8 @@ const seats = tables({
 export interface Variant {
   /** Whether the step lists the port `bell`. The service has that port in any case. */
   listsBell?: boolean;
+  /** Whether the step says that it is confined. Default: unless it lists the port. */
+  confined?: boolean;
   deadline?: Duration;
   timeout?: Duration;
   /** Runs after the step's write. `ring` uses the port. */
@@ -36,11 +38,19 @@ export interface Variant {
   onRing?(): void;
 }
 
-export function seating({ listsBell, deadline, timeout = '2s', afterTake, onRing }: Variant = {}) {
+export function seating({
+  listsBell,
+  confined = !listsBell,
+  deadline,
+  timeout = '2s',
+  afterTake,
+  onRing,
+}: Variant = {}) {
   const adapter = { ring: () => onRing?.() };
   const bell = port('bell', { open: async () => adapter, simulate: () => adapter });
   const take = worker(desk.Take, {
     transaction: seats,
+    confined,
     uses: listsBell ? [bell] : [],
     deadline,
     retries: { attempts: 8 },
@@ -58,6 +68,7 @@ export function seating({ listsBell, deadline, timeout = '2s', afterTake, onRing
   // An undo without its step would free the seat of another job.
   const free = worker(desk.Free, {
     transaction: seats,
+    confined: true,
     run: (data, { db }) => db.query('delete from seats where id = $1', [data.seat]).then(() => desk.Freed(data)),
     simulate: (data, { db }) => (Reflect.deleteProperty(db, data.seat), desk.Freed(data)),
   });

@@ -12,7 +12,7 @@ import { engine } from '../engine.ts';
 import type { Part, PartContext } from '../part.ts';
 import { checkLimits, type Bounds, type Limits } from '../workers/limits.ts';
 import { toRetryPolicy, type Retries } from '../workers/retries.ts';
-import type { Transactional } from '../workers/transactional.ts';
+import { checkConfined, type Transactional } from '../workers/transactional.ts';
 import { commandSettings } from './handler.ts';
 
 export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
@@ -41,6 +41,11 @@ export interface WorkerDefinition<Command extends CommandType, Result, Db = unkn
   retries?: Retries;
   /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
   transaction?: Transactional<Db, StandIn>;
+  /**
+   * With `transaction`: says that `run` has no effect but its writes to `db`. A call that is rolled back then needs no undo.
+   * Otherwise the command is run to its end, and is then undone.
+   */
+  confined?: boolean;
   /**
    * Says what had the command before, and that the worker's outside system knows its keys. After a handler, a compensation can get a
    * key in `undoes` that was never used.
@@ -75,6 +80,7 @@ const OPTIONS: KnownOptions<WorkerDefinition<CommandType, unknown>> = {
   limits: 'guard',
   retries: 'plain',
   transaction: 'guard',
+  confined: 'plain',
   replaces: 'plain',
   simulate: 'plain',
   run: 'plain',
@@ -102,6 +108,7 @@ export function worker<
     refuseDeclaration('a worker needs a command of a contract first, then an object with the function run');
   const name = kebabCase(command.type);
   const doubts = reviewWorker(`the worker ${name}`, definition);
+  checkConfined(name, definition);
   const storedAs = kebabCase(command.formerly ?? command.type);
   const deadlineMs =
     deadline === undefined ? undefined : toMilliseconds(deadline, `the deadline of the worker ${name}`);

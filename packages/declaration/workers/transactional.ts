@@ -1,4 +1,5 @@
 import type { CallerTransaction } from '@tradewind/event-store/port.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Part, PartContext } from '../part.ts';
 
 /** A worker's code for one command, in its real and in its simulated form. */
@@ -25,4 +26,30 @@ export interface Transactional<Db, StandIn> extends Part {
 export interface OpenTransaction extends CallerTransaction {
   /** Rolls the transaction back, unless it is committed. It never rejects. */
   end(): Promise<void>;
+}
+
+/** What a worker says about the reach of its calls. */
+export interface Confinable {
+  confined?: boolean;
+  transaction?: Part;
+  uses?: readonly Part[];
+}
+
+/** The kinds of parts through which a worker can only read. Any other kind may have an effect. */
+const READ_ONLY = new Set(['settings', 'view', 'question', 'aggregate']);
+
+/** Whether a worker has no effect outside of its transaction by using a part. */
+export function staysConfined({ transaction }: Confinable, part: Part): boolean {
+  return part === transaction || READ_ONLY.has(part.kind);
+}
+
+/** @throws CodedError `declaration-invalid` if a worker says that it is confined, and cannot be */
+export function checkConfined(name: string, worker: Confinable): void {
+  if (worker.confined !== true) return;
+  if (!worker.transaction) refuseDeclaration(`the worker ${name} is confined, so it needs a transaction`);
+  const outside = worker.uses?.find((part) => !staysConfined(worker, part));
+  if (outside)
+    refuseDeclaration(
+      `the worker ${name} uses the ${outside.kind} ${outside.name ?? 'part'}, which may have an effect: remove confined`,
+    );
 }

@@ -104,7 +104,7 @@ function problemsOf({ uses, write, owner, refusals = {} }: OwnRoute): ProblemKin
   const writesTo = (kind: string) => write !== undefined && has(kind);
   const brought: [applies: boolean, ...codes: string[]][] = [
     [has('view', 'query'), 'view-behind', 'view-rebuilding', 'view-unavailable'],
-    [writesTo('saga'), 'saga-exists', 'saga-unknown', 'saga-confirmed'],
+    [writesTo('saga'), 'saga-exists', 'saga-unknown', 'saga-confirmed', 'saga-at-pivot'],
     [writesTo('aggregate') && owner !== undefined, 'aggregate-unknown'],
     [writesTo('aggregate') && uses.some((each) => isAggregate(each) && each.rules.unique), 'value-taken'],
   ];

@@ -1,9 +1,6 @@
-import type { Part, PartContext } from '@tradewind/declaration/part.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
 import { workerErrors } from './errors.ts';
-import type { Uncommitted } from '@tradewind/declaration/workers/transactional.ts';
-
-/** The kinds of parts through which a worker can only read. Any other kind may have an effect. */
-const READ_ONLY = new Set(['settings', 'view', 'question', 'aggregate']);
+import { staysConfined, type Confinable, type Uncommitted } from '@tradewind/declaration/workers/transactional.ts';
 
 type Reach = Pick<PartContext, 'use' | 'http'>;
 
@@ -13,22 +10,18 @@ type Reach = Pick<PartContext, 'use' | 'http'>;
  */
 export class Confinement {
   readonly #worker: string;
-  readonly #transaction: Part | undefined;
+  readonly #definition: Confinable;
   readonly #context: PartContext;
   #holds: boolean;
 
-  constructor(
-    worker: string,
-    { transaction, uses = [] }: { transaction?: Part; uses?: readonly Part[] },
-    context: PartContext,
-  ) {
+  constructor(worker: string, definition: Confinable, context: PartContext) {
     this.#worker = worker;
-    this.#transaction = transaction;
+    this.#definition = definition;
     this.#context = context;
-    this.#holds = transaction !== undefined && uses.every((part) => this.#allows(part));
+    this.#holds = definition.confined === true;
   }
 
-  /** Whether the worker has a transaction, and is not known to use anything with an effect outside of it. */
+  /** Whether the worker says that it is confined, and was not seen to act outside. A plain `fetch` cannot be seen. */
   get holds(): boolean {
     return this.#holds;
   }
@@ -49,7 +42,7 @@ export class Confinement {
     };
     const worked = await call({
       use: (part) => {
-        if (!this.#allows(part)) interrupt(`the ${part.kind} ${part.name ?? 'part'}`);
+        if (!staysConfined(this.#definition, part)) interrupt(`the ${part.kind} ${part.name ?? 'part'}`);
         return use(part);
       },
       http: http && { send: (request) => (interrupt(`the part that calls ${request.service}`), http.send(request)) },
@@ -60,12 +53,8 @@ export class Confinement {
     throw interruption;
   }
 
-  #allows(part: Part): boolean {
-    return part === this.#transaction || READ_ONLY.has(part.kind);
-  }
-
   #lift(what: string): Error {
-    const text = `the worker ${this.#worker} has a transaction, and acts outside of it: list ${what} in its uses`;
+    const text = `the worker ${this.#worker} is confined, and acts outside of its transaction: remove confined, and list ${what} in its uses`;
     if (this.#holds) this.#context.runtime.logger.warn({ code: 'declaration-doubtful' }, text);
     this.#holds = false;
     return workerErrors.error('worker-unavailable', text);

@@ -49,13 +49,13 @@ const booking = saga(bookings, 'booking', {
 })
   .step(rooms.Hold, { done: rooms.Held, rejected: rooms.Refused })
   .undo(rooms.Release, { done: rooms.Released })
-  .step(billing.Charge, { done: billing.Charged, rejected: billing.Declined });
+  .step(billing.Charge, { done: billing.Charged, rejected: billing.Declined, mayStay: true });
 
 /** A saga that airs a room one day after it was cleaned. */
 const airing = saga(bookings, 'airing', { input: ofRoom, id: 'roomId' })
   .startOn(rooms.Cleaned, (room) => room)
   .wait('24h')
-  .step(rooms.Air, { done: rooms.Aired });
+  .step(rooms.Air, { done: rooms.Aired, mayStay: true });
 
 export const bookingService = service(bookings, [booking, airing, post('/bookings', booking)]);
 

@@ -13,8 +13,8 @@ const post = contract('post', {
 const { definition } = saga(post, 'shipment', { input: parcel, id: 'parcelId' })
   .step(post.Charge, { done: post.Charged })
   .undo(post.Refund, { done: post.Refunded })
-  .step(post.Route, { done: post.Routed })
-  .step(post.Label, { done: post.Labelled });
+  .step(post.Route, { done: post.Routed, mayStay: true })
+  .step(post.Label, { done: post.Labelled, mayStay: true });
 const answerTo = (step: string) =>
   ({ step, type: 'answer', commandId: step, input: { type: 'done' }, envelope: { time: '2030-01-01' } }) as Trace;
 

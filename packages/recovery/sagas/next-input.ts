@@ -22,7 +22,7 @@ export interface NextInput {
 /** It also applies to a child that waits for its parent, since only the parent can have cancelled that. */
 const CANCEL: SagaInput = {
   type: 'cancel',
-  byParent: true,
+  isDecided: true,
   reason: SAGA_LOST,
   detail: 'its cancellation was lost in a restore',
 };

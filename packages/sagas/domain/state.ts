@@ -141,6 +141,13 @@ export function isHeld(state: SagaState): boolean {
   return pendingSteps(state)[0]?.step === PARENT_STEP;
 }
 
+/** Returns the pivot that a running saga has sent, if any. A saga that began while the step had an undo has no pivot. */
+export function sentPivotOf(saga: SagaState, pivots: readonly string[] = []): string | undefined {
+  if (saga.status !== 'running') return undefined;
+  const sent = [...saga.pending, ...saga.done.filter(({ tolerated }) => !tolerated)].map(({ step }) => step);
+  return pivots.find((step) => sent.includes(step) && !Object.hasOwn(saga.plan.undo, step));
+}
+
 /** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
 export function evolve(saga: SagaState, event: EngineEvent): SagaState {
   switch (event.type) {

@@ -13,6 +13,7 @@ import {
   itemKeyOf,
   keptFor,
   pendingSteps,
+  sentPivotOf,
   underway,
   type Cancellation,
   type DoneStep,
@@ -45,7 +46,8 @@ export type SagaInput =
    * An `excused` command is sent again without using up an attempt.
    */
   | { type: 'timeout'; awaited: (PendingStep & { expired: boolean; excused?: boolean })[] }
-  | ({ type: 'cancel'; byParent?: boolean } & Cancellation)
+  /** With `isDecided`, the saga's parent, its aggregate or its lost history has cancelled it already, so it cannot refuse. */
+  | ({ type: 'cancel'; isDecided?: boolean } & Cancellation)
   /** A person resumes a saga whose compensation failed. */
   | { type: 'resume'; by: string }
   /** A person ends a pending step, with or without an answer. */
@@ -71,6 +73,8 @@ export interface SagaRules {
    * @throws if this program does not know the step
    */
   ruleOf(step: string): StepRule;
+  /** The steps after which only their own rejection cancels the saga. */
+  pivots?: readonly string[];
   /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
   decide?(saga: Underway, step: string): Decision | { invalid: string };
   /**
@@ -123,7 +127,7 @@ export function transition(input: SagaInput, before: SagaState, rules: SagaRules
 }
 
 function cancelInstead(input: SagaInput, cancelled: Cancellation): SagaInput {
-  return input.type === 'start' ? { ...input, cancelled } : { type: 'cancel', ...cancelled };
+  return input.type === 'start' ? { ...input, cancelled } : { type: 'cancel', isDecided: true, ...cancelled };
 }
 
 /** Returns the next event that needs no input: a decision, or the end of a wait by an event that came early. */
@@ -170,7 +174,8 @@ function start({ input, plan, parent, cancelled }: Input<'start'>): EngineEvent[
 }
 
 function cancel(input: Input<'cancel'>, saga: SagaState, rules: SagaRules): EngineEvent[] {
-  return saga.status === 'running' && (input.byParent || !isHeld(saga)) ? [compensate(saga, input, rules)] : [];
+  const refuses = isHeld(saga) || sentPivotOf(saga, rules.pivots) !== undefined;
+  return saga.status === 'running' && (input.isDecided || !refuses) ? [compensate(saga, input, rules)] : [];
 }
 
 /**
@@ -221,6 +226,8 @@ function rejected(input: Input<'rejected'>, saga: SagaState, rules: SagaRules): 
   const pending = pendingSteps(saga).find((each) => names(input.step, each.step));
   if (!pending || !('pending' in saga) || (resumed ?? pending.resumed) !== pending.resumed) return [];
   const { step } = pending;
+  // The pivot may have been done, so the saga waits for an operator to give its answer.
+  if (unclear && sentPivotOf(saga, rules.pivots) === step) return [];
   if (tolerable && hasTrait(saga.plan, step, 'tolerated')) return [engine.SagaStepTolerated({ step, ...tolerable })];
   const item = itemKeyOf(saga, step);
   return failed({ step, detail: item === undefined ? detail : `item ${item}: ${detail}`, unclear }, saga, rules);

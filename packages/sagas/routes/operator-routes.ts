@@ -90,8 +90,7 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
             ? sagas.resume(id, formatCaller(request.caller), { cause: toLineage(id, request), check })
             : sagas.cancel(id, 'requested', { cause: toLineage(id, request), check });
         const { steps } = sagas.definition;
-        const loadKin = (saga: string, id: string) => sagas.kinOf(saga).load(id);
-        const result = await intervene(found, { action, steps, filter, loadKin, change: dryRun ? undefined : change });
+        const result = await intervene(found, { action, steps, filter, change: dryRun ? undefined : change });
         return { status: 200, body: { ...result, ...(next && { nextCursor: cursors.encode(next), progress }) } };
       },
     });

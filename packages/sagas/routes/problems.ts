@@ -17,6 +17,11 @@ export const sagaProblems: ProblemKinds = {
     title: 'The saga is confirmed and can no longer be cancelled',
     help: 'A confirmed saga is final.',
   },
+  'saga-at-pivot': {
+    status: 409,
+    title: 'The saga has sent a step that cannot be undone',
+    help: 'Wait for its outcome: it is confirmed unless that step is rejected.',
+  },
   'saga-not-failed': {
     status: 409,
     title: 'The saga does not wait for an operator',

@@ -20,7 +20,8 @@ import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
-import { cancellationOf, isHeld, outcomeOf, stepsAt, type SagaState } from '../domain/state.ts';
+import { cancellationOf, isHeld, outcomeOf, sentPivotOf, stepsAt, type SagaState } from '../domain/state.ts';
+import { pivotsOf } from '../lasting-effects.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 import { acceptOnce, startOnce } from './accept.ts';
 import { createStartCheck } from './check-start.ts';
@@ -81,7 +82,7 @@ export function createCancelRoute(
     priority: 1,
     params: param.schema,
     responses: { 202: { description: 'Cancelled; what was done is being undone.', schema: writtenSchema } },
-    problems: ['saga-unknown', 'saga-confirmed'],
+    problems: ['saga-unknown', 'saga-confirmed', 'saga-at-pivot'],
     handle(request) {
       const key = requireIdempotencyKey(request);
       const id = scopedId(request.tenant, param.read(request.params));
@@ -122,12 +123,14 @@ export function toProgress(sagas: Sagas, id: string, state: SagaState) {
   return { id, status: state.status, outcome, ...cancellationOf(state), steps, input };
 }
 
-/** @throws Problem `saga-unknown` · `saga-confirmed` */
+/** @throws Problem `saga-unknown` · `saga-confirmed` · `saga-at-pivot` */
 export function checkCancellable(sagas: Sagas, state: SagaState, caller: Caller, route: Guards): void {
   const { title: name } = sagas.definition;
   checkVisible(sagas, state, caller, route);
   if (outcomeOf(state) === 'confirmed') throw new Problem('saga-confirmed', `This ${name} is confirmed.`);
   if (isHeld(state)) throw new Problem('saga-confirmed', `This ${name} is done: only its parent can cancel it.`);
+  const pivot = sentPivotOf(state, pivotsOf(sagas.definition));
+  if (pivot) throw new Problem('saga-at-pivot', `This ${name} has begun its step ${pivot}, which cannot be undone.`);
 }
 
 function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: Guards): void {

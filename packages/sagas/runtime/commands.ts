@@ -21,6 +21,7 @@ import {
 import type { SagaRules } from '../domain/transition.ts';
 import { sagaErrors } from '../errors.ts';
 import { findStep } from '../find-step.ts';
+import { pivotsOf } from '../lasting-effects.ts';
 import { qualifiedName } from '../needs.ts';
 import { SagaArguments } from './arguments.ts';
 import { decideStep } from './decisions.ts';
@@ -55,10 +56,12 @@ export function parseCommandId(commandId: string): CommandName | undefined {
 export class SagaCommands {
   readonly #definition: SagaDefinition;
   readonly #arguments: SagaArguments;
+  readonly #pivots: string[];
 
   constructor(definition: SagaDefinition) {
     this.#definition = definition;
     this.#arguments = new SagaArguments(definition);
+    this.#pivots = pivotsOf(definition);
   }
 
   /**
@@ -81,6 +84,7 @@ export class SagaCommands {
   rulesOf(id: string, now: number): SagaRules {
     return {
       ruleOf: (step) => this.stepOf(step),
+      pivots: this.#pivots,
       decide: (saga, instance) => {
         const owner = `${qualifiedName(this.#definition)} ${id}`;
         return decideStep(

@@ -78,7 +78,7 @@ export class Family {
       child = await kin.load(childId);
     }
     if (isUndo && child.status === 'running' && isChildOf(child, parent))
-      return kin.apply(childId, { type: 'cancel', byParent: true, ...PARENT_CANCELLED }, cause);
+      return kin.apply(childId, { type: 'cancel', isDecided: true, ...PARENT_CANCELLED }, cause);
     const input = isUndo ? hearUndone(instance, child, parent) : hear(instance, child, parent, childId);
     if (input) await this.#own.apply(id, input, cause);
   }
@@ -88,7 +88,7 @@ export class Family {
     const parent = await this.#kinOf(saga).load(parentId);
     if (outcomeOf(parent) === 'confirmed') return this.#own.apply(id, { type: 'done', step: PARENT_STEP }, cause);
     if (parent.status === 'absent' || parent.status === 'ended' || isLost(parent))
-      await this.#own.apply(id, { type: 'cancel', byParent: true, ...PARENT_CANCELLED }, cause);
+      await this.#own.apply(id, { type: 'cancel', isDecided: true, ...PARENT_CANCELLED }, cause);
   }
 }
 

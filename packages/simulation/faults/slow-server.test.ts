@@ -19,8 +19,8 @@ const trips = contract('trips', { events: { Cancelled: trip } });
 function travel(): SimulatedSystem {
   const decide = { Hold: seats.Held, Pay: seats.Paid };
   const travelling = saga(trips, 'trip', { input: trip, id: 'tripId', cancelled: trips.Cancelled })
-    .step(seats.Hold, { done: seats.Held })
-    .step(seats.Pay, { done: seats.Paid });
+    .step(seats.Hold, { done: seats.Held, mayStay: true })
+    .step(seats.Pay, { done: seats.Paid, mayStay: true });
   const services = [
     service(seats, [aggregate(seats, 'seat', { id: 'tripId', initial: {}, decide, evolve: {} })]),
     service(trips, [post('/trips', travelling)]),

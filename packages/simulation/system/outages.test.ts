@@ -25,6 +25,7 @@ const leg = saga(trips, 'leg', { input: trip, id: 'tripId', cancelled: trips.Leg
   done: seats.Held,
   timeout: '6s',
   attempts: 2,
+  mayStay: true,
 });
 const [held, paid] = [{ done: seats.Held }, { key: 'tripId' }] as const;
 
@@ -72,16 +73,24 @@ test.each([
   {
     says: 'outlasts an outage of 10 s. Then second has had its one attempt of 10 s, and the saga is cancelled.',
     declared: begun
-      .step(seats.Hold, { ...held, timeout: '1s', retired: true })
-      .step(seats.Hold, { ...held, name: 'first', timeout: '1m' })
-      .step(seats.Free, { done: seats.Freed, name: 'second', timeout: '10s', attempts: 1, alongside: true }),
+      .step(seats.Hold, { ...held, timeout: '1s', retired: true, mayStay: true })
+      .step(seats.Hold, { ...held, name: 'first', timeout: '1m', mayStay: true })
+      .step(seats.Free, {
+        done: seats.Freed,
+        name: 'second',
+        timeout: '10s',
+        attempts: 1,
+        alongside: true,
+        mayStay: true,
+      }),
     cancels: ['Cancelled'],
   },
   {
     says: 'outlasts an outage of 12 s. Then hold has had 3 attempts of 4 s, and the saga is cancelled.',
     declared: begun.repeat(
       'rounds',
-      (round) => round.step(seats.Hold, { ...held, attempts: 3, each: () => [1, 2], data: (input) => input }),
+      (round) =>
+        round.step(seats.Hold, { ...held, attempts: 3, each: () => [1, 2], data: (input) => input, mayStay: true }),
       {
         until: () => true,
         atMost: 3,
@@ -112,7 +121,9 @@ test.each([
 
 test('a longer outage of the log cancels nothing, since the answers were stored in time', async () => {
   const simulated = systemWith(
-    begun.waitFor(seats.Paid, { ...paid, timeout: '9s' }).step(seats.Hold, { ...held, alongside: true }) as never,
+    begun
+      .waitFor(seats.Paid, { ...paid, timeout: '9s' })
+      .step(seats.Hold, { ...held, alongside: true, mayStay: true }) as never,
   );
   expect(describeOutage(outageOf(simulated), formatSpan).join(' ')).toBe(
     'outlasts an outage of 9 s. Then paid has reached its deadline, and the saga is cancelled. A short outage at the deadline of paid can make its event late, and then the saga is cancelled.',
@@ -122,7 +133,7 @@ test('a longer outage of the log cancels nothing, since the answers were stored 
 
 test('endless attempts, waits without a deadline and steps after the confirmation outlast any outage', async () => {
   const declared = begun
-    .step(seats.Hold, { ...held, timeout: '1s', attempts: Infinity })
+    .step(seats.Hold, { ...held, timeout: '1s', attempts: Infinity, mayStay: true })
     .wait('1s', { alongside: true })
     .waitFor(seats.Paid, paid)
     .confirm()

@@ -147,7 +147,7 @@ const render = worker(prints.Render, { uses: [press], async run({ jobId }) {
   while (jobId === 'loop');
   return new Promise(() => setInterval(() => 0, 99));
 } });
-const printing = saga(prints, 'printing', { input: job, id: 'jobId' }).step(prints.Render, { done: prints.Rendered, timeout: '1s' });
+const printing = saga(prints, 'printing', { input: job, id: 'jobId' }).step(prints.Render, { done: prints.Rendered, timeout: '1s', mayStay: true });
 const routes = [post('/jobs', printing), get('/jobs/{id}', printing, { sumary: 'A job.' })];
 export default system('printshop', { services: [service(prints, [render, ...routes])] });
 `;

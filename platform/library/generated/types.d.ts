@@ -2178,7 +2178,7 @@ declare module 'tradewind/internal/declaration/parts/worker.ts' {
   import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
   import { type Limits } from 'tradewind/internal/declaration/workers/limits.ts';
   import { type Retries } from 'tradewind/internal/declaration/workers/retries.ts';
-  import type { Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
+  import { type Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
   export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
     /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
     key: string;
@@ -2203,6 +2203,11 @@ declare module 'tradewind/internal/declaration/parts/worker.ts' {
     retries?: Retries;
     /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
     transaction?: Transactional<Db, StandIn>;
+    /**
+     * With `transaction`: says that `run` has no effect but its writes to `db`. A call that is rolled back then needs no undo.
+     * Otherwise the command is run to its end, and is then undone.
+     */
+    confined?: boolean;
     /**
      * Says what had the command before, and that the worker's outside system knows its keys. After a handler, a compensation can get a
      * key in `undoes` that was never used.
@@ -6413,7 +6418,9 @@ declare module 'tradewind/internal/sagas/definition.ts' {
     reason: string;
     detail?(event: unknown): string;
     attempts: number;
-    /** Set if the step declares neither `attempts` nor `timeout`. Unlike `attempts: Infinity`, that does not make it final. */
+    pivot?: boolean;
+    mayStay?: boolean;
+    /** Set if the step declares neither `attempts` nor `timeout`. */
     declaresNoLimit?: boolean;
   }
   export interface EventStep extends AnyStep {
@@ -6865,9 +6872,11 @@ declare module 'tradewind/internal/sagas/domain/transition.ts' {
       expired: boolean;
       excused?: boolean;
     })[];
-  } | ({
+  }
+  /** With `isDecided`, the saga's parent, its aggregate or its lost history has cancelled it already, so it cannot refuse. */
+   | ({
     type: 'cancel';
-    byParent?: boolean;
+    isDecided?: boolean;
   } & Cancellation)
   /** A person resumes a saga whose compensation failed. */
    | {
@@ -6905,6 +6914,8 @@ declare module 'tradewind/internal/sagas/domain/transition.ts' {
      * @throws if this program does not know the step
      */
     ruleOf(step: string): StepRule;
+    /** The steps after which only their own rejection cancels the saga. */
+    pivots?: readonly string[];
     /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
     decide?(saga: Underway, step: string): Decision | {
       invalid: string;
@@ -7432,7 +7443,10 @@ declare module 'tradewind/internal/sagas/saga.ts' {
       names: Names;
     };
     constructor(definition: Draft);
-    /** Sends a command, and waits for its answer. With `each`, it does so for each item of a list. */
+    /**
+     * Sends a command, and waits for its answer. With `each`, it does so for each item of a list. Before `confirm()`, a step
+     * needs an `undo`, `pivot` or `mayStay`.
+     */
     step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never, Tolerated extends AnswerOf<Command> = never, Item = never, Known extends AnswerName<Answers> = never>(send: Command, options: CommandOptions<Done, Rejected> & StepOptions & WhenOption<Input, Answers, Known> & ListOptions<Input, Given<Answers, Known>, Item> & DataOption<Input, Given<Answers, Known>, NoInfer<Item>, DataOf<NoInfer<Command>>> & {
       /** Rejections after which the saga goes on. Later steps find them among the answers, and the step is not undone. */
       tolerated?: OneOrMore<Tolerated>;
@@ -7475,7 +7489,7 @@ declare module 'tradewind/internal/sagas/saga.ts' {
     startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>, facts: {
       time: string;
     }) => Input | undefined): this;
-    /** Cancels the saga that `which` names, unless it is confirmed already. */
+    /** Cancels the saga that `which` names, unless it is confirmed already, or has sent its pivot. */
     cancelOn<Event extends EventType>(event: Event, which: (event: DataOf<Event>) => ({
       id: string;
     } & Cancellation) | undefined): this;
@@ -7619,9 +7633,16 @@ declare module 'tradewind/internal/sagas/step-options.ts' {
   export interface StepOptions extends PlacementOptions {
     /**
      * The number of unanswered attempts after which the saga is cancelled. Default: 3 with a `timeout`, and
-     * otherwise no limit. Write `Infinity` for a step that cannot be undone.
+     * otherwise no limit.
      */
     attempts?: number;
+    /**
+     * In the place of an undo: once this step is sent, only its own rejection cancels the saga. It must be the last step before
+     * the confirmation, and takes no time limit.
+     */
+    pivot?: boolean;
+    /** In the place of an undo: the step has no effect, or one that may stay if the saga is cancelled. */
+    mayStay?: boolean;
     /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
     reason?: string;
   }
@@ -7751,6 +7772,8 @@ declare module 'tradewind/internal/sagas/steps.ts' {
       name: string;
       planned: boolean;
     } | undefined;
+    /** The refusal that is due unless an undo follows the last step. */
+    owedUndo?: Error | undefined;
     /** The repeat that the next step is part of. */
     within?: string | undefined;
     /** What is probably a mistake in the options of the saga and of its steps. */

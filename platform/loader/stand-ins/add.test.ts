@@ -27,6 +27,7 @@ const services = [
     saga(desk, 'sale', { input: order, id: 'orderId' }).step(bank.Pay, {
       done: bank.Paid,
       data: (input) => ({ ...input, cents: 2, tax: 0 }),
+      mayStay: true,
     }),
     ask(bank.Rate),
     part({ reads: [bank.Closed], create: () => ({}) }),

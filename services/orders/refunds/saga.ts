@@ -19,7 +19,7 @@ export const refundSaga = saga(orders, 'refund', {
     data: ({ refundId, orderId, amount }) => ({ refundId, orderId, amount }),
     done: payments.PaymentReturned,
     rejected: payments.PaymentReturnRefused,
-    attempts: Infinity,
+    pivot: true,
   })
   .confirm()
   .step(customers.RestoreCredit, {

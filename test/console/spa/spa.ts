@@ -19,7 +19,7 @@ const fails = ({ fault }: z.infer<typeof request>, where: typeof fault) => !mend
 const treatment = saga(spa, 'treatment', { input: request, id: 'visitId', started: spa.Asked })
   .step(spa.Heat, { done: spa.Heated, timeout: '10m' })
   .undo(spa.Cool, { done: spa.Cooled, rejected: spa.Stuck })
-  .step(spa.Massage, { done: spa.Massaged, rejected: spa.Busy });
+  .step(spa.Massage, { done: spa.Massaged, rejected: spa.Busy, mayStay: true });
 
 const visits = view('visits', {
   from: [spa],

@@ -382,8 +382,8 @@ describe('contracts check', () => {
     const sales = contract('sales');
     const input = z.object({ orderId: id, itemId: id });
     const plain = saga(sales, 'order', { input, id: 'orderId' })
-      .step(stock.Hold, { done: stock.Held })
-      .step(stock.Release, { done: stock.Released });
+      .step(stock.Hold, { done: stock.Held, mayStay: true })
+      .step(stock.Release, { done: stock.Released, mayStay: true });
     expect(movesIn(before, after, [])).toEqual(BOTH('break'));
     expect(movesIn(before, after, [service(sales, [post('/orders', plain)])])).toEqual(BOTH('note'));
     expect(movesIn(recordOf(after), KINDS['another aggregate'].declared, [])).toEqual([]);

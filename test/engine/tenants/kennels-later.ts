@@ -23,6 +23,7 @@ const brush = worker(cattery.Brush, {
 const visit = saga(cattery, 'visit', { input: cat, id: 'catId', started: cattery.Arrived }).step(cattery.Brush, {
   done: cattery.Brushed,
   timeout: '5m',
+  mayStay: true,
 });
 
 const book = projection('book', {

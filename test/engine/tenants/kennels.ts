@@ -38,7 +38,7 @@ const dogs = aggregate(kennel, 'dog', {
 });
 
 const stay = saga(kennel, 'stay', { input: dog, id: 'dogId' })
-  .step(kennel.Walk, { done: kennel.Walked })
+  .step(kennel.Walk, { done: kennel.Walked, mayStay: true })
   .waitFor(kennel.Paid, { key: 'dogId', timeout: '1d' });
 
 const list = view('dogs', {

@@ -51,7 +51,7 @@ export function insurer(outside: Outside, { minimum, isInline, payer = 'bank' }:
   const paying = on(claims.Accepted).send({ bank, branch }[payer].Pay, isInline ? inline[minimum] : ifLarge);
   const auditing = saga(claims, 'audit', { input: about, id: 'claimId' })
     .startOn(claims.Accepted, ifLarge)
-    .step(bank.Audit, { done: bank.Audited, timeout: '1m', attempts: Infinity });
+    .step(bank.Audit, { done: bank.Audited, timeout: '1m', attempts: Infinity, mayStay: true });
   const retries = { attempts: 2, wait: '1s' } as const;
   const payAt = (where: typeof bank | typeof branch) =>
     worker(where.Pay, {

@@ -41,8 +41,8 @@ export function rental(release: keyof typeof FORMS) {
   });
   const desk = contract('desk', { commands: { Greet: rent }, events: { Greeted: rent } });
   const begun = saga(desk, 'rental', { input: rent, id: 'rentalId' });
-  const greeted = release === 'prepared' ? begun.step(desk.Greet, { done: desk.Greeted }) : begun;
-  const renting = greeted.step(fleet.Rent, { done: fleet.Rented, timeout: '10m' }).wait('30d');
+  const greeted = release === 'prepared' ? begun.step(desk.Greet, { done: desk.Greeted, mayStay: true }) : begun;
+  const renting = greeted.step(fleet.Rent, { done: fleet.Rented, timeout: '10m', mayStay: true }).wait('30d');
   return system('rental', {
     services: [
       service(fleet, [bike, get('/bikes', bikes, { roles: [], shared: true, shows: 'all' })]),

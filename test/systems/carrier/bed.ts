@@ -20,7 +20,7 @@ export const orders = contract('orders', { events: { Placed: order } });
 const ordering = saga(orders, 'order', { input: order, id: 'orderId', started: orders.Placed })
   .step(carrier.Ship, { done: carrier.Shipped })
   .undo(carrier.Recall, { done: carrier.Recalled })
-  .step(billing.Bill, { done: billing.Billed });
+  .step(billing.Bill, { done: billing.Billed, mayStay: true });
 
 export const ordersService = service(orders, [post('/orders', ordering), post('/orders/{id}/cancel', ordering.cancel)]);
 export const billingService = service(billing, [worker(billing.Bill, { run: billing.Billed })]);

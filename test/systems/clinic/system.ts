@@ -49,9 +49,12 @@ const treat = worker(clinic.Treat, {
 });
 const bill = worker(clinic.Bill, { run: (data, { tenant = 'none' }) => clinic.Billed({ ...data, tenant }) });
 
-const billing = saga(clinic, 'billing', { input: paid, id: 'visitId' }).step(clinic.Bill, { done: clinic.Billed });
+const billing = saga(clinic, 'billing', { input: paid, id: 'visitId' }).step(clinic.Bill, {
+  done: clinic.Billed,
+  mayStay: true,
+});
 export const visiting = saga(clinic, 'visit', { input: visit, id: 'visitId' })
-  .step(clinic.Treat, { done: clinic.Treated, attempts: Infinity })
+  .step(clinic.Treat, { done: clinic.Treated, attempts: Infinity, mayStay: true })
   .child(billing, { tolerated: true })
   .waitFor(clinic.Paid, { key: 'visitId', timeout: '10m' });
 

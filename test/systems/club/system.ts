@@ -41,7 +41,7 @@ export const mail = port('mail', {
 });
 
 const billing = saga(office, 'billing', { input: fee, id: 'feeId' })
-  .step(office.Bill, { done: office.Billed, attempts: Infinity })
+  .step(office.Bill, { done: office.Billed, attempts: Infinity, mayStay: true })
   .wait('40d');
 
 const membersOnly = { key: 'memberId', startOn: members.Joined, endOn: members.Left, zone: 'Europe/Berlin' } as const;

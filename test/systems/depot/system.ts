@@ -102,7 +102,7 @@ export const ordering = saga(orders, 'ordering', {
             .wait((_, __, { round }) => `${round}s`, { when: orders.Declined }),
         { until: orders.Charged, atMost: 3 },
       ),
-    otherwise: (free) => free.step(orders.Waive, { done: orders.Waived }),
+    otherwise: (free) => free.step(orders.Waive, { done: orders.Waived, mayStay: true }),
   })
   .child(shipping, {
     each: ({ heavy }) => heavy.map((isHeavy) => ({ isHeavy })),

@@ -8,8 +8,8 @@ const nowhere: { folder: string; slug: string | null } = { folder: '', slug: nul
 
 /** Places two pages, which on one database is one commit. */
 const placing = saga(pages, 'placing', { input: z.object({ runId: id, first: place, next: place }), id: 'runId' })
-  .step(pages.Place, { data: ({ first }) => first, done: pages.Placed })
-  .step(pages.PlaceNext, { data: ({ next }) => next, done: pages.Placed });
+  .step(pages.Place, { data: ({ first }) => first, done: pages.Placed, mayStay: true })
+  .step(pages.PlaceNext, { data: ({ next }) => next, done: pages.Placed, mayStay: true });
 
 const imported = webhook(pages, 'imported', {
   path: '/webhooks/imported',

@@ -69,7 +69,7 @@ const charge = worker(rentals.Charge, {
 
 const cleaning = saga(rentals, 'cleaning', { input: z.object({ cleaningId: id }), id: 'cleaningId' }).step(
   rentals.Clean,
-  { done: rentals.Cleaned, attempts: Infinity },
+  { done: rentals.Cleaned, attempts: Infinity, mayStay: true },
 );
 
 const renting = saga(rentals, 'rental', {
@@ -81,7 +81,7 @@ const renting = saga(rentals, 'rental', {
   .step(lockers.Hold, { done: lockers.Held, rejected: lockers.Refused, attempts: Infinity })
   .undo(lockers.Free, { done: lockers.Freed })
   .wait(({ days }) => `${days}d`, { when: ({ days }) => days > 0 })
-  .step(rentals.Charge, { done: rentals.Charged, attempts: Infinity })
+  .step(rentals.Charge, { done: rentals.Charged, attempts: Infinity, mayStay: true })
   .confirm()
   .child(cleaning, { tolerated: true });
 
@@ -89,6 +89,7 @@ const renting = saga(rentals, 'rental', {
 const fine = saga(rentals, 'fine', { input: rental, id: 'rentalId' }).step(rentals.Charge, {
   done: rentals.Charged,
   attempts: Infinity,
+  mayStay: true,
 });
 
 const progress = view('progress', {

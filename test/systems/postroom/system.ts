@@ -89,7 +89,7 @@ const sender = worker(postroom.Send, {
 });
 
 const mailing = saga(postroom, 'mailing', { input: mail, id: 'mailId' })
-  .step(postroom.Send, { done: postroom.Sent })
+  .step(postroom.Send, { done: postroom.Sent, mayStay: true })
   .waitFor(postroom.Arrived, { key: 'mailId', timeout: '30d' });
 
 export const postroomService = service(postroom, [

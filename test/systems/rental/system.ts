@@ -86,6 +86,7 @@ const renting = saga(rentals, 'rental', {
     data: (input, { Charged }) => ({ ...input, chargeId: Charged?.chargeId ?? '' }),
     done: rentals.Billed,
     attempts: Infinity,
+    mayStay: true,
   })
   .waitFor(cars.Returned, { key: 'rentalId' });
 
@@ -100,6 +101,7 @@ const carIsFreed = invariant('a rental has its car if it is confirmed, and other
 const atTheDesk = saga(rentals, 'desk', { input: byHand, id: 'rentalId' }).step(rentals.DoByHand, {
   done: rentals.DoneByHand,
   attempts: Infinity,
+  mayStay: true,
 });
 
 export default system('rental', {

@@ -1,0 +1,19 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+const system = 'test/systems/kiosk/system.ts';
+
+/** Planted bugs that take out what a saga does by default. */
+export const defaultBugs: Mutant[] = [
+  {
+    name: 'cancelled-after-its-pivot',
+    description: 'a saga can be cancelled while its pivot is under way',
+    system,
+    patches: [
+      {
+        file: 'packages/sagas/domain/state.ts',
+        find: '[...saga.pending, ...saga.done.filter',
+        replace: '[...saga.done.filter',
+      },
+    ],
+  },
+];
