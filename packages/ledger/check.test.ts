@@ -75,7 +75,7 @@ test('a system that works holds, and its report has a line for each invariant', 
   const result = await bookThree();
   expect(exitCode(result)).toBe(0);
   expect(formatCheckResult(result).replaceAll(/ {2,}/g, ' | ').split('\n')).toEqual([
-    '✓ streams-gap-free | 7 streams | the versions of each stream have no gap',
+    '✓ streams-gap-free | 8 streams | the versions of each stream have no gap',
     expect.stringMatching(/^✓ log-holds-every-event \| \d\d events/),
     '✓ acknowledged-writes-exist | 3 writes | what was acknowledged exists once',
     '✓ every-saga-ends | 3 sagas | each saga ends once, and has a timer until then',

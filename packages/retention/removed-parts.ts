@@ -1,5 +1,6 @@
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { isKeptEvent } from '@tradewind/sagas/domain/events.ts';
 import type { Keeper, Pass } from './job.ts';
 
 /** The kinds of parts that may write streams of any name. */
@@ -33,7 +34,8 @@ export async function noteRemovedParts(keeper: Keeper, events: Envelope[]): Prom
 async function findUnended(store: Keeper['store'], firsts: Envelope[]): Promise<Envelope | undefined> {
   for (const first of firsts.filter((each) => ownerOf(each)?.separator === '-')) {
     const whole = (await store.load([{ stream: first.subject }])).flatMap(({ events }) => events);
-    if (whole.length > 0 && !whole.some(({ type }) => type.startsWith('tradewind.engine.saga-ended.'))) return first;
+    if (!whole.every(isKeptEvent) && !whole.some(({ type }) => type.startsWith('tradewind.engine.saga-ended.')))
+      return first;
   }
   return undefined;
 }

@@ -1,5 +1,6 @@
 import type { OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
+import type { Beginning } from '@tradewind/declaration/reactions/beginning.ts';
 import type { Decided } from '@tradewind/declaration/commands/own-events.ts';
 import type { CommandType, Contract, EventType, Named } from '@tradewind/messages/contract.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
@@ -78,6 +79,7 @@ export interface EventStep extends AnyStep {
   /** Further events that end the step. */
   others?: readonly EventType[];
   key: string;
+  early?: boolean;
 }
 
 export interface TimeStep extends AnyStep {
@@ -99,8 +101,13 @@ export interface ControlStep extends AnyStep {
 
 /** An event that starts or cancels a saga. `read` returns undefined for an occurrence that should be ignored. */
 export type Trigger =
-  | { type: 'start'; event: EventType; read(data: unknown, facts: { time: string }): unknown }
-  | { type: 'cancel'; event: EventType; read(data: unknown): ({ id: string } & Cancellation) | undefined };
+  | ({ type: 'start'; event: EventType; read(data: unknown, facts: { time: string }): unknown } & Beginning)
+  | {
+      type: 'cancel';
+      event: EventType;
+      early?: boolean;
+      read(data: unknown): ({ id: string } & Cancellation) | undefined;
+    };
 
 /** An aggregate of the saga's own service that is confirmed or cancelled in the same commit as the saga. */
 export interface SagaSubject {

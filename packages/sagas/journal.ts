@@ -27,8 +27,8 @@ export class Journal {
   }
 
   write(event: EngineEvent, id: string): JournalEntry[] {
-    // A custom format would lose who has ended a step by hand, and why.
-    const format = endedByHand(event) ? undefined : this.#definition.format;
+    // A custom format would lose who has ended a step by hand, and why. It has no form for a kept event.
+    const format = endedByHand(event) || event.type === 'SagaEventKept' ? undefined : this.#definition.format;
     const stored = format?.write(event as SagaEvent, id) ?? [event];
     return stored.map((each) =>
       each === event ? { message: engine.events[event.type], event } : this.ofContract(each),

@@ -1,4 +1,5 @@
 import type { Needs } from '@tradewind/declaration/part.ts';
+import { PartAdded } from '@tradewind/declaration/reactions/part-added.ts';
 import type { Contract, EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { topicsOfEvents } from '@tradewind/messages/names.ts';
@@ -14,12 +15,13 @@ export function sagaNeeds(definition: SagaDefinition, { service }: Contract): Ne
   if (contract.service !== service) refuseDeclaration(`${service} lists the saga ${name} of ${contract.service}`);
   if (plan.steps.length === 0) refuseDeclaration(`the saga ${name} needs a step before it is confirmed`);
   const commands = [...definition.steps.values()].filter((step) => step.kind === 'command');
+  const notesBeginning = definition.triggers.some((each) => each.type === 'start' && each.from !== 'beginning');
   return {
     store: true,
     streams: name,
     input: definition.input,
     groups: [{ name: qualifiedName(definition), parks: true, topics: topicsOfEvents(eventsReadBy(definition)) }],
-    publishes: Object.values(engine.events),
+    publishes: [...Object.values(engine.events), ...(notesBeginning ? [PartAdded] : [])],
     sends: commands.map(({ send }) => send),
     reads: eventsReadBy(definition),
     awaits: commands.flatMap((step) => answersTo(step).map((answer) => ({ command: step.send, answer }))),

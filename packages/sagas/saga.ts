@@ -3,11 +3,13 @@ import type { TextField } from '@tradewind/declaration/commands/stream-id.ts';
 import { engine } from '@tradewind/declaration/engine.ts';
 import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
 import type { CreatedPart, Needs, Part, PartContext } from '@tradewind/declaration/part.ts';
+import { toBeginning, type Beginning } from '@tradewind/declaration/reactions/beginning.ts';
 import type { Readable, RouteSpec, Writable } from '@tradewind/declaration/routes/route.ts';
 import { toStoredName, type Renamable } from '@tradewind/declaration/stored-names.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import {
   contract as declareContract,
+  nameOf,
   type CommandType,
   type Contract,
   type DataOf,
@@ -29,6 +31,7 @@ import { sagaNeeds } from './needs.ts';
 import { sagaOutline } from './outline.ts';
 import type { Sagas } from './runtime/sagas.ts';
 import { timerIdOf } from './runtime/timer.ts';
+import { checkOptions } from './step-flow.ts';
 import type {
   AnswerName,
   AnswerOf,
@@ -253,22 +256,27 @@ export class Saga<
   }
 
   /**
-   * Starts a saga, once for each id, whenever `toInput` returns an input for such an event. That includes events that
-   * were in the log before the saga was deployed.
+   * Starts a saga, once for each id, whenever `toInput` returns an input for such an event. If the log has such
+   * events when this is first deployed, `from` must say whether they count.
    */
   startOn<Event extends EventType>(
     event: Event,
     toInput: (event: DataOf<Event>, facts: { time: string }) => Input | undefined,
+    options: Pick<Beginning, 'from'> = {},
   ): this {
-    return this.#withTrigger({ type: 'start', event, read: toInput });
+    const subject = `startOn(${nameOf(event)}) of the saga ${this.name}`;
+    checkOptions(subject, options, 'from');
+    return this.#withTrigger({ type: 'start', event, read: toInput, ...toBeginning(subject, options.from) });
   }
 
-  /** Cancels the saga that `which` names, unless it is confirmed already, or has sent its pivot. */
+  /** Cancels the saga that `which` names, unless it is confirmed already, or has sent its pivot. `early` is as for `waitFor`. */
   cancelOn<Event extends EventType>(
     event: Event,
     which: (event: DataOf<Event>) => ({ id: string } & Cancellation) | undefined,
+    options: { early?: boolean } = {},
   ): this {
-    return this.#withTrigger({ type: 'cancel', event, read: which });
+    checkOptions(`cancelOn(${nameOf(event)}) of the saga ${this.name}`, options, 'early');
+    return this.#withTrigger({ type: 'cancel', event, read: which, early: options.early === true });
   }
 
   /** The target for a route that cancels the saga, as in `post('/bookings/{id}/cancel', booking.cancel)`. */
@@ -347,7 +355,14 @@ const WAIT: KnownOptions<PlacementOptions & { when: unknown }> = {
   when: 'guard',
 };
 
-const WAIT_FOR = { ...WAIT, key: 'plain', timeout: 'guard', until: 'guard', tolerated: 'plain' } as const;
+const WAIT_FOR = {
+  ...WAIT,
+  key: 'plain',
+  timeout: 'guard',
+  until: 'guard',
+  early: 'guard',
+  tolerated: 'plain',
+} as const;
 
 /**
  * Declares a saga of a service. Its steps follow as calls of its methods, such as `step` and `undo`.

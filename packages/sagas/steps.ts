@@ -78,6 +78,7 @@ interface WaitOptions extends FlowOptions {
   key: string;
   timeout?: Duration;
   until?: unknown;
+  early?: boolean;
 }
 
 export function eventStep(saga: string, awaited: EventType | readonly EventType[], options: WaitOptions): EventStep {
@@ -87,7 +88,17 @@ export function eventStep(saga: string, awaited: EventType | readonly EventType[
   const { name = kebabCase(event.formerly ?? event.type), key, timeout } = options;
   const what = `the step ${name} of the saga ${saga}`;
   const due = deadlineOf(what, options);
-  return { kind: 'event', name, event, others, key, ...flowingOf(what, options, due), ...timeoutOf(what, timeout) };
+  const early = options.early === true;
+  return {
+    kind: 'event',
+    name,
+    event,
+    others,
+    key,
+    early,
+    ...flowingOf(what, options, due),
+    ...timeoutOf(what, timeout),
+  };
 }
 
 function deadlineOf(what: string, { timeout, until, tolerated }: WaitOptions): StepDefinition['due'] {

@@ -38,7 +38,10 @@ async function deliver({ handler }: { handler: Handler }, ...notices: Notice[]):
 }
 
 const happened = () =>
-  bed.stored('postroom').map(({ type, data }) => `${type.split('.').at(-2)} ${Object(data).mailId}`);
+  bed
+    .stored('postroom')
+    .filter(({ type }) => !type.startsWith('tradewind.engine.'))
+    .map(({ type, data }) => `${type.split('.').at(-2)} ${Object(data).mailId}`);
 
 describe('each item of a batch has one effect', () => {
   const [a, b, c] = [notice('1', 'a', 'Open'), notice('2', 'b', 'Arrived'), notice('3', 'c', 'Open', 'Click')];

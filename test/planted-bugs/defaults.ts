@@ -16,4 +16,12 @@ export const defaultBugs: Mutant[] = [
       },
     ],
   },
+  {
+    name: 'early-payment-dropped',
+    description: "a webhook's event that comes before its saga is not kept",
+    system,
+    patches: [
+      { file: 'packages/sagas/runtime/early-events.ts', find: "causationid.startsWith('webhook:')", replace: 'false' },
+    ],
+  },
 ];

@@ -697,6 +697,7 @@ describe('a saga that an event of its own service starts', () => {
   test('waits with that event behind a parked one of its key', async () => {
     const future = bed
       .stored('trips')
+      .filter(({ subject }) => subject.startsWith('wish-'))
       .slice(0, 1)
       .map((each) => ({ ...each, type: `${each.type}9`, correlationid: 't1' }));
     await api.ports.log?.publish(
@@ -721,7 +722,7 @@ test('a dormant saga reads the log only once it is in use, and then goes on with
   const sleeping = (value: boolean) =>
     service(trips, [
       saga(trips, 'trip', { ...outcomes, input: ride, id: 'tripId', dormant: part({ create: () => ({ value }) }) })
-        .startOn(seats.Signed, (given) => given)
+        .startOn(seats.Signed, (given) => given, { from: 'beginning' })
         .step(seats.Hold, { done: seats.Held, mayStay: true }),
     ]);
   const seatReplica = await bed.start(seatService);

@@ -14,7 +14,7 @@ const payment = aggregate(billing, 'payment', {
 });
 
 const invoice = saga(billing, 'invoice', { input: parcel, id: 'parcelId' })
-  .startOn(shipping.Shipped, (shipped) => shipped)
+  .startOn(shipping.Shipped, (shipped) => shipped, { from: 'beginning' })
   .step(billing.SendInvoice, { done: billing.InvoiceSent, pivot: true });
 
 const mailer = worker(billing.SendInvoice, { run: (sent) => billing.InvoiceSent(sent) });

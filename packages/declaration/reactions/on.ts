@@ -7,19 +7,18 @@ import type { Part } from '../part.ts';
 import { worker, type WorkContext } from '../parts/worker.ts';
 import { hasOwnQueue } from '../service.ts';
 import { withWarnings } from '../with-warnings.ts';
+import { toBeginning, type Beginning } from './beginning.ts';
 import { Reaction } from './reaction.ts';
 
 /** A default name joins the names of two messages. */
 const MAX_NAME_LENGTH = 100;
 
-interface ReactionOptions {
+interface ReactionOptions extends Pick<Beginning, 'from'> {
   /**
    * Names the reaction's consumer group and commands. With another name it is a new reaction. Default: the name of the
    * event, followed by that of the command for `send`.
    */
   name?: string;
-  /** With `beginning`, the reaction also acts on the events from before its first start. Default: `now`. */
-  from?: 'now' | 'beginning';
 }
 
 type ToCommand<Data, Command extends CommandType> = (
@@ -56,9 +55,9 @@ const OPTIONS: KnownOptions<ReactionOptions> = { name: 'plain', from: 'plain' };
  */
 export function on<Event extends EventType>(event: Event, options: ReactionOptions = {}): On<DataOf<Event>> {
   if (event?.kind !== 'event') refuseDeclaration('on needs an event of a contract, as in on(orders.Confirmed)');
-  const { from = 'now' } = options;
   const subject = `the reaction to ${nameOf(event)}`;
-  if (from !== 'now' && from !== 'beginning') refuseDeclaration(`from of ${subject} must be 'now' or 'beginning'`);
+  const hint = '. If it only has another command than before, give it its former name';
+  const { from = 'now', unsaid } = toBeginning(subject, options.from, hint);
   if (options.name !== undefined) checkName(subject, options.name, MAX_NAME_LENGTH);
   const nameBy = (...messages: (EventType | CommandType)[]) =>
     options.name ?? messages.map(({ type, formerly = type }) => kebabCase(formerly)).join('-');
@@ -69,7 +68,7 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
       if (command?.kind !== 'command' || !hasOwnQueue(command) || typeof toData !== 'function')
         refuseDeclaration(`${subject} needs a command that has a queue, and then a function that makes its data`);
       return withWarnings(
-        new Reaction<never>({ name: nameBy(event, command), event, from, commandIn: () => command, toData }),
+        new Reaction<never>({ name: nameBy(event, command), event, from, unsaid, commandIn: () => command, toData }),
         doubts,
       );
     },
@@ -78,7 +77,7 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
       const name = nameBy(event);
       const commandIn = (service: string) => commandFor(event, service, name);
       const own = inAnyService((service) => worker(commandIn(service), { ...workerOptions, run }));
-      return withWarnings(new Reaction({ name, event, from, commandIn, toData: same, worker: own }), doubts);
+      return withWarnings(new Reaction({ name, event, from, unsaid, commandIn, toData: same, worker: own }), doubts);
     },
   };
 }

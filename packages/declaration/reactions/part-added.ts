@@ -17,13 +17,14 @@ export const added = z.object({
   part: z.string(),
   reads: reading.optional().meta({ description: 'What the part reads. Each change of that adds such an event.' }),
   sends: sending.optional().meta({ description: 'What a reaction sends. Each change of that adds such an event too.' }),
+  skipsNothing: z.boolean().optional().meta({ description: 'Whether the part acts on events of any time.' }),
   ranBefore: z.boolean().optional().meta({ description: 'Whether the part has run without noting its first start.' }),
 });
 
 export const { PartAdded } = contract('engine', {
   events: {
     PartAdded: {
-      summary: 'A reaction or a schedule has started for the first time. It does not act on the time before.',
+      summary: 'A reaction, a schedule or the trigger of a saga has started for the first time.',
       schema: added,
     },
   },

@@ -9,6 +9,8 @@ export interface ReactionDefinition {
   name: string;
   event: EventType;
   from: 'now' | 'beginning';
+  /** Set if the declaration has no `from`: the refusal that is due if the reaction is new, and there are earlier events. */
+  unsaid?: Error | undefined;
   /** The worker that handles the command, if the reaction has its own. */
   worker?: Part;
   /** Returns the command that the reaction sends as a part of this service. */

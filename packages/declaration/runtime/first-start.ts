@@ -5,7 +5,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { z } from 'zod';
 import { EventWriter } from '../commands/own-events.ts';
 import type { PartContext } from '../part.ts';
-import { added, PartAdded, type Reading, type Sending } from '../reactions/part-added.ts';
+import { added, PartAdded, type Reading } from '../reactions/part-added.ts';
 
 /** A start with another declaration than the one before. `at` is in epoch milliseconds. */
 export type Start = Omit<z.output<typeof added>, 'part'> & { at: number };
@@ -28,11 +28,10 @@ export interface FirstStart {
 export async function findFirstStart(
   context: PartContext,
   part: string,
-  reads?: Reading,
-  sends?: Sending,
+  declared: Omit<Start, 'at' | 'ranBefore'>,
 ): Promise<FirstStart> {
   let found: FirstStart = { at: 0, isNow: false, starts: [] };
-  await retryOnConflict(context.runtime, async () => void (found = await noteStart(context, part, reads, sends)));
+  await retryOnConflict(context.runtime, async () => void (found = await noteStart(context, part, declared)));
   if (context.retention && found.isNow && (await horizonLevel.read(context.store)).revision > 0)
     context.runtime.logger.warn(
       { code: 'declaration-doubtful' },
@@ -42,7 +41,7 @@ export async function findFirstStart(
 }
 
 /** Reads the noted starts of a part, oldest first. */
-export async function readStarts({ store }: PartContext, part: string): Promise<Start[]> {
+export async function readStarts({ store }: Pick<PartContext, 'store'>, part: string): Promise<Start[]> {
   return (await store.load([{ stream: streamOf(part) }])).flatMap(({ events }) => events.map(toStart));
 }
 
@@ -50,12 +49,17 @@ function streamOf(part: string): string {
   return `engine.added:${part}`;
 }
 
-async function noteStart(context: PartContext, part: string, reads?: Reading, sends?: Sending): Promise<FirstStart> {
+async function noteStart(
+  context: PartContext,
+  part: string,
+  declared: Omit<Start, 'at' | 'ranBefore'>,
+): Promise<FirstStart> {
   const { store, log } = context;
+  const { reads, sends } = declared;
   const stream = streamOf(part);
   const append = async (expected: number, more: { ranBefore?: true } = {}) => {
     const writer = new EventWriter(context, part, { correlationid: part, causationid: stream });
-    const event = writer.message(PartAdded, { part, ...(reads && { reads }), ...(sends && { sends }), ...more });
+    const event = writer.message(PartAdded, { part, ...declared, ...more });
     await store.append([{ stream, expected, events: [event] }]);
     return toStart(event);
   };

@@ -9,7 +9,7 @@ export function sinceOf({ starts }: Pick<FirstStart, 'starts'>, { events: [event
   const noted = starts.filter(({ reads }) => reads !== undefined);
   const withEvent = noted.find(({ reads }) => reads?.events[0] === event);
   const first = withEvent === noted[0] ? starts[0] : withEvent;
-  return !first || first.ranBefore ? -Infinity : first.at;
+  return !first || first.ranBefore || first.skipsNothing ? -Infinity : first.at;
 }
 
 /** Says what a reaction's position in the log keeps it from doing, although its declaration asks for it. */
@@ -18,7 +18,7 @@ export function findOverruled(name: string, found: FirstStart, declared: Reading
   const anew = 'With another name it acts on all events, including the events that it has already handled';
   if (declared.from === 'now') return findOverruledNow(subject, found, declared);
   // Only a reaction with `from: 'now'` has noted a start without what it reads.
-  if (found.starts.some(({ reads }) => reads?.from !== 'beginning'))
+  if (found.starts.some(({ reads, skipsNothing }) => reads?.from !== 'beginning' && !skipsNothing))
     return `${subject} has from: 'beginning', but has run with 'now', so it stays past the events that it left out. ${anew}`;
   const other = found.starts.find(({ reads }) => reads?.events[0] !== declared.events[0])?.reads?.events[0];
   return (

@@ -17,6 +17,7 @@ import { tenantField } from '@tradewind/messages/tenant.ts';
 import { isOld, hasExpired, type CausedAt } from '../retention/late-messages.ts';
 import { findOverruled, sinceOf } from './changed-reading.ts';
 import { listChanges, toSending, type ReactionChange } from './changes.ts';
+import { checkPast } from './check-past.ts';
 import { reportLostCauses } from './lost-causes.ts';
 
 /** How far an event's time may lie before the moment at which the log gets it, for a reaction that is just starting. */
@@ -127,13 +128,15 @@ function readingOf({ event, from }: ReactionDefinition): Reading {
 async function findSince(definition: ReactionDefinition, context: PartContext, group: string): Promise<number> {
   const { name, event, from, commandIn, toData } = definition;
   const reads = readingOf(definition);
-  const found = await findFirstStart(context, group, reads, toSending(commandIn(context.contract.service), toData));
+  const sends = toSending(commandIn(context.contract.service), toData);
+  const skipsNothing = await checkPast(definition, context, group);
+  const found = await findFirstStart(context, group, { reads, sends, ...(skipsNothing && { skipsNothing }) });
   const overruled = findOverruled(name, found, reads);
   if (overruled) context.runtime.logger.warn({ code: 'declaration-doubtful' }, overruled);
   if (from === 'beginning') return -Infinity;
   const since = sinceOf(found, reads);
   // The seek only saves reading: if it fails, the consumer leaves out the old events one by one.
-  if (found.isNow)
+  if (found.isNow && since > -Infinity)
     await context.log.seek(group, topicOf(event.service), { time: since - LATE_MS }).catch(() => undefined);
   return since;
 }

@@ -43,7 +43,8 @@ const SPREAD = `
 const OPEN_SAGAS = `
   select ${FIELDS} from unnest($1::text[]) as saga,
     lateral (select id from timers where id > saga || ':' and id < saga || ';' order by id limit 100) t,
-    lateral (select * from events where stream = saga || '-' || substr(t.id, length(saga) + 2) order by version limit 2) e`;
+    lateral (select * from events where stream = saga || '-' || substr(t.id, length(saga) + 2)
+      and envelope ->> 'type' not like 'tradewind.engine.saga-event-kept.%' order by version limit 2) e`;
 
 interface Row {
   stream: string;

@@ -94,7 +94,7 @@ async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evi
     if ('step' in input && input !== NO_STEP) steps.push(input.step);
     return change ? joinChanges(change, next) : next;
   };
-  if (trigger && saga.version === 0) {
+  if (trigger && saga.state.status === 'absent') {
     const input = { type: 'start' as const, input: kind.wrapInput(trigger.input), plan: definition.plan };
     change = await apply({ input }, trigger.envelope.id);
   }

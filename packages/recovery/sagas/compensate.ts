@@ -119,8 +119,13 @@ async function store(kind: SagaKind, id: string, input: unknown, decided: Engine
     { events, after, asked: after.pending, timer: hasEnded ? 'clear' : 'await' },
     { id, traceparent: undefined, before: undefined },
   );
+  // The stream may have events that waited for the start. If the saga has started meanwhile, the append conflicts.
+  const { version, state } = await kind.load(id);
   await kind.append(
-    [{ stream: kind.streamOf(id), expected: 0, events: written }, ...(concluded ? [concluded.write] : [])],
+    [
+      { stream: kind.streamOf(id), expected: state.status === 'absent' ? version : 0, events: written },
+      ...(concluded ? [concluded.write] : []),
+    ],
     {
       tasks: [...kind.commandsFor(id, after, after.pending), ...(concluded?.tasks ?? [])],
       timers,

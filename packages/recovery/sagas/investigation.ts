@@ -69,7 +69,7 @@ export class Investigation {
       type === 'start' ? event.definition.type : [],
     );
     const triggers = events.filter(({ type }) => types.some((each) => type.startsWith(`${each}.v`)));
-    const opened = await kind.open(await kind.parts.leftOut.without(triggers));
+    const opened = await kind.open(await kind.parts.leftOut.without(await kind.parts.beginnings.since(triggers)));
     const starts = opened
       .flatMap((envelope) => kind.startsIn(envelope).map((start) => ({ ...start, envelope })))
       .filter(({ id, envelope }) => Date.parse(envelope.time) >= from || this.cases.get(id)?.traces.some(wasSent));

@@ -7,10 +7,12 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import type { CommandStep, SagaDefinition } from '@tradewind/sagas/definition.ts';
 import { baseOf } from '@tradewind/sagas/domain/instance.ts';
+import { isKeptEvent } from '@tradewind/sagas/domain/events.ts';
 import { absent, type PendingStep, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
 import { Journal } from '@tradewind/sagas/journal.ts';
 import { qualifiedName } from '@tradewind/sagas/needs.ts';
 import { parseCommandId } from '@tradewind/sagas/runtime/commands.ts';
+import { mayKeepEarly } from '@tradewind/sagas/runtime/early-events.ts';
 import type { Addressed } from '@tradewind/sagas/runtime/inputs.ts';
 import type { Sagas } from '@tradewind/sagas/runtime/sagas.ts';
 import { aboutScoped, scopedText } from '@tradewind/messages/tenant.ts';
@@ -166,11 +168,19 @@ export class SagaKind {
   async findAbsent(ids: string[]): Promise<Set<string>> {
     const places = [...new Set(ids)].map((id) => ({ id, stream: this.streamOf(id), version: 1 }));
     const found = places.length > 0 ? await this.service.store.findEventIds(places) : [];
-    const missing = places.filter((_, at) => found[at] === undefined);
+    const unstarted = await this.#findUnstarted(places.filter((_, at) => found[at] !== undefined));
+    const missing = places.filter(({ stream }, at) => found[at] === undefined || unstarted.has(stream));
     const { declared, store } = this.service;
     // An open aggregate keeps the answers to a saga that has expired.
     const expired = new Set(declared.retention && (await store.findTombstones?.(missing.map(({ stream }) => stream))));
     return new Set(missing.filter(({ stream }) => !expired.has(stream)).map(({ id }) => id));
+  }
+
+  /** Finds those of these streams that have only events which wait for their saga's start. */
+  async #findUnstarted(places: { stream: string }[]): Promise<Set<string>> {
+    if (places.length === 0 || !mayKeepEarly(this.definition)) return new Set();
+    const loaded = await this.service.store.load(places.map(({ stream }) => ({ stream })));
+    return new Set(loaded.filter(({ events }) => events.every(isKeptEvent)).map(({ stream }) => stream));
   }
 
   async load(id: string): Promise<LoadedSaga> {

@@ -248,9 +248,10 @@ export class Reconciliation {
     const saga = await kind.load(id);
     const { traces, trigger } = evidence;
     this.#markUnpublished(traces);
+    const isAbsent = saga.state.status === 'absent';
     // The log will start this saga. Until then its event has only one copy, which another restore may take away.
-    if (saga.version === 0 && traces.length === 0 && trigger && this.#unpublished.has(trigger.envelope.id)) return;
-    if (saga.version > 0 || trigger) {
+    if (isAbsent && traces.length === 0 && trigger && this.#unpublished.has(trigger.envelope.id)) return;
+    if (!isAbsent || trigger) {
       if (!this.#isMoving(kind, saga, evidence)) await catchUp(kind, saga, evidence, this.#asksAgain(evidence));
     } else if (traces.some(wasSent) && (await compensate(kind, id, traces, logCompleteFrom)))
       // The lost saga may have sent compensations already, so the recreated one gets their answers.

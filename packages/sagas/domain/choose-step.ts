@@ -1,6 +1,6 @@
 import { names } from './instance.ts';
 import { isDone, underway, type SagaState, type Underway } from './state.ts';
-import type { SagaInput, SagaRules } from './transition.ts';
+import type { SagaInput, SagaRules } from './inputs.ts';
 
 /** An input that ends a step. With `isAnswer`, the step's own command has caused its event. */
 export type StepInput = Extract<SagaInput, { type: 'done' | 'rejected' }> & { isAnswer?: boolean };

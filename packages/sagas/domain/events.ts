@@ -45,6 +45,19 @@ const byHandSchema = z
 /** Who has ended a step by hand, and why. */
 export type ByHand = z.infer<typeof byHandSchema>;
 
+const earlySchema = z.object({
+  until: z.number().meta({ description: 'The event counts for a saga that starts by then, in epoch milliseconds.' }),
+  cancels: z.object({ reason: z.string(), detail: z.string().optional() }).optional(),
+});
+
+/** An event that was read before its saga had started. */
+export interface EarlyEvent {
+  /** The waits that the event may end. */
+  steps: string[];
+  answer: z.infer<typeof wireMessage>;
+  beforeStart: z.infer<typeof earlySchema>;
+}
+
 const planSchema = z.object({
   steps: stages.meta({ description: 'Until the saga is confirmed. The steps of one list run side by side.' }),
   afterwards: stages.meta({ description: 'After that. These steps cannot cancel the saga.' }),
@@ -83,7 +96,7 @@ export const engine = contract('engine', {
       summary: 'A step has failed in a way that the saga tolerates. It had no effect, and is not undone.',
     },
     SagaEventKept: {
-      schema: z.object({ steps: z.array(step), answer: wireMessage }),
+      schema: z.object({ steps: z.array(step), answer: wireMessage, beforeStart: earlySchema.optional() }),
       summary: 'An event has come early. It ends the first of these steps that the saga reaches.',
     },
     SagaStepResent: {
@@ -118,6 +131,11 @@ export type SagaEvent = Exclude<EngineEvent, FlowEvent>;
 export function endedByHand({ type, data }: EngineEvent): (ByHand & { step: string }) | undefined {
   if (type !== 'SagaStepDone' && type !== 'SagaStepTolerated') return undefined;
   return data.byHand && { step: data.step, ...data.byHand };
+}
+
+/** Whether a stored event of a saga's stream is one that was kept, which may lie before the saga's start. */
+export function isKeptEvent({ type }: { type: string }): boolean {
+  return type.startsWith(`${engine.events.SagaEventKept.definition.type}.`);
 }
 
 /** Wraps data as version 1 of a saga's input, for a custom format that reads it from its own event. */

@@ -1,5 +1,5 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
-import type { ByHand, Decision, FlowEvent, Parent, Plan, EngineEvent } from './events.ts';
+import type { ByHand, Decision, EarlyEvent, FlowEvent, Parent, Plan, EngineEvent } from './events.ts';
 import { compensationStages, firstStages, needsDecision, PARENT_STEP, runningOf, stagesAfter } from './flow.ts';
 import { baseOf, positionOf, suffixOf, withoutItem } from './instance.ts';
 
@@ -7,7 +7,13 @@ import { baseOf, positionOf, suffixOf, withoutItem } from './instance.ts';
  * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
  * name in `runtime/sagas.ts`.
  */
-export type SagaState = { status: 'absent' } | Underway | CompensationFailed | Ended;
+export type SagaState = Absent | Underway | CompensationFailed | Ended;
+
+/** A saga that has not started. Its stream may have events that wait for the start. */
+export interface Absent {
+  status: 'absent';
+  early?: EarlyEvent[];
+}
 
 /**
  * A saga in progress. `running`: it may still be cancelled. `completing`: it is confirmed, and does the steps that
@@ -177,8 +183,17 @@ function evolveFlow(saga: SagaState, event: FlowEvent): SagaState {
     case 'SagaStepTolerated':
       return stepDone(saga, { ...event.data, tolerated: true });
     case 'SagaEventKept':
-      return changeUnderway(saga, (going) => ({ ...going, kept: [...(going.kept ?? []), event.data] }));
+      return eventKept(saga, event.data);
   }
+}
+
+function eventKept(
+  saga: SagaState,
+  { steps, answer, beforeStart }: Extract<FlowEvent, { type: 'SagaEventKept' }>['data'],
+): SagaState {
+  if (!beforeStart)
+    return changeUnderway(saga, (going) => ({ ...going, kept: [...(going.kept ?? []), { steps, answer }] }));
+  return saga.status === 'absent' ? { ...saga, early: [...(saga.early ?? []), { steps, answer, beforeStart }] } : saga;
 }
 
 function changeUnderway(saga: SagaState, change: (going: Underway) => Underway): SagaState {

@@ -1,7 +1,8 @@
-import type { WireMessage } from '@tradewind/messages/codec.ts';
 import { fold } from '@tradewind/messages/decider.ts';
-import { engine, type ByHand, type Decision, type Parent, type Plan, type EngineEvent } from './events.ts';
+import { earlyEventsOf, keepEarly, toEarlyInput } from './early-events.ts';
+import { engine, type EarlyEvent, type EngineEvent, type Plan } from './events.ts';
 import { cancelsFor, flowOf, hasTrait } from './flow.ts';
+import type { SagaInput, SagaRules, StepRule } from './inputs.ts';
 import { baseOf, names, suffixOf } from './instance.ts';
 import {
   absent,
@@ -16,72 +17,12 @@ import {
   sentPivotOf,
   underway,
   type Cancellation,
-  type DoneStep,
   type PendingStep,
   type SagaState,
   type Underway,
 } from './state.ts';
 
-/** An input to a saga's state machine. */
-export type SagaInput =
-  /** A saga that starts as `cancelled` sends nothing. */
-  | { type: 'start'; input: WireMessage; plan: Plan; parent?: Parent; cancelled?: Cancellation }
-  /** A step is done. `rivals` has all steps that wait for such an event, if there may be several. */
-  | { type: 'done'; step: string; answer?: WireMessage; rivals?: string[] }
-  /**
-   * A step was rejected. `resumed` is how often the step had been resumed when its command was sent, if the answer
-   * shows that. An `unclear` step may have had an effect. `tolerable` is set if the step's declaration tolerates this
-   * rejection.
-   */
-  | {
-      type: 'rejected';
-      step: string;
-      detail: string;
-      resumed?: number | undefined;
-      unclear?: boolean;
-      tolerable?: Pick<DoneStep, 'answer' | 'reason'>;
-    }
-  /**
-   * The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out.
-   * An `excused` command is sent again without using up an attempt.
-   */
-  | { type: 'timeout'; awaited: (PendingStep & { expired: boolean; excused?: boolean })[] }
-  /** With `isDecided`, the saga's parent, its aggregate or its lost history has cancelled it already, so it cannot refuse. */
-  | ({ type: 'cancel'; isDecided?: boolean } & Cancellation)
-  /** A person resumes a saga whose compensation failed. */
-  | { type: 'resume'; by: string }
-  /** A person ends a pending step, with or without an answer. */
-  | {
-      type: 'mend';
-      instance: string;
-      outcome: 'done' | 'tolerated' | 'rejected';
-      answer?: WireMessage;
-      byHand: ByHand;
-    };
-
-/** The properties of a step that transitions depend on. */
-export type StepRule =
-  | { kind: 'command'; attempts: number; reason: string }
-  | { kind: 'event'; timeoutMs?: number }
-  | { kind: 'time'; timeoutMs?: number }
-  | { kind: 'child'; reason: string }
-  | { kind: 'decision' | 'parent' };
-
-export interface SagaRules {
-  /**
-   * Returns a step's rule.
-   * @throws if this program does not know the step
-   */
-  ruleOf(step: string): StepRule;
-  /** The steps after which only their own rejection cancels the saga. */
-  pivots?: readonly string[];
-  /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
-  decide?(saga: Underway, step: string): Decision | { invalid: string };
-  /**
-   * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
-   */
-  cancelledFor?: string | undefined;
-}
+export type { SagaInput, SagaRules, StepRule };
 
 /** Everything that follows from one input, to be committed atomically. */
 export interface Transition {
@@ -150,7 +91,9 @@ function decideStep(saga: Underway, step: string, rules: SagaRules): EngineEvent
 function decide(input: SagaInput, saga: SagaState, rules: SagaRules): EngineEvent[] {
   switch (input.type) {
     case 'start':
-      return saga.status === 'absent' ? start(input) : [];
+      return saga.status === 'absent' ? start(input, earlyEventsOf(saga, rules.now), rules) : [];
+    case 'early':
+      return keepEarly(input.event, saga, rules.now);
     case 'done':
       return done(input, underway(saga), rules);
     case 'rejected':
@@ -168,9 +111,16 @@ function decide(input: SagaInput, saga: SagaState, rules: SagaRules): EngineEven
 
 type Input<Type extends SagaInput['type']> = Extract<SagaInput, { type: Type }>;
 
-function start({ input, plan, parent, cancelled }: Input<'start'>): EngineEvent[] {
-  const started = engine.SagaStarted({ input, plan, ...(parent && { parent }) });
-  return cancelled ? [started, engine.SagaCompensating({ ...cancelled, steps: [] })] : [started];
+/** Starts a saga, and gives it the events that have waited for that. */
+function start({ input, plan, parent, cancelled }: Input<'start'>, early: EarlyEvent[], rules: SagaRules) {
+  const events: EngineEvent[] = [engine.SagaStarted({ input, plan, ...(parent && { parent }) })];
+  const why = cancelled ?? early.find(({ beforeStart }) => beforeStart.cancels)?.beforeStart.cancels;
+  if (why) return [...events, engine.SagaCompensating({ ...why, steps: [] })];
+  for (const each of early) {
+    const saga = fold(decider, events, absent);
+    events.push(...decide(toEarlyInput(each, saga, rules), saga, rules));
+  }
+  return events;
 }
 
 function cancel(input: Input<'cancel'>, saga: SagaState, rules: SagaRules): EngineEvent[] {

@@ -21,7 +21,7 @@ export function traceOf({ traceparent }: Envelope): { traceId?: string } {
 
 /** Summarises a saga's current state from its history; undefined if it has not started. */
 export function summarise(id: string, history: readonly Moment[]): SagaSummary | undefined {
-  const [first, last] = [history[0], history.at(-1)];
+  const [first, last] = [history.find(({ after }) => after.status !== 'absent'), history.at(-1)];
   if (!first || !last || last.after.status === 'absent') return undefined;
   const saga = last.after;
   return {

@@ -46,7 +46,8 @@ export async function withOutcome(
   const id = scopedId(tenant, written.id);
   const cached = sagas.peek(id);
   // An outcome never changes, and a saga that this request has started is as the cache has it.
-  const isCurrent = outcomeOf(cached.state) || (cached.version > 0 && !accepted.headers?.['idempotent-replay']);
+  const isCurrent =
+    outcomeOf(cached.state) || (cached.state.status !== 'absent' && !accepted.headers?.['idempotent-replay']);
   const { stream, version, state } = isCurrent ? cached : await sagas.loadVersioned(id);
   const [outcome, { service }] = [outcomeOf(state), sagas.definition.contract];
   if (!outcome)

@@ -84,6 +84,7 @@ export class SagaCommands {
   rulesOf(id: string, now: number): SagaRules {
     return {
       ruleOf: (step) => this.stepOf(step),
+      now,
       pivots: this.#pivots,
       decide: (saga, instance) => {
         const owner = `${qualifiedName(this.#definition)} ${id}`;

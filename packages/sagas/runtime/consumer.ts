@@ -28,6 +28,7 @@ export function createConsumer(context: PartContext, sagas: Sagas) {
   });
   const isDormant = definition.dormant && context.use(definition.dormant);
   const startAll = async () => {
+    await sagas.beginnings.start(context);
     const running = await start();
     return running.concat(context.sharedCommits?.addSender(group, sagas.toSender(mustWait)) ?? []);
   };

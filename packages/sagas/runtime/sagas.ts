@@ -21,9 +21,11 @@ import { findStep } from '../find-step.ts';
 import { Journal, type JournalEntry } from '../journal.ts';
 import { toMendInput, type Mending } from '../mending/to-input.ts';
 import { qualifiedName } from '../needs.ts';
+import { Beginnings } from './beginnings.ts';
 import { causeOf, SagaChanges, type Cause, type ChangeParts } from './changes.ts';
 import { SagaCommands } from './commands.ts';
 import { Committer, type Handling, type InputOptions } from './committer.ts';
+import { toEarly } from './early-events.ts';
 import { Family, type Kin } from './family.ts';
 import { SagaInputs, type Addressed } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
@@ -52,6 +54,7 @@ export type { InputOptions };
  */
 export class Sagas implements Kin {
   readonly definition: SagaDefinition;
+  readonly beginnings: Beginnings;
   readonly #options: SagasOptions;
   readonly #states: Aggregates<SagaState, JournalEntry>;
   readonly #commands: SagaCommands;
@@ -71,6 +74,7 @@ export class Sagas implements Kin {
     const journal = new Journal(definition);
     const commands = (this.#commands = new SagaCommands(definition));
     this.#inputs = new SagaInputs(definition);
+    this.beginnings = new Beginnings(definition, this.#inputs, options.context);
     this.#deadlines = new Deadlines(definition, this.#inputs, options.context);
     this.#leftOut = new LeftOutEvents(options.context, qualifiedName(definition));
     const timers = (this.#timers = new SagaTimers(definition, commands, runtime.clock, options));
@@ -100,6 +104,7 @@ export class Sagas implements Kin {
       inputs: this.#inputs,
       changes: this.#changes,
       leftOut: this.#leftOut,
+      beginnings: this.beginnings,
     };
   }
 
@@ -193,9 +198,9 @@ export class Sagas implements Kin {
 
   /** Handles an event from the log. It takes effect once, however often it is delivered. */
   async handleEvent(envelope: Envelope & TakenAttribute): Promise<void> {
-    const all = this.#inputs.read(envelope);
+    const all = this.#inputs.read(envelope).filter((each) => !('start' in each) || this.beginnings.counts(envelope));
     if (this.#inputs.isTrigger(envelope)) {
-      if (all.length === 0) return this.#leftOut.add(envelope);
+      if (all.length === 0) return this.beginnings.counts(envelope) ? this.#leftOut.add(envelope) : undefined;
       if (this.#leftOut.mayHave(envelope) && (await this.#leftOut.has(envelope))) return;
     }
     await this.#handleAll(all, envelope);
@@ -210,7 +215,8 @@ export class Sagas implements Kin {
         const { id, toInput } = this.#toStart(addressed.start, envelope.tenant);
         // An event of the saga's own service may have started it in a shared commit, in this process or another.
         const begins = !this.#inputs.isOwnStart(envelope);
-        if (begins || this.peek(id).version === 0) await this.#committer.handle(id, { cause, inbox, toInput, begins });
+        if (begins || this.peek(id).state.status === 'absent')
+          await this.#committer.handle(id, { cause, inbox, toInput, begins });
       } else await this.#handleInput(addressed, envelope, { cause, inbox });
     }
   }
@@ -223,7 +229,9 @@ export class Sagas implements Kin {
     if ('step' in input) this.#answeredAt = Date.parse(envelope.time);
     if (envelope.taken && 'isAnswer' in input) return;
     if (await this.#missesDeadline(id, rivals ?? [input], envelope)) return;
-    const toInput = rivals ? (saga: SagaState) => this.#chooseStep(id, saga, rivals, envelope) : () => input;
+    const toInput = (saga: SagaState) =>
+      (saga.status === 'absent' ? toEarly(this.definition, rivals ?? [input], envelope) : undefined) ??
+      (rivals ? this.#chooseStep(id, saga, rivals, envelope) : input);
     await this.#committer.handleMessage(id, { ...handling, toInput, answerTo: envelope.causationid });
   }
 

@@ -77,7 +77,7 @@ function forEachId(definition: ScheduleDefinition, context: PartContext, runs: S
     ...consumer,
     readUntil: () => progress.readUntil(),
     async start() {
-      const { at, former } = await findFirstStart(context, group, reads);
+      const { at, former } = await findFirstStart(context, group, { reads });
       const overruled = former && findOverruled(name, former, reads);
       if (overruled) context.runtime.logger.warn({ code: 'declaration-doubtful' }, overruled);
       since = at;

@@ -1371,6 +1371,12 @@ declare module 'tradewind/internal/declaration/access.ts' {
 }
 
 declare module 'tradewind/internal/declaration/commands/engine-events.ts' {
+  import { z } from 'zod';
+  /** A message embedded in another message, in the version in which it was written. */
+  export const wireMessage: z.ZodObject<{
+    type: z.ZodString;
+    data: z.ZodUnknown;
+  }, z.core.$strip>;
   /** The extension attribute of an answer that its saga has taken in the answer's own commit. */
   export interface TakenAttribute {
     taken?: boolean;
@@ -2381,19 +2387,31 @@ declare module 'tradewind/internal/declaration/questions/ask.ts' {
   }): Part<(question: Question) => Promise<Answer>, never>;
 }
 
+declare module 'tradewind/internal/declaration/reactions/beginning.ts' {
+  /** Where a reaction, or a `startOn` of a saga, begins to read the log. */
+  export interface Beginning {
+    /**
+     * With `beginning`, it also acts on the events from before its first start. With `now`, it skips them. The first start is
+     * refused if there are such events and this is not given.
+     */
+    from?: 'now' | 'beginning';
+    /** Without `from`: the refusal that is due if there are earlier events. Its stack has the user's line. */
+    unsaid?: Error;
+  }
+}
+
 declare module 'tradewind/internal/declaration/reactions/on.ts' {
   import { type CommandType, type DataOf, type EventType, type Named } from 'tradewind/internal/messages/contract.ts';
   import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
   import type { Part } from 'tradewind/internal/declaration/part.ts';
   import { worker, type WorkContext } from 'tradewind/internal/declaration/parts/worker.ts';
-  interface ReactionOptions {
+  import { type Beginning } from 'tradewind/internal/declaration/reactions/beginning.ts';
+  interface ReactionOptions extends Pick<Beginning, 'from'> {
     /**
      * Names the reaction's consumer group and commands. With another name it is a new reaction. Default: the name of the
      * event, followed by that of the command for `send`.
      */
     name?: string;
-    /** With `beginning`, the reaction also acts on the events from before its first start. Default: `now`. */
-    from?: 'now' | 'beginning';
   }
   type ToCommand<Data, Command extends CommandType> = (event: Data, facts: {
     time: string;
@@ -6350,6 +6368,7 @@ declare module 'tradewind/internal/sagas/deadlines/limits.ts' {
 declare module 'tradewind/internal/sagas/definition.ts' {
   import type { OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
   import type { Part } from 'tradewind/internal/declaration/part.ts';
+  import type { Beginning } from 'tradewind/internal/declaration/reactions/beginning.ts';
   import type { Decided } from 'tradewind/internal/declaration/commands/own-events.ts';
   import type { CommandType, Contract, EventType, Named } from 'tradewind/internal/messages/contract.ts';
   import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
@@ -6429,6 +6448,7 @@ declare module 'tradewind/internal/sagas/definition.ts' {
     /** Further events that end the step. */
     others?: readonly EventType[];
     key: string;
+    early?: boolean;
   }
   export interface TimeStep extends AnyStep {
     kind: 'time';
@@ -6447,15 +6467,16 @@ declare module 'tradewind/internal/sagas/definition.ts' {
     kind: 'decision' | 'parent';
   }
   /** An event that starts or cancels a saga. `read` returns undefined for an occurrence that should be ignored. */
-  export type Trigger = {
+  export type Trigger = ({
     type: 'start';
     event: EventType;
     read(data: unknown, facts: {
       time: string;
     }): unknown;
-  } | {
+  } & Beginning) | {
     type: 'cancel';
     event: EventType;
+    early?: boolean;
     read(data: unknown): ({
       id: string;
     } & Cancellation) | undefined;
@@ -6534,6 +6555,7 @@ declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
 }
 
 declare module 'tradewind/internal/sagas/domain/events.ts' {
+  import { wireMessage } from 'tradewind/internal/declaration/commands/engine-events.ts';
   import { type EventIn } from 'tradewind/internal/messages/contract.ts';
   import { z } from 'zod';
   const stepFlowSchema: z.ZodObject<{
@@ -6582,6 +6604,20 @@ declare module 'tradewind/internal/sagas/domain/events.ts' {
   }, z.core.$strip>;
   /** Who has ended a step by hand, and why. */
   export type ByHand = z.infer<typeof byHandSchema>;
+  const earlySchema: z.ZodObject<{
+    until: z.ZodNumber;
+    cancels: z.ZodOptional<z.ZodObject<{
+      reason: z.ZodString;
+      detail: z.ZodOptional<z.ZodString>;
+    }, z.core.$strip>>;
+  }, z.core.$strip>;
+  /** An event that was read before its saga had started. */
+  export interface EarlyEvent {
+    /** The waits that the event may end. */
+    steps: string[];
+    answer: z.infer<typeof wireMessage>;
+    beforeStart: z.infer<typeof earlySchema>;
+  }
   const planSchema: z.ZodObject<{
     steps: z.ZodArray<z.ZodArray<z.ZodString>>;
     afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
@@ -6702,6 +6738,13 @@ declare module 'tradewind/internal/sagas/domain/events.ts' {
           type: z.ZodString;
           data: z.ZodUnknown;
         }, z.core.$strip>;
+        beforeStart: z.ZodOptional<z.ZodObject<{
+          until: z.ZodNumber;
+          cancels: z.ZodOptional<z.ZodObject<{
+            reason: z.ZodString;
+            detail: z.ZodOptional<z.ZodString>;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -6756,14 +6799,17 @@ declare module 'tradewind/internal/sagas/domain/events.ts' {
 
 declare module 'tradewind/internal/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, Parent, Plan } from 'tradewind/internal/sagas/domain/events.ts';
+  import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/sagas/domain/events.ts';
   /**
    * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
    * name in `runtime/sagas.ts`.
    */
-  export type SagaState = {
+  export type SagaState = Absent | Underway | CompensationFailed | Ended;
+  /** A saga that has not started. Its stream may have events that wait for the start. */
+  export interface Absent {
     status: 'absent';
-  } | Underway | CompensationFailed | Ended;
+    early?: EarlyEvent[];
+  }
   /**
    * A saga in progress. `running`: it may still be cancelled. `completing`: it is confirmed, and does the steps that
    * follow.
@@ -6830,7 +6876,7 @@ declare module 'tradewind/internal/sagas/domain/state.ts' {
 
 declare module 'tradewind/internal/sagas/domain/transition.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import { type ByHand, type Decision, type Parent, type Plan, type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
+  import { type ByHand, type Decision, type EarlyEvent, type Parent, type Plan, type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
   import { type Cancellation, type DoneStep, type PendingStep, type SagaState, type Underway } from 'tradewind/internal/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
   export type SagaInput = 
@@ -6841,6 +6887,11 @@ declare module 'tradewind/internal/sagas/domain/transition.ts' {
     plan: Plan;
     parent?: Parent;
     cancelled?: Cancellation;
+  }
+  /** An event has come for a saga that has not started. */
+   | {
+    type: 'early';
+    event: EarlyEvent;
   }
   /** A step is done. `rivals` has all steps that wait for such an event, if there may be several. */
    | {
@@ -6914,6 +6965,8 @@ declare module 'tradewind/internal/sagas/domain/transition.ts' {
      * @throws if this program does not know the step
      */
     ruleOf(step: string): StepRule;
+    /** The time in epoch milliseconds, by which the events that wait for a start expire. */
+    now?: number;
     /** The steps after which only their own rejection cancels the saga. */
     pivots?: readonly string[];
     /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
@@ -6992,6 +7045,24 @@ declare module 'tradewind/internal/sagas/mending/to-input.ts' {
     by: string;
     reason: string;
     answer?: GivenAnswer | undefined;
+  }
+}
+
+declare module 'tradewind/internal/sagas/runtime/beginnings.ts' {
+  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
+  import type { SagaInputs } from 'tradewind/internal/sagas/runtime/inputs.ts';
+  /** Knows from which time on each `startOn` of a saga counts. The first start with a trigger notes that time. */
+  export class Beginnings {
+    #private;
+    constructor(definition: SagaDefinition, inputs: SagaInputs, context: Pick<PartContext, 'store' | 'log'>);
+    /** @throws CodedError `declaration-invalid` if a new trigger has earlier events, and does not say whether they count */
+    start(context: PartContext): Promise<void>;
+    /** Whether an event is recent enough to start a saga. It is valid after `start`. */
+    counts({ type, time }: Envelope): boolean;
+    /** Returns those of these events that may start a saga, for a process that does not run the saga. */
+    since(events: Envelope[]): Promise<Envelope[]>;
   }
 }
 
@@ -7253,6 +7324,7 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
   import type { SagaState } from 'tradewind/internal/sagas/domain/state.ts';
   import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
   import { type Mending } from 'tradewind/internal/sagas/mending/to-input.ts';
+  import { Beginnings } from 'tradewind/internal/sagas/runtime/beginnings.ts';
   import { SagaChanges, type Cause, type ChangeParts } from 'tradewind/internal/sagas/runtime/changes.ts';
   import { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
   import { type InputOptions } from 'tradewind/internal/sagas/runtime/committer.ts';
@@ -7277,6 +7349,7 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
   export class Sagas implements Kin {
     #private;
     readonly definition: SagaDefinition;
+    readonly beginnings: Beginnings;
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
@@ -7287,6 +7360,7 @@ declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
       inputs: SagaInputs;
       changes: SagaChanges;
       leftOut: LeftOutEvents;
+      beginnings: Beginnings;
     };
     /**
      * Starts a saga, unless one with its id exists.
@@ -7387,6 +7461,7 @@ declare module 'tradewind/internal/sagas/saga.ts' {
   import type { TextField } from 'tradewind/internal/declaration/commands/stream-id.ts';
   import type { SagaOutline } from 'tradewind/internal/declaration/outline-types.ts';
   import type { CreatedPart, Needs, Part, PartContext } from 'tradewind/internal/declaration/part.ts';
+  import { type Beginning } from 'tradewind/internal/declaration/reactions/beginning.ts';
   import type { Readable, RouteSpec, Writable } from 'tradewind/internal/declaration/routes/route.ts';
   import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import { type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/internal/messages/contract.ts';
@@ -7483,16 +7558,18 @@ declare module 'tradewind/internal/sagas/saga.ts' {
     /** Confirms the saga here instead of at its end. Later steps cannot cancel it: they are sent until they are done. */
     confirm(): Saga<Input, Answers, Emits, Names>;
     /**
-     * Starts a saga, once for each id, whenever `toInput` returns an input for such an event. That includes events that
-     * were in the log before the saga was deployed.
+     * Starts a saga, once for each id, whenever `toInput` returns an input for such an event. If the log has such
+     * events when this is first deployed, `from` must say whether they count.
      */
     startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>, facts: {
       time: string;
-    }) => Input | undefined): this;
-    /** Cancels the saga that `which` names, unless it is confirmed already, or has sent its pivot. */
+    }) => Input | undefined, options?: Pick<Beginning, 'from'>): this;
+    /** Cancels the saga that `which` names, unless it is confirmed already, or has sent its pivot. `early` is as for `waitFor`. */
     cancelOn<Event extends EventType>(event: Event, which: (event: DataOf<Event>) => ({
       id: string;
-    } & Cancellation) | undefined): this;
+    } & Cancellation) | undefined, options?: {
+      early?: boolean;
+    }): this;
     /** The target for a route that cancels the saga, as in `post('/bookings/{id}/cancel', booking.cancel)`. */
     get cancel(): Writable<Input>;
     post(route: RouteSpec): Part<unknown, never>;
@@ -7706,6 +7783,8 @@ declare module 'tradewind/internal/sagas/step-options.ts' {
     timeout?: Duration;
     /** Computes the deadline, in place of `timeout`. */
     until?: Decide<Input, Answers, PointInTime>;
+    /** Keeps an event that comes up to 7 days before the saga starts. The event of a webhook is always kept. */
+    early?: boolean;
     /** Lets the saga go on at the deadline, without an answer. */
     tolerated?: boolean;
   }

@@ -14,7 +14,7 @@ export const refundSaga = saga(orders, 'refund', {
   id: 'refundId',
   subject: refundAsSubject,
 })
-  .startOn(orders.RefundRequested, (refund) => refund)
+  .startOn(orders.RefundRequested, (refund) => refund, { from: 'beginning' })
   .step(payments.ReturnPayment, {
     data: ({ refundId, orderId, amount }) => ({ refundId, orderId, amount }),
     done: payments.PaymentReturned,

@@ -23,10 +23,14 @@ export const orderSaga = saga(orders, 'saga', {
   subject: orderAsSubject,
   format: releasedFormat,
 })
-  .startOn(orders.OrderPlaced, ({ lines, ...order }) => ({
-    ...order,
-    lines: lines.map(({ productId, quantity }) => ({ productId, quantity })),
-  }))
+  .startOn(
+    orders.OrderPlaced,
+    ({ lines, ...order }) => ({
+      ...order,
+      lines: lines.map(({ productId, quantity }) => ({ productId, quantity })),
+    }),
+    { from: 'beginning' },
+  )
   .cancelOn(orders.OrderCancelled, ({ orderId: id, reason }) =>
     reason === 'requested-by-customer' ? { id, reason } : undefined,
   )

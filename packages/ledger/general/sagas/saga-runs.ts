@@ -66,7 +66,7 @@ export class SagaRuns {
   event(service: string, envelope: Envelope, event: Named | undefined): void {
     if (service === this.#service.name && envelope.subject.startsWith(this.#prefix)) this.#evolve(envelope);
     const id = event && this.#idStartedBy(service, event, envelope);
-    if (id !== undefined && !this.#runs.get(id) && !this.#context.expiry?.mayBeGone(envelope))
+    if (id !== undefined && !this.#runs.get(id)?.state && !this.#context.expiry?.mayBeGone(envelope))
       this.#triggered.set(id, Date.parse(envelope.time));
   }
 
@@ -82,10 +82,14 @@ export class SagaRuns {
   async afterStores(sources: LedgerSources, last: Checkpoint | undefined, unpublished: boolean): Promise<void> {
     let isBehind: boolean | undefined = unpublished || undefined;
     for await (const [id, at] of this.#triggered.due())
-      if (!this.#runs.get(id) && (!this.#context.predatesCheck(at) || (isBehind ??= await this.#isBehind())))
+      if (!this.#runs.get(id)?.state && (!this.#context.predatesCheck(at) || (isBehind ??= await this.#isBehind())))
         this.#starting.set(id, true);
-    await this.#triggered.review((_, id) => ({ counts: {}, open: !this.#runs.get(id) }));
-    for await (const [id] of this.#listChanged(sources, last)) if (!this.#runs.get(id)) this.#starting.set(id, true);
+    await this.#triggered.review((_, id) => ({ counts: {}, open: !this.#runs.get(id)?.state }));
+    for await (const [id, version] of this.#listChanged(sources, last)) {
+      // A stream may have had only events that waited for its saga's start.
+      const { state, before = 0 } = this.#runs.get(id) ?? {};
+      if (!state && version > before) this.#starting.set(id, true);
+    }
   }
 
   progressOf(id: string, run = this.#runs.get(id)): SagaProgress | undefined {
@@ -140,7 +144,7 @@ export class SagaRuns {
     const run = this.#runs.get(id) ?? {};
     const before = run.state ?? this.#fold.initial;
     const after = this.#evolveIfKnown(before, envelope);
-    if (after === before) return;
+    if (after === before || after.status === 'absent') return;
     const repeated = findRepeatedStep(after);
     if (repeated) run.doneTwice = repeated;
     if (run.endedAt) run.againAt ??= envelope.streamversion ?? 0;
