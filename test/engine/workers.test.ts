@@ -90,6 +90,16 @@ test('past its deadline a call is aborted and tried again, and its compensation 
   await expectLedgerToHold(bed, declared);
 });
 
+test('a worker that declares no deadline is aborted after five minutes, and tried again', async () => {
+  const replica = await bed.start(printShop({ hangsOnce: true }));
+  const aborts = () => signals.map(({ aborted, reason }) => aborted && reason.code);
+  await order(replica, 'hang');
+  await bed.clock.sleep(290_000);
+  expect(aborts()).toEqual([false]);
+  await bed.clock.sleep(30_000);
+  expect(aborts()).toEqual(['worker-deadline-passed', false]);
+});
+
 test('a refusal does not count while an earlier call may still take effect', async () => {
   const render = worker(prints.Render, {
     deadline: '1s',

@@ -72,7 +72,7 @@ describe('a command that its saga keeps sending', () => {
   });
 
   test('has one call at a time, although its copies reach another process', async () => {
-    const declared = bed.carrierService();
+    const declared = bed.carrierService({ deadline: '15m' });
     await startTwo(declared);
     bed.takesMs = 10 * MINUTE;
     await bed.place(20);

@@ -33,7 +33,7 @@ export type Worked = Decided<Named> | void;
 export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
   /** Ports and settings that `run` gets from `use`. */
   uses?: readonly Part[];
-  /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
+  /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. Default 5 minutes. */
   deadline?: Duration;
   /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
   limits?: Limits<DataOf<Command>>;

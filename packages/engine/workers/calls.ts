@@ -11,7 +11,9 @@ import { isRecent, joinByWorker, slowCallsLevel, type OverdueWorker } from './sl
 const HEARTBEAT_EVERY_MS = 5_000;
 /** A call that still runs at this age is in a heartbeat. */
 const IN_HEARTBEAT_AFTER_MS = 8_000;
-/** A call without a deadline is overdue after this time, or sooner if its saga sends the command again. */
+/** The deadline of a worker that declares none. The heartbeat checks it, so that a call needs no timer of its own. */
+const DEFAULT_DEADLINE_MS = 300_000;
+/** A call without a declared deadline is overdue after this time, or sooner if its saga sends the command again. */
 const OVERDUE_AFTER_MS = 30_000;
 /** A service that stops without `finishCalls`, as for a pause, waits for a call until the call is this old. */
 const STOP_PATIENCE_MS = 10_000;
@@ -76,7 +78,7 @@ export class WorkerCalls {
    */
   run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
     const { clock } = this.#context.runtime;
-    const { worker, lineage, deadlineMs } = request;
+    const { lineage, deadlineMs } = request;
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
     const controller = new AbortController();
     const giveUp = (error: Error) => (reject(error), controller.abort(error));
@@ -89,13 +91,7 @@ export class WorkerCalls {
       timers: [],
       atEnd: [this.gate.count(clock.elapsed())],
     };
-    const passDeadline = () => {
-      this.#markOverdue(call);
-      giveUp(
-        workerErrors.error('worker-deadline-passed', `the worker ${worker} has not returned within ${deadlineMs} ms`),
-      );
-    };
-    if (deadlineMs !== undefined) call.timers.push(clock.after(deadlineMs, passDeadline));
+    if (deadlineMs !== undefined) call.timers.push(clock.after(deadlineMs, () => this.#passDeadline(call)));
     this.#calls.set(lineage.causationid, (this.#calls.get(lineage.causationid) ?? new Set()).add(call));
     if (this.#isStopping) this.#giveUpSoon(call);
     else this.#cancelHeartbeat ??= clock.after(HEARTBEAT_EVERY_MS, () => void this.#heartbeat());
@@ -182,6 +178,16 @@ export class WorkerCalls {
     if (isLate && !this.#isStopping) call.onLateEnd?.();
   }
 
+  #passDeadline(call: Call): void {
+    const { worker, deadlineMs } = call;
+    const limit =
+      deadlineMs === undefined
+        ? `${DEFAULT_DEADLINE_MS} ms: give it a deadline if it needs longer`
+        : `${deadlineMs} ms`;
+    this.#markOverdue(call);
+    call.giveUp(workerErrors.error('worker-deadline-passed', `the worker ${worker} has not returned within ${limit}`));
+  }
+
   #markOverdue(call: Call): void {
     if (call.isOverdue) return;
     call.isOverdue = true;
@@ -189,7 +195,9 @@ export class WorkerCalls {
     const { worker, lineage, deadlineMs } = call;
     const seconds = Math.round((clock.elapsed() - call.began) / 100) / 10;
     const cure =
-      deadlineMs === undefined ? 'give the worker a deadline, and pass its signal on' : 'its signal is aborted';
+      deadlineMs === undefined
+        ? `its signal is aborted after ${DEFAULT_DEADLINE_MS / 1_000} s`
+        : 'its signal is aborted';
     logger.warn(
       { code: 'worker-overdue', worker, ...messageFields(lineage) },
       `the worker ${worker} has not returned for ${lineage.correlationid} after ${seconds} s: ${cure}`,
@@ -200,8 +208,10 @@ export class WorkerCalls {
   async #heartbeat(): Promise<void> {
     const { clock, logger } = this.#context.runtime;
     const ageOf = (call: Call) => clock.elapsed() - call.began;
-    for (const call of this.#all())
-      if (call.deadlineMs === undefined && ageOf(call) >= OVERDUE_AFTER_MS) this.#markOverdue(call);
+    for (const call of this.#all().filter(({ deadlineMs }) => deadlineMs === undefined)) {
+      if (ageOf(call) >= DEFAULT_DEADLINE_MS) this.#passDeadline(call);
+      else if (ageOf(call) >= OVERDUE_AFTER_MS) this.#markOverdue(call);
+    }
     const hasSlow = this.#all().some((call) => call.isOverdue || ageOf(call) >= HEARTBEAT_EVERY_MS / 2);
     const goesOn = this.#calls.size > 0;
     this.#cancelHeartbeat = goesOn ? clock.after(HEARTBEAT_EVERY_MS, () => void this.#heartbeat()) : undefined;

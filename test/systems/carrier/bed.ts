@@ -62,7 +62,7 @@ export class CarrierBed extends SystemTestBed {
     if (error) throw error;
   }
 
-  carrierService(options: { retries?: Retries; limits?: Limits<Order> } = {}): DeclaredService {
+  carrierService(options: { retries?: Retries; limits?: Limits<Order>; deadline?: '15m' } = {}): DeclaredService {
     return service(carrier, [
       worker(carrier.Ship, { ...options, run: (data) => this.callProvider(data).then(() => carrier.Shipped(data)) }),
       worker(carrier.Recall, { run: carrier.Recalled }),
