@@ -215,6 +215,8 @@ export interface PartContext {
   readonly rebuildsChanged?: boolean | undefined;
   /** Tells whether a tenant is deleted, for a part that reads tenants from its input. The first tenant is undefined. */
   readonly isTenantDeleted?: ((tenant: string | undefined) => Promise<boolean>) | undefined;
+  /** Tells whether a tenant is suspended, for a part that begins work by itself. */
+  readonly isTenantSuspended?: ((tenant: string | undefined) => Promise<boolean>) | undefined;
   /** Carries hints within this process and, on one database, to the processes that wait for them. */
   readonly wakeup?: Wakeup | undefined;
   /** Lets sagas, aggregates and workers share commits: those of this service, or on one database those of all. */

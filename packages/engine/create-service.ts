@@ -256,6 +256,7 @@ function createPartsOn(
     rebuildsChanged: ports.rebuildsChanged,
     wakeup: ports.wakeup,
     isTenantDeleted: gate && ((tenant) => gate.refresh().then(() => gate.isDeleted(tenant))),
+    isTenantSuspended: gate && ((tenant) => gate.refresh().then(() => gate.isSuspended(tenant))),
     sagaDirectory: ports.sagaDirectory,
     outboxOf: (service) => (service === name ? ofRuntime.store : ports.sagaDirectory?.outboxes.get(service)),
     sharedProcess: ports.sharedProcess,

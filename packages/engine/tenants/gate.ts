@@ -61,8 +61,9 @@ export class TenantGate {
     return this.#deleted.size > 0;
   }
 
-  isSuspended(tenant: string): boolean {
-    return this.#suspended.has(tenant);
+  /** @param tenant is undefined for the first tenant, as in messages */
+  isSuspended(tenant = firstOf(this.#tenants)): boolean {
+    return tenant !== undefined && this.#suspended.has(tenant);
   }
 
   /** @param tenant is undefined for the first tenant, as in messages */

@@ -20,6 +20,9 @@ import { chooseTick, describeRule, ticksOf } from './ticks.ts';
 const { ScheduleBegan, ScheduleChanged, ScheduleTicked, ScheduleEnded } = scheduleEvents;
 const ownEvents = new Decoder<EventType>(Object.values(scheduleEvents.events));
 
+/** A paused schedule looks again after as long as its tick has waited, within these bounds. */
+const PAUSED = { leastMs: 10_000, mostMs: 3_600_000 };
+
 type Loaded = VersionedState<ScheduleState>;
 
 interface Commit {
@@ -76,8 +79,9 @@ export class ScheduleRuns {
   handleTimer(id: string, until: number): Promise<void> {
     return this.#change(id, async (before) => {
       if (await this.#tick(id, before, until)) return;
-      const isWaiting = (before.state.running?.next ?? Infinity) <= this.#now;
-      await this.#commit(id, before, isWaiting ? { dueAt: this.#now + 1_000 } : {});
+      const lateMs = this.#now - (before.state.running?.next ?? Infinity);
+      const waitMs = (await this.#isPaused(id)) ? Math.min(Math.max(lateMs, PAUSED.leastMs), PAUSED.mostMs) : 1_000;
+      await this.#commit(id, before, lateMs >= 0 ? { dueAt: this.#now + waitMs } : {});
     });
   }
 
@@ -144,6 +148,11 @@ export class ScheduleRuns {
     return this.#context.runtime.clock.now();
   }
 
+  /** The schedules of a suspended tenant do not tick. A schedule of the whole system belongs to no tenant. */
+  async #isPaused(id: string): Promise<boolean> {
+    return this.#definition.each !== undefined && (await this.#context.isTenantSuspended?.(tenantOf(id))) === true;
+  }
+
   async #change(id: string, work: (before: Loaded) => Promise<void>): Promise<void> {
     const stream = streamOf(this.#definition.name, id);
     await retryOnConflict(this.#context.runtime, async () => work(await this.#states.loadOne(stream, true)));
@@ -157,13 +166,13 @@ export class ScheduleRuns {
     }
   }
 
-  /** @returns undefined if no tick is due by `until`, and the rule stays. */
+  /** @returns undefined if no tick may run by `until`, and the rule stays. */
   async #tick(id: string, before: Loaded, until: number): Promise<Loaded | undefined> {
     const { running } = before.state;
     if (!running) return undefined;
     const adoption = this.#adoptionOf(running);
     if (adoption.length > 0) return this.#commit(id, before, { events: adoption });
-    if (running.next === null || running.next > until) return undefined;
+    if (running.next === null || running.next > until || (await this.#isPaused(id))) return undefined;
     this.#warnOfOtherRule(running);
     const times = { first: running.next, until: Math.min(until, this.#endOfRule(running)), now: this.#now };
     const { at, runs, next } = chooseTick(ticksOf(running.rule, running.began), this.#definition.missed, times);
