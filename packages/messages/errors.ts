@@ -45,6 +45,9 @@ export function errorCatalogue<Code extends string>(
 
 export const messageErrors = errorCatalogue('events', {
   'message-type-unknown': { title: 'No schema knows this message type', canRetry: false },
-  'message-from-the-future': { title: 'The message is of a version newer than this program knows', canRetry: false },
+  'message-from-the-future': {
+    title: 'The message has a version or a field that is newer than this program',
+    canRetry: false,
+  },
   'message-invalid': { title: 'The message does not fit its schema', canRetry: false },
 });

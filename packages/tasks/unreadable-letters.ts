@@ -2,6 +2,7 @@ import { restingPart } from '@tradewind/chassis/clock.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { parseWireType, unreadableTypeIn } from '@tradewind/messages/codec.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
+import { describeUnknownField, findUnknownField } from '@tradewind/messages/unknown-field.ts';
 import type { DeadLetter, Tasks } from './port.ts';
 
 /** Older processes run beside a new one mostly just after its start, so the looks get rarer while they find nothing. */
@@ -39,9 +40,14 @@ export function startRedrivingUnreadable({ tasks, queues, known, isGivenUp, cloc
   const listings = new Map<string, Listing>();
   let foundAt = clock.elapsed();
 
-  const isReadableHere = ({ reason }: DeadLetter) => {
-    const { type, version } = parseWireType(unreadableTypeIn(reason) ?? '');
-    return known.some((each) => each.type === type && version >= 1 && version <= each.version);
+  const isReadableHere = ({ reason, envelope }: DeadLetter) => {
+    const unread = unreadableTypeIn(reason) ?? '';
+    const { type, version } = parseWireType(unread);
+    const definition = known.find((each) => each.type === type && version >= 1 && version <= each.version);
+    if (!definition) return false;
+    // A sealed value may look like unknown fields, so only the field that the other process has named counts.
+    const field = unread === envelope.type ? findUnknownField(definition, envelope) : undefined;
+    return field === undefined || !reason.endsWith(describeUnknownField(field));
   };
 
   async function sweep(queue: string, dead: number): Promise<void> {

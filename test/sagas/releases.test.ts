@@ -224,6 +224,35 @@ describe('a command', () => {
     await expectLedgerToHold(next.declared, desk);
   });
 
+  test('with a new optional field waits for a process that knows the field', async () => {
+    const fleetWith = (fields: z.ZodRawShape) => {
+      const fleet = contract('fleet', { commands: { Price: price.extend(fields) }, events: { Priced: price } });
+      return {
+        fleet,
+        declared: service(fleet, [
+          worker(fleet.Price, { run: (data) => (got.push(data), fleet.Priced(price.parse(data))) }),
+        ]),
+      };
+    };
+    const got: unknown[] = [];
+    const next = fleetWith({ unit: z.string().optional() });
+    const repricing = saga(contract('desk'), 'repricing', { input: price, id: 'itemId' }).step(next.fleet.Price, {
+      data: (input) => ({ ...input, unit: 'day' }),
+      done: next.fleet.Priced,
+      mayStay: true,
+      timeout: '1h',
+    });
+    const older = await bed.start(fleetWith({}).declared);
+    await send(await bed.start(service(contract('desk'), [post('/repricings', repricing)])), 2, '/repricings');
+    await bed.clock.sleep(30_000);
+    expect([got, dead()]).toEqual([[], [expect.stringContaining('This release lacks its field unit.')]]);
+    expect(bed.logged.filter((line) => line.includes('back in their queue'))).toEqual([]);
+    await older.stop();
+    await bed.start(next.declared);
+    await bed.clock.sleep(15_000);
+    expect([got, dead()]).toEqual([[expect.objectContaining({ unit: 'day' })], []]);
+  });
+
   test('whose saga has ended without it stays a dead letter', async () => {
     const sagaDirectory = new SagaDirectory();
     const start = (declared: DeclaredService) => bed.start(declared, { ports: () => ({ sagaDirectory }) });

@@ -2,8 +2,10 @@ import { count } from '@tradewind/chassis/config.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
+import { messageErrors } from '@tradewind/messages/errors.ts';
 import { reviewOptions } from '@tradewind/messages/options.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
+import { describeUnknownField, findUnknownField } from '@tradewind/messages/unknown-field.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
 import type { ConvertedAttribute } from '../commands/engine-events.ts';
 import type { Withdrawal } from '../commands/withdrawal.ts';
@@ -74,11 +76,19 @@ export function consumeCommands<Command extends CommandType>(
   return engine().consumeCommands(context, commands, handle, withdrawals);
 }
 
-/** Creates the function that validates a delivered command, and converts its values unless the sender has. */
+/**
+ * Creates the function that validates a delivered command, and converts its values unless the sender has. A command with an
+ * unknown field is left to a release that knows the field, like one of a newer version.
+ */
 export function commandDecoder<Command extends CommandType>(commands: readonly Command[]) {
   const decoder = new Decoder(commands);
-  return (envelope: Envelope & ConvertedAttribute) =>
-    (envelope.converted ? decoder.check(envelope) : decoder.parse(envelope)) as ReturnType<Command>;
+  return (envelope: Envelope & ConvertedAttribute) => {
+    const known = decoder.find(envelope);
+    const field = known && findUnknownField(known.definition, envelope);
+    if (field !== undefined)
+      throw messageErrors.error('message-from-the-future', `${envelope.type}\n${describeUnknownField(field)}`);
+    return (envelope.converted ? decoder.check(envelope) : decoder.parse(envelope)) as ReturnType<Command>;
+  };
 }
 
 /** Returns the lineage of the events that a command produces. */

@@ -1926,6 +1926,8 @@ declare module 'tradewind/internal/declaration/part.ts' {
     readonly rebuildsChanged?: boolean | undefined;
     /** Tells whether a tenant is deleted, for a part that reads tenants from its input. The first tenant is undefined. */
     readonly isTenantDeleted?: ((tenant: string | undefined) => Promise<boolean>) | undefined;
+    /** Tells whether a tenant is suspended, for a part that begins work by itself. */
+    readonly isTenantSuspended?: ((tenant: string | undefined) => Promise<boolean>) | undefined;
     /** Carries hints within this process and, on one database, to the processes that wait for them. */
     readonly wakeup?: Wakeup | undefined;
     /** Lets sagas, aggregates and workers share commits: those of this service, or on one database those of all. */
@@ -2201,7 +2203,7 @@ declare module 'tradewind/internal/declaration/parts/worker.ts' {
   export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
     /** Ports and settings that `run` gets from `use`. */
     uses?: readonly Part[];
-    /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
+    /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. Default 5 minutes. */
     deadline?: Duration;
     /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
     limits?: Limits<DataOf<Command>>;
