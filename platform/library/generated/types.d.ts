@@ -6547,7 +6547,7 @@ declare module 'tradewind/internal/sagas/domain/abandoned-steps.ts' {
 }
 
 declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
-  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
+  import type { SagaInput } from 'tradewind/internal/sagas/domain/inputs.ts';
   /** An input that ends a step. With `isAnswer`, the step's own command has caused its event. */
   export type StepInput = Extract<SagaInput, {
     type: 'done' | 'rejected';
@@ -6799,87 +6799,10 @@ declare module 'tradewind/internal/sagas/domain/events.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/sagas/domain/state.ts' {
+declare module 'tradewind/internal/sagas/domain/inputs.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
   import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/sagas/domain/events.ts';
-  /**
-   * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
-   * name in `runtime/sagas.ts`.
-   */
-  export type SagaState = Absent | Underway | CompensationFailed | Ended;
-  /** A saga that has not started. Its stream may have events that wait for the start. */
-  export interface Absent {
-    status: 'absent';
-    early?: EarlyEvent[];
-  }
-  /**
-   * A saga in progress. `running`: it may still be cancelled. `completing`: it is confirmed, and does the steps that
-   * follow.
-   */
-  export interface Underway {
-    status: 'running' | 'completing' | 'compensating';
-    input: WireMessage;
-    plan: Plan;
-    /** The stages that the saga works through: those of its plan as far as it is decided, or its compensations. */
-    stages: string[][];
-    /** Steps that are done, with their answers. */
-    done: DoneStep[];
-    /** The steps of the first stage that is not done. */
-    pending: PendingStep[];
-    /** The step that must be decided before that stage begins. A commit never ends with one. */
-    deciding?: string;
-    /** The decisions by step. `known` is the number of steps that were done by then. */
-    decided?: Record<string, Decision & {
-      known: number;
-    }>;
-    /** Events that came before the saga waited for them, oldest first. */
-    kept?: {
-      steps: string[];
-      answer: WireMessage;
-    }[];
-    parent?: Parent;
-    cancellation?: Cancellation;
-  }
-  export interface DoneStep {
-    step: string;
-    answer?: WireMessage;
-    /** Set if the step has failed, and the saga went on. */
-    tolerated?: true;
-    /** Why a tolerated child saga was cancelled. */
-    reason?: string;
-    byHand?: ByHand;
-  }
-  /** A saga whose compensation, or a step after its confirmation, was rejected. It waits for a person to resume it. */
-  export interface CompensationFailed {
-    status: 'compensation-failed';
-    step: string;
-    detail: string;
-    halted: Underway;
-  }
-  export interface Ended {
-    status: 'ended';
-    outcome: 'confirmed' | 'cancelled';
-    input?: WireMessage;
-    parent?: Parent;
-    cancellation?: Cancellation;
-  }
-  export interface Cancellation {
-    reason: string;
-    detail?: string;
-  }
-  export interface PendingStep {
-    step: string;
-    /** How often the step's command has been sent. Each attempt has the same command id. */
-    attempt: number;
-    /** How often a person has resumed the step. Each resumption gets a new command id. */
-    resumed: number;
-  }
-}
-
-declare module 'tradewind/internal/sagas/domain/transition.ts' {
-  import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import { type ByHand, type Decision, type EarlyEvent, type Parent, type Plan, type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
-  import { type Cancellation, type DoneStep, type PendingStep, type SagaState, type Underway } from 'tradewind/internal/sagas/domain/state.ts';
+  import type { Cancellation, DoneStep, PendingStep, Underway } from 'tradewind/internal/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
   export type SagaInput = 
   /** A saga that starts as `cancelled` sends nothing. */
@@ -6980,6 +6903,90 @@ declare module 'tradewind/internal/sagas/domain/transition.ts' {
      */
     cancelledFor?: string | undefined;
   }
+}
+
+declare module 'tradewind/internal/sagas/domain/state.ts' {
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/sagas/domain/events.ts';
+  /**
+   * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
+   * name in `runtime/sagas.ts`.
+   */
+  export type SagaState = Absent | Underway | CompensationFailed | Ended;
+  /** A saga that has not started. Its stream may have events that wait for the start. */
+  export interface Absent {
+    status: 'absent';
+    early?: EarlyEvent[];
+  }
+  /**
+   * A saga in progress. `running`: it may still be cancelled. `completing`: it is confirmed, and does the steps that
+   * follow.
+   */
+  export interface Underway {
+    status: 'running' | 'completing' | 'compensating';
+    input: WireMessage;
+    plan: Plan;
+    /** The stages that the saga works through: those of its plan as far as it is decided, or its compensations. */
+    stages: string[][];
+    /** Steps that are done, with their answers. */
+    done: DoneStep[];
+    /** The steps of the first stage that is not done. */
+    pending: PendingStep[];
+    /** The step that must be decided before that stage begins. A commit never ends with one. */
+    deciding?: string;
+    /** The decisions by step. `known` is the number of steps that were done by then. */
+    decided?: Record<string, Decision & {
+      known: number;
+    }>;
+    /** Events that came before the saga waited for them, oldest first. */
+    kept?: {
+      steps: string[];
+      answer: WireMessage;
+    }[];
+    parent?: Parent;
+    cancellation?: Cancellation;
+  }
+  export interface DoneStep {
+    step: string;
+    answer?: WireMessage;
+    /** Set if the step has failed, and the saga went on. */
+    tolerated?: true;
+    /** Why a tolerated child saga was cancelled. */
+    reason?: string;
+    byHand?: ByHand;
+  }
+  /** A saga whose compensation, or a step after its confirmation, was rejected. It waits for a person to resume it. */
+  export interface CompensationFailed {
+    status: 'compensation-failed';
+    step: string;
+    detail: string;
+    halted: Underway;
+  }
+  export interface Ended {
+    status: 'ended';
+    outcome: 'confirmed' | 'cancelled';
+    input?: WireMessage;
+    parent?: Parent;
+    cancellation?: Cancellation;
+  }
+  export interface Cancellation {
+    reason: string;
+    detail?: string;
+  }
+  export interface PendingStep {
+    step: string;
+    /** How often the step's command has been sent. Each attempt has the same command id. */
+    attempt: number;
+    /** How often a person has resumed the step. Each resumption gets a new command id. */
+    resumed: number;
+  }
+}
+
+declare module 'tradewind/internal/sagas/domain/transition.ts' {
+  import { type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
+  import type { SagaInput, SagaRules } from 'tradewind/internal/sagas/domain/inputs.ts';
+  import { type Cancellation, type PendingStep, type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
+  export type { SagaInput, SagaRules };
   /** Everything that follows from one input, to be committed atomically. */
   export interface Transition {
     events: EngineEvent[];
