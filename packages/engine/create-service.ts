@@ -34,6 +34,7 @@ import { partsEngine } from './parts.ts';
 import type { PausableService } from './pausable-service.ts';
 import { createRetention } from './retention/create.ts';
 import { completeRoute, reviewRoute } from './review-route.ts';
+import { tenantChecksOf } from './tenants/gate.ts';
 import { scopeRoute } from './tenants/scope-route.ts';
 import { startTenants } from './tenants/stored-data.ts';
 import { createWorkerStates } from './workers/routes.ts';
@@ -255,8 +256,7 @@ function createPartsOn(
     watchCall: ports.watchCall,
     rebuildsChanged: ports.rebuildsChanged,
     wakeup: ports.wakeup,
-    isTenantDeleted: gate && ((tenant) => gate.refresh().then(() => gate.isDeleted(tenant))),
-    isTenantSuspended: gate && ((tenant) => gate.refresh().then(() => gate.isSuspended(tenant))),
+    ...tenantChecksOf(gate),
     sagaDirectory: ports.sagaDirectory,
     outboxOf: (service) => (service === name ? ofRuntime.store : ports.sagaDirectory?.outboxes.get(service)),
     sharedProcess: ports.sharedProcess,

@@ -39,7 +39,7 @@ test.each([
 ])("a saga's input and its command must agree on a mark (%#)", (input, Greet, refusal) => {
   const mail = contract('mail', { commands: { Greet }, events: { Greeted: z.object({ guestId: id }) } });
   const stays = contract('stays');
-  const stay = saga(stays, 'stay', { input, id: 'guestId' }).step(mail.Greet, { done: mail.Greeted });
+  const stay = saga(stays, 'stay', { input, id: 'guestId' }).step(mail.Greet, { done: mail.Greeted, mayStay: true });
   expect(() => service(stays, [stay])).toThrow(refusal);
 });
 

@@ -95,7 +95,7 @@ describe('an event that comes before its saga', () => {
       3_000,
       { reason: 'revoked' },
     ],
-  ])('%s', async (_, ordering, cause, earlierMs, expected) => {
+  ])('%s', async (...[, ordering, cause, earlierMs, expected]) => {
     const declared = shopWith(post('/orders', ordering), get('/orders/{id}', ordering));
     const first = await bed.start(declared);
     await cause(first);

@@ -60,8 +60,7 @@ export function router(path: string, create: CreateRouter, options: RouterOption
   const doubts = reviewOptions(`the router ${path}`, options, { ...OPTIONS, owner: 'guard', allow: 'guard' });
   const unkept = ['owner', 'allow'].find((guard) => guard in options);
   if (unkept) refuseDeclaration(`the router ${path} can have no ${unkept}: check callerOf(request) in it`);
-  if (checksCaller !== true)
-    checkExposure(spec, { method: 'the router', reach: 'all that it serves', guards: OWN_CHECK });
+  checkExposure(spec, { method: 'the router', reach: 'all that it serves', guards: OWN_CHECK, checksCaller });
   return {
     kind: 'router',
     name: path,

@@ -12,6 +12,8 @@ interface Exposure {
   shows?: readonly string[];
   /** The options that can bind a caller to their own data. Default: `owner` and `allow`. */
   guards?: string;
+  /** For a route with code of its own: whether it says that this code keeps each caller to their data. */
+  checksCaller?: boolean | undefined;
 }
 
 export const ONLY_OWNER = `owner: 'FIELD'`;
@@ -27,7 +29,7 @@ function isBeyondOperators({ roles }: Pick<RouteSpec, 'roles'>): boolean {
  * @throws CodedError `declaration-invalid`
  */
 export function checkExposure(route: RouteSpec, exposure: Exposure): void {
-  if (!isBeyondOperators(route)) return;
+  if (!isBeyondOperators(route) || exposure.checksCaller === true) return;
   const missing = [missingReach(route, exposure), missingTakes(route, exposure), missingShows(route, exposure)];
   const cures = missing.filter((each) => each !== undefined);
   if (cures.length === 0) return;

@@ -20,7 +20,7 @@ import type {
   Usable,
   WriteTo,
 } from './own-route-types.ts';
-import { operationIdOf, toRouteSpec } from './route.ts';
+import { operationIdOf, toRouteSpec, type RouteSpec } from './route.ts';
 
 type Empty = z.ZodObject<Record<never, never>>;
 type PathParams<Path, Given> = Record<Exclude<ParamsIn<Path>, keyof Given>, string> & Given;
@@ -116,10 +116,7 @@ export function route(method: Method, path: string, definition: OwnRouteOptions)
   if (fault) refuseDeclaration(`${subject} ${fault}`);
   checkOwners(subject, declared);
   const { uses } = declared;
-  if (uses.some(({ kind }) => kind !== 'settings') && definition.checksCaller !== true) {
-    const guards = uses.some(fieldsOf) ? `${ONLY_OWNER}, or ${OWN_CHECK}` : OWN_CHECK;
-    checkExposure(spec, { method, reach: 'all that its functions look up or write', guards });
-  }
+  checkReach(spec, declared);
   const queries = uses.filter(({ kind }) => kind === 'query').map(({ name }) => `the query ${name}`);
   return {
     kind: 'route',
@@ -128,6 +125,13 @@ export function route(method: Method, path: string, definition: OwnRouteOptions)
     warnings: () => doubts,
     create: (context) => engine().createOwnRoute(declared, context),
   };
+}
+
+/** A route that uses only settings reaches no data. One that uses only ports or questions can have no `owner`. */
+function checkReach(spec: RouteSpec, { method, uses, checksCaller }: OwnRoute): void {
+  if (uses.every(({ kind }) => kind === 'settings')) return;
+  const guards = uses.some(fieldsOf) ? `${ONLY_OWNER}, or ${OWN_CHECK}` : OWN_CHECK;
+  checkExposure(spec, { method, reach: 'all that its functions look up or write', guards, checksCaller });
 }
 
 function findFault({ method, uses, write, answer, read, key = 'optional' }: OwnRoute): string | undefined {

@@ -1,4 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
 import { isDeletion, type Closure, type Closures } from '@tradewind/declaration/tenants/closures.ts';
 import { ownerOf } from '@tradewind/declaration/tenants/deletion-events.ts';
 import { firstOf, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
@@ -19,6 +20,16 @@ export async function readJournal(keys: KeyStore | undefined, tenants: Tenants |
     const tenant = tenantErasedBy(subject, firstOf(tenants));
     return tenant === undefined ? [] : { tenant, state: 'deleting', by, at };
   });
+}
+
+/** Returns what the parts of a service may ask its gate. */
+export function tenantChecksOf(
+  gate: TenantGate | undefined,
+): Pick<PartContext, 'isTenantDeleted' | 'isTenantSuspended'> {
+  return {
+    isTenantDeleted: gate && ((tenant) => gate.refresh().then(() => gate.isDeleted(tenant))),
+    isTenantSuspended: gate && ((tenant) => gate.refresh().then(() => gate.isSuspended(tenant))),
+  };
 }
 
 interface GatePorts {

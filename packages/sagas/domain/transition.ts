@@ -1,6 +1,6 @@
 import { fold } from '@tradewind/messages/decider.ts';
 import { earlyEventsOf, keepEarly, toEarlyInput } from './early-events.ts';
-import { engine, type EarlyEvent, type EngineEvent, type Plan } from './events.ts';
+import { engine, type EngineEvent, type Plan } from './events.ts';
 import { cancelsFor, flowOf, hasTrait } from './flow.ts';
 import type { SagaInput, SagaRules, StepRule } from './inputs.ts';
 import { baseOf, names, suffixOf } from './instance.ts';
@@ -91,7 +91,7 @@ function decideStep(saga: Underway, step: string, rules: SagaRules): EngineEvent
 function decide(input: SagaInput, saga: SagaState, rules: SagaRules): EngineEvent[] {
   switch (input.type) {
     case 'start':
-      return saga.status === 'absent' ? start(input, earlyEventsOf(saga, rules.now), rules) : [];
+      return start(input, saga, rules);
     case 'early':
       return keepEarly(input.event, saga, rules.now);
     case 'done':
@@ -112,7 +112,9 @@ function decide(input: SagaInput, saga: SagaState, rules: SagaRules): EngineEven
 type Input<Type extends SagaInput['type']> = Extract<SagaInput, { type: Type }>;
 
 /** Starts a saga, and gives it the events that have waited for that. */
-function start({ input, plan, parent, cancelled }: Input<'start'>, early: EarlyEvent[], rules: SagaRules) {
+function start({ input, plan, parent, cancelled }: Input<'start'>, before: SagaState, rules: SagaRules) {
+  if (before.status !== 'absent') return [];
+  const early = earlyEventsOf(before, rules.now);
   const events: EngineEvent[] = [engine.SagaStarted({ input, plan, ...(parent && { parent }) })];
   const why = cancelled ?? early.find(({ beforeStart }) => beforeStart.cancels)?.beforeStart.cancels;
   if (why) return [...events, engine.SagaCompensating({ ...why, steps: [] })];

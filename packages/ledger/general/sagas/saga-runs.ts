@@ -66,7 +66,7 @@ export class SagaRuns {
   event(service: string, envelope: Envelope, event: Named | undefined): void {
     if (service === this.#service.name && envelope.subject.startsWith(this.#prefix)) this.#evolve(envelope);
     const id = event && this.#idStartedBy(service, event, envelope);
-    if (id !== undefined && !this.#runs.get(id)?.state && !this.#context.expiry?.mayBeGone(envelope))
+    if (id !== undefined && !this.#hasStarted(id) && !this.#context.expiry?.mayBeGone(envelope))
       this.#triggered.set(id, Date.parse(envelope.time));
   }
 
@@ -82,14 +82,11 @@ export class SagaRuns {
   async afterStores(sources: LedgerSources, last: Checkpoint | undefined, unpublished: boolean): Promise<void> {
     let isBehind: boolean | undefined = unpublished || undefined;
     for await (const [id, at] of this.#triggered.due())
-      if (!this.#runs.get(id)?.state && (!this.#context.predatesCheck(at) || (isBehind ??= await this.#isBehind())))
+      if (!this.#hasStarted(id) && (!this.#context.predatesCheck(at) || (isBehind ??= await this.#isBehind())))
         this.#starting.set(id, true);
-    await this.#triggered.review((_, id) => ({ counts: {}, open: !this.#runs.get(id)?.state }));
-    for await (const [id, version] of this.#listChanged(sources, last)) {
-      // A stream may have had only events that waited for its saga's start.
-      const { state, before = 0 } = this.#runs.get(id) ?? {};
-      if (!state && version > before) this.#starting.set(id, true);
-    }
+    await this.#triggered.review((_, id) => ({ counts: {}, open: !this.#hasStarted(id) }));
+    for await (const [id, version] of this.#listChanged(sources, last))
+      if (!this.#hasStarted(id) && this.#hasGrown(id, version)) this.#starting.set(id, true);
   }
 
   progressOf(id: string, run = this.#runs.get(id)): SagaProgress | undefined {
@@ -117,6 +114,15 @@ export class SagaRuns {
       tally.inFlight += 1;
       noteUnsettled(id, 'in-flight');
     }
+  }
+
+  /** A stream may have only events that wait for its saga's start. */
+  #hasStarted(id: string): boolean {
+    return this.#runs.get(id)?.state !== undefined;
+  }
+
+  #hasGrown(id: string, version: number): boolean {
+    return version > (this.#runs.get(id)?.before ?? 0);
   }
 
   /** Lists the sagas with their versions. A continued check leaves out those that have no new events. */
