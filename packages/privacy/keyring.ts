@@ -93,7 +93,7 @@ export class Keyring {
     const missing = names.find((name) => lacks(found, name));
     if (!missing) return found;
     const { subject, key } = missing;
-    const detail = `the key ${key} of ${subject} is missing, and ${subject} was not erased: restore the backup of the keys`;
+    const detail = `the key ${key} of ${subject} is missing, and ${subject} was not erased: check PERSONAL_KEYS_URL, or restore the backup of the keys`;
     this.#runtime.logger.error({ code: 'personal-key-unavailable', subject, key }, detail);
     throw privacyErrors.error('personal-key-unavailable', detail);
   }

@@ -14,6 +14,7 @@ import { isFolder, openKeyStore } from '@tradewind/privacy/keys/open.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
 import { isSealing } from '@tradewind/privacy/settings.ts';
 import { admit } from './postgres/admission.ts';
+import { checkKeyStore } from './postgres/check-key-store.ts';
 import { placeLog, type LogLayout } from './postgres/place-log.ts';
 import type { ServiceResources } from './resources.ts';
 import { hasClosures, openClosures } from './tenants/closures.ts';
@@ -26,8 +27,10 @@ export interface StorageOptions {
   adapters?: ReadonlyMap<Port, unknown> | undefined;
   /** Set if all services are in this process, so that the store need not wake other processes. */
   embedded?: boolean;
-  /** Set for a tool that opens the storage in the place of the service, and for a rehearsal of its start. It does not mark the database as the service's. */
+  /** Set for a tool that opens the storage in the place of the service. It does not mark the database as the service's. */
   isTool?: boolean;
+  /** Set for the rehearsal of a start before the fence. It opens the storage as a tool does, and checks the key store. */
+  isRehearsal?: boolean;
   /** The brokers, if they are in PostgreSQL: the store then reaches their consumers in this process directly. */
   near?: ({ log: PostgresLog; layout: LogLayout } & Pick<PostgresEventStoreOptions, 'queues'>) | undefined;
 }
@@ -48,7 +51,7 @@ export async function openStorage(
   options: StorageOptions,
   resources: ServiceResources,
 ): Promise<Storage> {
-  const { url, isTool, settings, embedded = false } = options;
+  const { url, isRehearsal, isTool = isRehearsal, settings, embedded = false } = options;
   const servesAnyway = settings['ON_ORPHANED_DATA'] === 'serve';
   const { clock, logger } = resources.runtime;
   const opener = isTool ? 'tool' : 'service';
@@ -57,7 +60,9 @@ export async function openStorage(
     openAdapters(declared, options, resources),
   );
   const { store } = storage;
-  if (!store || isTool) return storage;
+  if (!store) return storage;
+  if (isRehearsal) await checkKeyStore(declared, url('DATABASE_URL'), storage.keys);
+  if (isTool) return storage;
   await resources.open('PostgreSQL', () => registerProcess(declared, store, resources.runtime, embedded));
   const indexes = searchIndexesOf(declared, settings);
   await resources.open('PostgreSQL', () => buildSearchIndexes(url('DATABASE_URL'), indexes, resources.runtime));

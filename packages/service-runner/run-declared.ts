@@ -93,7 +93,7 @@ async function openPorts(
   const moves = Object.keys(access.databases).map((variable) => resources.awaitMove(url(variable)));
   const near = inPostgres && { log: inPostgres, layout: undefined };
   const opening = Promise.all(moves).then(() =>
-    openStorage(declared, { url, settings: config, near, isTool: isRehearsal }, resources),
+    openStorage(declared, { url, settings: config, near, isRehearsal }, resources),
   );
   const hasSameDatabase = () =>
     opening.then(({ continuity }) => !isRehearsal && continuity !== undefined && isSameDatabase(continuity));

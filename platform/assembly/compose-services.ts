@@ -80,7 +80,7 @@ export async function composeService(
   const near = access.log ? ({ log, layout, queues: reach.queues } as const) : undefined;
   const storage = await openStorage(
     declared,
-    { url, settings, embedded: !amongOthers, near, adapters, isTool: isRehearsal },
+    { url, settings, embedded: !amongOthers, near, adapters, isRehearsal },
     resources,
   );
   const http = access.calls.length > 0 ? calls.openClient(runtime) : undefined;

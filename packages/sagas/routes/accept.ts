@@ -59,5 +59,5 @@ export function startOnce(context: PartContext, sagas: Sagas): (request: StartRe
 
 /** @throws Problem `saga-exists` unless no saga has this id. */
 export function checkAbsent({ definition }: Sagas, { status }: SagaState): void {
-  if (status !== 'absent') throw new Problem('saga-exists', `A ${definition.title} has this id already.`);
+  if (status !== 'absent') throw new Problem('saga-exists', `This id is taken by another ${definition.title}.`);
 }
