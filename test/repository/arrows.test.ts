@@ -69,11 +69,16 @@ beforeAll(() => {
     write(`${workspace}/a.ts`);
     symlinkSync(path.join(folder, workspace), path.join(folder, 'node_modules', name));
   }
-  const empty = ['test/a.ts', 'services/contracts/ids.ts', 'platform/library/index.ts'];
+  const empty = [
+    'test/a.ts',
+    'platform/library/generated/types.d.ts',
+    'services/contracts/ids.ts',
+    'platform/library/index.ts',
+  ];
   for (const file of [...empty, 'node_modules/pg/index.js']) write(file);
   write(
-    'tsconfig.json',
-    JSON.stringify({ compilerOptions: { paths: { tradewind: ['./platform/library/index.ts'] } } }),
+    'platform/library/generated/paths.json',
+    JSON.stringify({ compilerOptions: { paths: { tradewind: ['../index.ts'] } } }),
   );
   for (const [file, specifier] of imports) write(file, `import '${specifier}';`);
 
