@@ -21,11 +21,6 @@ for (const name of ['S3_ENDPOINT', 'S3_ACCESS_KEY', 'S3_SECRET_KEY'])
 await experiment(async (bed) => {
   const version = isMoved ? await versionOf(releases.at(-1)!) : today;
   const hotel = await installProject(bed, { name: 'resort', example: 'hotel', version });
-  // A booking must outlast an upgrade, a move or a restore of the rooms.
-  hotel.write(
-    'bookings.ts',
-    hotel.read('bookings.ts').replace(/(rooms\.Refused)[^}]*/, "$1, attempts: 30, timeout: '1m' "),
-  );
   setValues(hotel, { 'rabbitmq.schedulers': 1, 'gateway.service': { type: 'NodePort', nodePort: 30_087 } });
   if (!isMoved) setValues(hotel, { 'global.postgres.cloudNativePG': true, ...backupValues(), ...ON_ALL_NODES });
   const system = new KindSystem(hotel, {});

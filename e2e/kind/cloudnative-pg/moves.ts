@@ -23,6 +23,7 @@ export async function moveFromPod(stage: Stage): Promise<string> {
   await kubectl(cluster, ['wait', '--for=delete', 'pod', '--selector=app.kubernetes.io/name=rooms', '--timeout=120s']);
   for (const room of rooms) assert.ok((await guests.book(room)).ok);
   hotel.install(await packTradewind(hotel));
+  hotel.copyExample('hotel');
   setValues(hotel, {
     'rooms.replicas': 0,
     'global.postgres.next': { cloudNativePG: true },
