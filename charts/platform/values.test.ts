@@ -153,6 +153,7 @@ describeWith('helm', () => {
     expect(render('kafka.partitions=4')).toThrow('PostgreSQL would have no backups');
     expect(render('global.postgres.cloudNativePG=true')).toThrow('PostgreSQL would have no backups');
     expect(render('global.postgres.cloudNativePG=true,postgres.backups.bucket=s3://backups')).not.toThrow();
+    expect(render('runAs.services=false,runAs.oneDatabase=true')).not.toThrow();
     expect(render('postgres.enabled=false,global.postgres.host=db.example.org')).not.toThrow();
   });
 

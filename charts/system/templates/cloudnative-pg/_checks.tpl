@@ -21,7 +21,7 @@
 {{- define "platform.checkBackups" }}
 {{- $scope := first . }}
 {{- $backups := $scope.Values.postgres.backups | default dict }}
-{{- $holdsData := and $scope.Values.postgres.enabled (not (include "platform.isPart" $scope)) }}
+{{- $holdsData := and $scope.Values.postgres.enabled (not (include "platform.isPart" $scope)) (include "platform.runsServices" $scope) }}
 {{- range last . }}{{ if .isOwn }}{{ $holdsData = true }}{{ end }}{{ end }}
 {{- if and $holdsData $scope.Values.global.image.registry (not $backups.bucket) (not $backups.none) }}
 {{- fail "PostgreSQL would have no backups, so its data and the personal keys would be lost with its volumes. Set global.postgres.cloudNativePG and postgres.backups.bucket (docs/operate/backups.md), or postgres.backups.none: true if you accept that or make your own" }}
