@@ -59,11 +59,9 @@ test(`the hotel under \`serve\` is upgraded from ${release.name} under load, aft
   await phase('The rollout', () => system.roll(current));
   expect(await formats()).toEqual([FORMAT, FORMAT, FORMAT]);
   await phase(`A process of ${release.name} starts again`, async () => {
-    const late = await released.with({ PORT: '0', START_WITHIN_MS: '5000' }).start('serve').ended;
-    expect(late).toMatchObject({
-      code: 1,
-      err: expect.stringContaining('an earlier release of Tradewind cannot write'),
-    });
+    const late = released.with({ PORT: '0' }).start('serve');
+    bed.defer(() => late.stop('SIGKILL'));
+    await late.waitUntil('it takes the fence for a pause', () => (late.out + late.err).includes('asked for a pause'));
   });
   const visits = await stopLoad();
 
@@ -82,4 +80,11 @@ test(`the hotel under \`serve\` is upgraded from ${release.name} under load, aft
     `${waits.length} requests were sent again during the rollout, after up to ${Math.max(0, ...waits.map(({ at, sentAt }) => Math.round(at - sentAt)))} ms`,
   );
   await sayPause(system.databaseUrl('bookings'), beganAt);
+
+  say(`A rollback to ${release.name} is refused`);
+  await Promise.all(system.processes.map((each) => each.stop()));
+  expect(await released.with({ PORT: '0', START_WITHIN_MS: '5000' }).start('serve').ended).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('an earlier release of Tradewind cannot write'),
+  });
 }, 600_000);
