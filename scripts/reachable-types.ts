@@ -21,13 +21,16 @@ function declares(item: Item, name: string): boolean {
   return named.some((each) => [name, undefined].includes(ts.getNameOfDeclaration(each as ts.Declaration)?.getText()));
 }
 
-/** Returns each name that an item uses, with the specifier of its module unless that is the item's own. */
-function findUses(node: ts.Node): [name: string, specifier?: string][] {
-  if (ts.isImportSpecifier(node) || ts.isExportSpecifier(node) || isLink(node)) {
-    const from = ts.findAncestor(node, isLink)?.moduleSpecifier?.getText().slice(1, -1);
-    return [[isLink(node) ? ALL : (node.propertyName ?? node.name).text, from]];
-  }
-  const uses: ReturnType<typeof findUses> = ts.isIdentifier(node) ? [[node.text]] : [];
+/** A name that an item uses, with the specifier of its module unless that is the item's own. */
+type Use = [name: string, specifier?: string];
+
+const specifierOf = (node: ts.Node) => ts.findAncestor(node, isLink)?.moduleSpecifier?.getText().slice(1, -1);
+
+function findUses(node: ts.Node): Use[] {
+  if (isLink(node)) return [[ALL, specifierOf(node)]];
+  if (ts.isImportSpecifier(node) || ts.isExportSpecifier(node))
+    return [[(node.propertyName ?? node.name).text, specifierOf(node)]];
+  const uses: Use[] = ts.isIdentifier(node) ? [[node.text]] : [];
   if (ts.isImportTypeNode(node))
     uses.push([node.qualifier?.getText().split('.')[0] ?? ALL, node.argument.getText().slice(1, -1)]);
   ts.forEachChild(node, (child) => void uses.push(...findUses(child)));
@@ -44,6 +47,10 @@ function print(source: ts.SourceFile, kept: Set<Item>): string {
   return `${texts.join('').trim()}\n`;
 }
 
+function parse(program: ts.Program, file: string): ts.SourceFile {
+  return ts.createSourceFile(file, emit(program, file, 'declaration'), ts.ScriptTarget.Latest, true);
+}
+
 /** Returns the declarations of the roots, and of other files only what those refer to, by file. */
 export function findReachableTypes(program: ts.Program, roots: string[]): Map<string, string> {
   const sources = new Map<string, ts.SourceFile>();
@@ -52,13 +59,13 @@ export function findReachableTypes(program: ts.Program, roots: string[]): Map<st
   const keep = (file: string, name: string): void => {
     if (asked.has(`${file} ${name}`)) return;
     asked.add(`${file} ${name}`);
-    const source = sources.get(file) ?? ts.createSourceFile(file, emit(program, file, 'declaration'), ts.ScriptTarget.Latest, true);
+    const source = sources.get(file) ?? parse(program, file);
     sources.set(file, source);
     for (const item of source.statements.flatMap((each): Item[] => [...(listOf(each)?.elements ?? [each])])) {
       if (kept.has(item) || (name !== ALL && !declares(item, name))) continue;
       kept.add(item);
-      for (const [used, from] of findUses(item))
-        if (from === undefined || isOwn(from)) keep(from === undefined ? file : resolveImport(from, file), used);
+      for (const [used, from] of findUses(item).filter(([, from]) => from === undefined || isOwn(from)))
+        keep(from === undefined ? file : resolveImport(from, file), used);
     }
   };
   for (const root of roots) keep(root, ALL);

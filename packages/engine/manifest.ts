@@ -62,6 +62,11 @@ export function manifestOf(system: System): Manifest {
   return manifest;
 }
 
+function checkCounts({ name, counts }: System, offered: Manifest['routes']): void {
+  if (counts !== undefined && !offered.some(({ method, path }) => method === 'GET' && path === counts))
+    refuseDeclaration(`${name} has its counts at ${counts}, but no service has a public GET of that path`);
+}
+
 function buildManifest(system: System): Manifest {
   const { name, title, version, description, counts, roles, tenants, services } = system;
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
@@ -73,8 +78,7 @@ function buildManifest(system: System): Manifest {
     routes.map(({ route }) => route),
   );
   const offered = routes.filter(({ route }) => route.audience === 'public').map(toPublicRoute);
-  if (counts !== undefined && !offered.some(({ method, path }) => method === 'GET' && path === counts))
-    refuseDeclaration(`${name} has its counts at ${counts}, but no service has a public GET of that path`);
+  checkCounts(system, offered);
   return {
     name,
     ...(title !== undefined && { title }),

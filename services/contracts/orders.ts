@@ -5,6 +5,9 @@ import { money } from '@tradewind/messages/money.ts';
 import { versions } from '@tradewind/messages/versions.ts';
 import { cancelReason, sagaEvents } from './saga-events.ts';
 
+/** The largest total, in minor units, of an order in the first version. */
+const RELEASED_MAX_AMOUNT = 9_000_000_000;
+
 const line = z.strictObject({ productId, quantity, unitPrice: money });
 const placedV1 = z
   .strictObject({
@@ -17,7 +20,7 @@ const placedV1 = z
       .min(1)
       .max(15),
   })
-  .refine(({ lines }) => sum(lines) <= 9_000_000_000, 'the total is beyond the largest amount');
+  .refine(({ lines }) => sum(lines) <= RELEASED_MAX_AMOUNT, 'the total is beyond the largest amount');
 
 function sum(lines: { quantity: number; unitPrice: number }[]): number {
   return lines.reduce((total, each) => total + each.quantity * each.unitPrice, 0);
