@@ -9,10 +9,12 @@ const OF_A_CLONE = ['private', 'workspaces', 'scripts', 'prettier', 'devDependen
 
 /** What `serve`, `embed` and the commands of an operator load on one database. */
 const RUNTIME_DEPENDENCIES = [
+  'acorn',
   'chardet',
   'commander',
   'cors',
   'croner',
+  'eslint-scope',
   'eventsource-parser',
   'ipaddr.js',
   'jose',

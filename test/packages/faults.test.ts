@@ -24,7 +24,7 @@ const bank = port('bank', { open, simulate: () => ({}) });
 const run = saga(jobs, 'run', { input: job, id: 'jobId' }).step(jobs.Work, { done: jobs.Worked, mayStay: true });
 const parts = [
   aggregate(jobs, 'job', { id: 'jobId', initial: 0, decide: { Decide: (data) => (make('decide', data), jobs.Decided(data)) }, evolve: {} }),
-  worker(jobs.Work, { uses: [bank], run: (data) => (make('work', data), jobs.Worked(data)) }),
+  worker(jobs.Work, { uses: [bank], retries: { attempts: 3 }, run: (data) => (make('work', data), jobs.Worked(data)) }),
   view('list', { from: [jobs], row: job, key: 'jobId', on: { Decided: (_, data) => (make('view', data), data) } }),
   run, post('/runs', run), post('/jobs', jobs.Decide),
 ];
