@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (d915dfcb). Once you edit it, it is left alone.
+# Written by `tradewind generate` (e1306dfb). Once you edit it, it is left alone.
 # A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
 # docs/operate/kubernetes.md lists the values that you must set yourself.
 gateway:
@@ -64,6 +64,7 @@ kafka:
   resources:
     requests: { cpu: "1", memory: 4Gi }
     limits: { memory: 6Gi }
+  networkPolicyPeers: true
 
 global:
   # Spreads pods over zones, if there are several. charts/service lists the other scheduling values, for all pods and for each service.

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (104ddf0d). Put your changes into a file of values.
+# Written by `tradewind generate` (31e96bd0). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -383,8 +383,8 @@ kafka:
   # -- Whether Kafka, its NetworkPolicy, its topics and its users with their passwords stay when the release is uninstalled, as the volumes of the other servers do.
   keep: true
   # -- Whether Kafka's listener lists the clients that may reach it. Otherwise Strimzi's operator opens it to every pod in the cluster, despite this chart's own policy,
-  # unless it is told to make no policies (its `generateNetworkPolicy: false`).
-  networkPolicyPeers: true
+  # unless it is told to make no policies (its `generateNetworkPolicy: false`), as `make addons` does.
+  networkPolicyPeers: false
   # -- Whether brokers have metrics of their own, by Strimzi's reporter, and Prometheus scrapes them. The dashboards need none of them.
   metrics: false
 

@@ -49,6 +49,7 @@ kafka:
   resources:
     requests: { cpu: "1", memory: 4Gi }
     limits: { memory: 6Gi }
+  networkPolicyPeers: true
 
 global:
   # Spreads pods over zones, if there are several. charts/service lists the other scheduling values, for all pods and for each service.
