@@ -78,6 +78,7 @@ describeWith('helm', () => {
         { plugin: { parameters: { serverName: 'database.2', barmanObjectName: 'database.restore' } } },
       ],
       plugins: [{ parameters: { serverName: 'database.3' } }],
+      postgresql: { parameters: { 'tradewind.generation': '3' } },
     });
   });
 

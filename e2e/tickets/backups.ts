@@ -46,5 +46,6 @@ async function backUpDatabase({ project, processes }: ServedSystem) {
     await shell.run('psql', '--command', 'drop owned by current_user cascade', url);
     await shell.run('pg_restore', '--exit-on-error', '--dbname', url, 'saved.dump');
     await Promise.all(processes.map((each) => each.start()));
+    await project.tradewind('workers', 'resume', '--all');
   };
 }

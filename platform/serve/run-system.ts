@@ -71,6 +71,7 @@ const DETAILS = {
   starting: 'The services are starting.',
   paused: 'An operator has stopped the services for a moment.',
   moved: 'The system has moved to another address.',
+  restored: 'The database was restored, and an operator has not yet checked it.',
   stopping: 'This process is stopping.',
 };
 

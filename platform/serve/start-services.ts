@@ -1,4 +1,6 @@
+import { settleIn } from '@tradewind/running-system/one-database/home.ts';
 import type { OneDatabase } from '@tradewind/running-system/one-database/open.ts';
+import { pauseCopy } from '@tradewind/running-system/pause-copy.ts';
 import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { AmongOthers } from '@tradewind/assembly/among-others.ts';
@@ -28,6 +30,8 @@ export type Services = Assembly & { run: string };
 export async function startServices({ database, watch, retryWindow, ...options }: ServicesOptions): Promise<Services> {
   const { session, reach } = database;
   const [{ run, rest, holder }, sameRun] = [watch, watch.pinRun()];
+  const warn = (line: string) => options.logger.warn({ code: 'restored-copy' }, line);
+  await settleIn(database.url, () => pauseCopy(options.system, () => reach, warn));
   await session.announce('awake');
   const peersAwakeAt = clock.elapsed() + PEERS_WAKE_WITHIN_MS;
   const amongOthers: AmongOthers = {

@@ -28,7 +28,7 @@ export class Supervisor {
   }
 
   /** Why the services do not run, while they do not. */
-  get hold(): 'starting' | 'paused' | 'moved' | 'stopping' {
+  get hold(): Exclude<Order, 'serve'> | 'starting' | 'stopping' {
     return this.#order === undefined || this.#order === 'serve' ? 'starting' : this.#order;
   }
 
@@ -85,4 +85,6 @@ const NEWS: Record<Order, string> = {
   serve: 'the services start again',
   paused: 'a command has asked for a pause: the services stop until it ends',
   moved: 'the system has moved to services: this process serves no more, and can be removed',
+  restored:
+    'the PostgreSQL cluster was restored, and may lack later writes: the services wait until `tradewind recover --topology kubernetes` has checked it',
 };

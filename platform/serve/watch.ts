@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { AWAITS_ADMISSION } from '@tradewind/running-system/one-database/home.ts';
 import { drawPresence, lockOf, selectPresent } from '@tradewind/running-system/one-database/locks.ts';
 import type { OneDatabase } from '@tradewind/running-system/one-database/open.ts';
 import { pollingClock } from '@tradewind/chassis/clock.ts';
@@ -13,7 +14,7 @@ import { Signal } from '@tradewind/log/group/signal.ts';
 import { PeerParts } from './peer-parts.ts';
 
 /** What the database says that its processes should do. */
-export type Order = 'serve' | 'paused' | 'moved';
+export type Order = 'serve' | 'paused' | 'moved' | 'restored';
 
 type Question = Parameters<Lookout['findWork']>[0];
 
@@ -205,6 +206,7 @@ function toLook(schema: string, presence: string, parameters: number, found: str
       case when $${parameters} then pg_try_advisory_lock(${lockOf(schema, 'earlierPause')}) end,
       case
         when exists (select from platform where moved is not null) then 'moved'
+        when ${AWAITS_ADMISSION} then 'restored'
         when not pg_try_advisory_xact_lock_shared(${lockOf(schema, 'pause')}) then 'paused'
         when pg_try_advisory_lock_shared(${lockOf(schema, 'running')}) then 'serve'
         else 'paused'

@@ -77,7 +77,7 @@ export async function pinEventsTable(connection: Connection): Promise<void> {
   );
 }
 
-async function readSystemIdentifier(connection: Connection): Promise<string | undefined> {
+export async function readSystemIdentifier(connection: Connection): Promise<string | undefined> {
   try {
     const { rows } = await connection.query<{ id: string }>(
       'select system_identifier::text as id from pg_control_system()',

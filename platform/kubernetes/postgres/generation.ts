@@ -15,7 +15,11 @@ const MANUAL = 'docs/reference/backups.md#a-generation-that-is-not-whole';
  * Checks a cluster that a deployment restores from the former generation's folder. Nothing is found once that folder is deleted.
  * @returns the end of a sentence about the cluster, if it does not start, or lacks a part of the folder, or cannot be checked.
  */
-export async function checkGeneration(cluster: Cluster, restored: PostgresCluster): Promise<string | undefined> {
+export async function checkGeneration(
+  cluster: Cluster,
+  restored: PostgresCluster,
+  { isRequired = false } = {},
+): Promise<string | undefined> {
   const folder = formerFolderOf(restored);
   if (!folder) return undefined;
   try {
@@ -25,7 +29,7 @@ export async function checkGeneration(cluster: Cluster, restored: PostgresCluste
     return fault && `${fault}. See ${MANUAL}`;
   } catch (error) {
     // Not every user who may see the status may enter the pods.
-    if (/\(Forbidden\)/.test(errorMessage(error))) return undefined;
+    if (!isRequired && /\(Forbidden\)/.test(errorMessage(error))) return undefined;
     return `could not be compared with ${folder.serverName}, from which it was restored: ${errorMessage(error)}`;
   }
 }

@@ -4,6 +4,7 @@ import { describeWithImage } from '../../../test/harness/describe-with.ts';
 import { poll } from '../../../test/harness/wait-until.ts';
 import { readContents } from './contents.ts';
 import { carrySequences, listLeftDatabases, skipNumbersInCopy, stageCopy, swapInCopy } from './replace.ts';
+import { admitServed } from './served.ts';
 import { runSql, type Server } from './server.ts';
 
 const IMAGE = 'postgres:17';
@@ -73,6 +74,22 @@ describeWithImage(IMAGE, () => {
     },
     60_000,
   );
+
+  test("a copy that takes the place of a database of `serve` counts as the original, in its cluster's generation", async () => {
+    await runSql(admin, 'create database served owner "user";');
+    const tables = `create schema app; create table app.platform_migrations ();
+      create table app.platform as select '{"objects": "1/2"}'::json as home, 1 as generation;
+      create table platform as select 'Mine' as home;`;
+    await runSql(owner, tables, { database: 'served' });
+    await runSql(admin, `alter role postgres set tradewind.generation = '2';`);
+    await stageCopy({ from: admin, to: admin }, { name: 'served', owner: 'user' }, work);
+    await swapInCopy(admin, 'served', now);
+    const read = () => runSql(owner, 'table app.platform; table platform;', { database: 'served' });
+    expect(await read()).toBe('|2\nMine');
+    await admitServed(admin, 'served', 'copy');
+    expect(await read()).toBe('{}|2\nMine');
+    await runSql(admin, 'drop database served_replaced_20300131140500;');
+  });
 
   test('a database that was dropped comes back', async () => {
     await stage('dropped');

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { planCarry, planSkip, readSequences, setSequences } from './sequences.ts';
+import { admitServed } from './served.ts';
 import { runSql, untilEnded, type Server } from './server.ts';
 import type { Work } from './work.ts';
 
@@ -50,6 +51,7 @@ export async function stageCopy(
     dump.stdout.destroy();
     for (const each of [dump, load]) each.kill();
   }
+  await admitServed(to, copy, 'original');
   await runSql(to, 'analyze;', { database: copy });
 }
 

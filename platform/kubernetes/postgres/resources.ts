@@ -8,12 +8,15 @@ export const OBJECT_STORES = 'objectstores.barmancloud.cnpg.io';
 /** The plugin's container in each pod. */
 export const SIDECAR = 'plugin-barman-cloud';
 
+/** The annotation of a restored cluster that `tradewind recover` has found whole, or was told to accept. */
+export const ADMITTED = 'tradewind.dev/admitted';
+
 /** The phase of a cluster in which the operator has nothing left to do. */
 export const HEALTHY = 'Cluster in healthy state';
 
 /** The fields of CloudNativePG's kinds that this folder reads. */
 export interface ClusterResource {
-  metadata: { name: string; generation?: number };
+  metadata: { name: string; generation?: number; annotations?: Record<string, string> };
   spec: {
     instances: number;
     postgresql?: { parameters?: Record<string, string>; [field: string]: unknown };
@@ -55,6 +58,7 @@ export interface PostgresCluster {
   phase?: string | undefined;
   /** Changes with the spec of the cluster or of its object store. */
   revision?: string;
+  isAdmitted?: boolean;
   /** Undefined if the cluster has no bucket. */
   archive: Archive | undefined;
 }
@@ -109,6 +113,7 @@ export async function readClusters(cluster: Cluster): Promise<PostgresCluster[]>
       .filter(({ metadata }) => metadata.name === each.metadata.name)
       .map(({ metadata }) => metadata.generation)
       .join(),
+    isAdmitted: each.metadata.annotations?.[ADMITTED] !== undefined,
     archive: archiveOf(each, stores),
   }));
 }

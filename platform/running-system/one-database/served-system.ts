@@ -52,9 +52,7 @@ export async function readServedSystem({ name }: System, config: OneDatabaseConf
  */
 export async function adoptDatabase(system: System, config: OneDatabaseConfig): Promise<void> {
   const url = platformUrlOf(config);
-  await migrate({ url, folder: new URL('./migrations', import.meta.url), table: 'platform_migrations' }).catch(
-    rethrowAsStartupError,
-  );
+  await migratePlatform(url);
   await withConnection(url, (connection) =>
     connection.query({
       text: 'insert into platform (system) values ($1) on conflict do nothing',
@@ -62,6 +60,13 @@ export async function adoptDatabase(system: System, config: OneDatabaseConfig): 
     }),
   );
   await readServedSystem(system, config);
+}
+
+/** @throws CodedError `server-unreachable` (canRetry) */
+export async function migratePlatform(url: string): Promise<void> {
+  await migrate({ url, folder: new URL('./migrations', import.meta.url), table: 'platform_migrations' }).catch(
+    rethrowAsStartupError,
+  );
 }
 
 /**

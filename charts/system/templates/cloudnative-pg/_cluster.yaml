@@ -53,6 +53,8 @@ postgresql:
     wal_retrieve_retry_interval: 1s
     {{- if $postgres.backups.bucket }}
     archive_timeout: 1min
+    # A database that was last served in another generation waits for `tradewind recover`.
+    tradewind.generation: {{ include "platform.generation" . | quote }}
     {{- end }}
   pg_hba:
     - hostssl samerole all all scram-sha-256

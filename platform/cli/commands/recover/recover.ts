@@ -1,6 +1,7 @@
 import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
+import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { formatReport, needsPerson } from '@tradewind/recovery/system/format.ts';
 import type { SystemProgress } from '@tradewind/recovery/system/options.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
@@ -24,6 +25,8 @@ interface Options {
   dryRun?: true;
   full?: true;
   acceptLoss?: true;
+  acceptShortRestore?: true;
+  drill?: true;
   restored?: string[];
   trustDatabase?: string[];
   rewind?: string[];
@@ -71,6 +74,14 @@ export function recover(program: Command, context: CommandContext): void {
       'let a service go on without events that it has published: the log has dropped them, or its database has others in their place',
     )
     .option(
+      '--accept-short-restore',
+      'in a cluster: go on although a PostgreSQL cluster was restored without the last writes in its backups',
+    )
+    .option(
+      '--drill',
+      'the databases are copies, and the original still runs: pause all workers, and accept a short restore',
+    )
+    .option(
       '--trust-database <service...>',
       "take the databases of these services for this installation's, although they seem to have another history than the log",
     )
@@ -92,16 +103,29 @@ export function recover(program: Command, context: CommandContext): void {
       if (options.only && !options.partitions)
         throw new UserError('--only chooses the topics to raise: add --partitions');
       const site = await findSite(command, context, { file, servicesStopped: options.servicesStopped });
-      if ('cluster' in site) return recoverInCluster(site.cluster, options, context);
+      if ('cluster' in site) return admitAndRecover(site.cluster, options, context);
       try {
         requireServices(site.system, options.rewind);
         requireDeclared(site.system, '--restored', options.restored);
         requireDeclared(site.system, '--trust-database', options.trustDatabase);
+        if (options.drill && !options.dryRun) await pauseDrill(site, context);
         await recoverAt(site, options, context);
       } finally {
         await site.close();
       }
     });
+}
+
+async function admitAndRecover(cluster: Cluster, options: Options, context: CommandContext): Promise<void> {
+  const { admitRestored } = await import('@tradewind/kubernetes/postgres/admit.ts');
+  if (!(await admitRestored(cluster, options))) return recoverInCluster(cluster, options, context);
+  const verdict = options.dryRun ? 'The processes may work on this database.' : 'The processes work on this database.';
+  writeResult(context, options.json, { needed: false }, () => `${verdict} One database needs no other recovery.`);
+}
+
+async function pauseDrill({ system, access }: Site, { err }: CommandContext): Promise<void> {
+  const { pauseCopy } = await import('@tradewind/running-system/pause-copy.ts');
+  await pauseCopy(system, access, err);
 }
 
 function requireServices({ services }: System, names: string[] = []): void {
