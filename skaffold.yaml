@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (1a606678). Once you edit it, it is left alone.
+# Written by `tradewind generate` (4d2ac8b3). Once you edit it, it is left alone.
 # `skaffold dev` deploys the whole system to the cluster of `tradewind cluster up`, and follows each file that you save. It forwards the gateway,
 # and by its last hook Grafana and Prometheus. `skaffold dev -p SERVICE --cleanup=false` develops one service, in an installed release.
 apiVersion: skaffold/v4beta13
@@ -116,11 +116,16 @@ portForward:
     port: 8080
     localPort: 8080
 resourceSelector:
-  deny:
-    - { groupKind: Deployment.apps, labels: [ .spec.template.metadata.labels ] }
+  allow:
+    - groupKind: Deployment.apps
+      image: [.*]
+      labels: [.metadata.labels]
+      podSpec: [.*]
     - groupKind: StatefulSet.apps
-      labels: [.spec.template.metadata.labels, .spec.volumeClaimTemplates.metadata.labels]
-    - { groupKind: Kafka.kafka.strimzi.io, labels: [ .* ] }
+      image: [.*]
+      labels: [.metadata.labels]
+      podSpec: [.*]
+  deny: [{ groupKind: Kafka.kafka.strimzi.io, labels: [ .* ] }]
 profiles:
   - name: failures
     patches:

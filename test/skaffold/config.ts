@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
-import type { Denied } from './labels.ts';
+import type { Selector } from './labels.ts';
 import type { Pipeline } from './pipeline.ts';
 import { applied, type Profile } from './profile.ts';
 
@@ -31,8 +31,8 @@ export function profileNames(): string[] {
   );
 }
 
-/** Returns the fields in which skaffold.yaml forbids labels. */
-export function denied(): Denied[] {
-  return (parse(readFileSync(path.join(ROOT, 'skaffold.yaml'), 'utf8')) as { resourceSelector: { deny: Denied[] } })
-    .resourceSelector.deny;
+/** Returns the rules by which skaffold labels manifests, and finds their images. */
+export function resourceSelector(): Selector {
+  return (parse(readFileSync(path.join(ROOT, 'skaffold.yaml'), 'utf8')) as { resourceSelector: Selector })
+    .resourceSelector;
 }

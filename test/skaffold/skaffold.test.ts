@@ -8,8 +8,8 @@ import { describeWith } from '../harness/describe-with.ts';
 import { renderManifests } from '../../charts/test/helm.ts';
 import { podOf, findManifest } from '../../charts/test/manifest.ts';
 import { isInBuildContext, isSourceOf } from './build-context.ts';
-import { denied, pipeline, profileNames, ROOT } from './config.ts';
-import { changedLabels } from './labels.ts';
+import { resourceSelector, pipeline, profileNames, ROOT } from './config.ts';
+import { changedLabels, showsImages } from './labels.ts';
 import type { Pipeline } from './pipeline.ts';
 import { applied } from './profile.ts';
 import { helmArgs, type Tags } from './release.ts';
@@ -303,18 +303,27 @@ describeWith('helm', () => {
 
   test('labels of a run reach no pod that would be rolled for them, and no volume claim, which cannot be changed', () => {
     const manifests = renderManifests([], ...args('failures'));
-    const changed = (kind: string, deny = denied()) => [
-      ...new Set(manifests.filter((each) => each.kind === kind).flatMap((each) => changedLabels(each, deny))),
+    const changed = (kind: string, selector = resourceSelector()) => [
+      ...new Set(manifests.filter((each) => each.kind === kind).flatMap((each) => changedLabels(each, selector))),
     ];
     expect([changed('Deployment'), changed('StatefulSet'), changed('Kafka')]).toEqual([
       ['.metadata.labels'],
       ['.metadata.labels'],
       [],
     ]);
-    expect([changed('StatefulSet', []), changed('Kafka', [])]).toEqual([
+    const none = { allow: [], deny: [] };
+    expect([changed('StatefulSet', none), changed('Kafka', none)]).toEqual([
       ['.metadata.labels', '.spec.template.metadata.labels'],
       ['.metadata.labels'],
     ]);
+  });
+
+  test('skaffold finds the images of all Deployments, and so prints their logs', () => {
+    const deployments = renderManifests([], ...args()).filter(({ kind }) => kind === 'Deployment');
+    const hidden = (selector: ReturnType<typeof resourceSelector>) =>
+      deployments.filter((each) => !showsImages(each, selector)).map(({ metadata }) => metadata.name);
+    expect(hidden(resourceSelector())).toEqual([]);
+    expect(hidden({ allow: [], deny: [{ groupKind: 'Deployment.apps', labels: [] }] })).toContain('orders');
   });
 
   test('with the profile for failures there are two of each', () => {

@@ -100,24 +100,25 @@ function skaffoldConfig(project: Project, sync?: Sync): SkaffoldConfig {
         localPort: 8080,
       },
     ],
-    resourceSelector: { deny: UNLABELLED },
+    resourceSelector: RESOURCE_SELECTOR,
     profiles: [...(needsProduction ? [productionProfile(workloads)] : []), ...profiles],
   };
 }
 
 /**
- * The fields that skaffold must not label with its run id, which in pod templates would roll all pods at each run.
- * Naming a kind here drops skaffold's own exceptions for it, so immutable volume claim templates are listed too.
+ * skaffold must not put its run id into pod templates, which would roll all pods at each run. So it may label only the workloads
+ * themselves. A rule under `deny` would also hide their images from skaffold, which then prints no log of their pods.
  * Strimzi copies the labels of a Kafka to its pods.
  */
-const UNLABELLED = [
-  { groupKind: 'Deployment.apps', labels: ['.spec.template.metadata.labels'] },
-  {
-    groupKind: 'StatefulSet.apps',
-    labels: ['.spec.template.metadata.labels', '.spec.volumeClaimTemplates.metadata.labels'],
-  },
-  { groupKind: 'Kafka.kafka.strimzi.io', labels: ['.*'] },
-];
+const RESOURCE_SELECTOR = {
+  allow: ['Deployment.apps', 'StatefulSet.apps'].map((groupKind) => ({
+    groupKind,
+    image: ['.*'],
+    labels: ['.metadata.labels'],
+    podSpec: ['.*'],
+  })),
+  deny: [{ groupKind: 'Kafka.kafka.strimzi.io', labels: ['.*'] }],
+};
 
 /** Returns the name of the Service that takes clients' requests, with these files of values. */
 function entranceOf({ root }: Project, values: string[]): string {
