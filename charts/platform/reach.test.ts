@@ -103,7 +103,7 @@ describeWith('helm', () => {
   });
 
   test('Strimzi, which would open its listener to all, is told of the same users as the policy', () => {
-    const made = renderManifests(['values-production.yaml']);
+    const made = renderManifests([], '--set=global.image.registry=images.example/,postgres.backups.none=true');
     const {
       kafka: { listeners },
     } = findManifest<{ kafka: { listeners: { port: number; networkPolicyPeers?: NetworkPeer[] }[] } }>(

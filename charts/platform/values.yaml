@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (31e96bd0). Put your changes into a file of values.
+# Written by `tradewind generate` (7434dc62). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -382,8 +382,8 @@ kafka:
   operatorNamespace: strimzi
   # -- Whether Kafka, its NetworkPolicy, its topics and its users with their passwords stay when the release is uninstalled, as the volumes of the other servers do.
   keep: true
-  # -- Whether Kafka's listener lists the clients that may reach it. Otherwise Strimzi's operator opens it to every pod in the cluster, despite this chart's own policy,
-  # unless it is told to make no policies (its `generateNetworkPolicy: false`), as `make addons` does.
+  # -- Whether Kafka's listener lists the clients that may reach it also without `global.image.registry`. With a registry it always does. Otherwise Strimzi's operator
+  # opens it to every pod in the cluster, unless it is told to make no policies (its `generateNetworkPolicy: false`), as `tradewind cluster up` does.
   networkPolicyPeers: false
   # -- Whether brokers have metrics of their own, by Strimzi's reporter, and Prometheus scrapes them. The dashboards need none of them.
   metrics: false

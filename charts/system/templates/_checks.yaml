@@ -17,10 +17,30 @@
 {{- range .Values.global.secrets.existing }}
 {{- if not (has . $secrets) }}{{ fail (printf "global.secrets.existing: the charts make no Secret %s, but %s" . (without $secrets "*" | sortAlpha | join ", ")) }}{{ end }}
 {{- end }}
+{{- include "platform.checkRenames" . }}
 {{- with .Values.global.traces }}
 {{- if and .endpoint (not .enabled) }}{{ fail "global.traces.endpoint: services send no traces unless global.traces.enabled is true" }}{{ end }}
 {{- end }}
 {{- if and (.Values.collector | default dict).exporters (not (include "platform.collects" .)) }}
 {{- fail "collector.exporters: there is a collector only if global.traces.enabled is true and global.traces.endpoint is empty" }}
+{{- end }}
+{{- end }}
+
+{{/* Rejects an upgrade that removes a service with a database and adds another one, which would start empty if it is the same service. */}}
+{{- define "platform.checkRenames" }}
+{{- $access := include "platform.access" . | fromJson }}
+{{- $running := list }}
+{{- $gone := "" }}
+{{- range (lookup "apps/v1" "Deployment" .Release.Namespace "").items }}
+{{- $running = append $running .metadata.name }}
+{{- $isOurs := eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) $.Release.Name }}
+{{- $isKnown := has .metadata.name (concat $access.names ($access.abandoned | default list) (list "serve")) }}
+{{- if and $isOurs (not $isKnown) (contains `"name":"DATABASE_URL"` (toJson .spec.template.spec.containers)) }}{{ $gone = .metadata.name }}{{ end }}
+{{- end }}
+{{- range $scope := empty $gone | ternary dict .Subcharts }}
+{{- $name := include "service.name" $scope }}
+{{- if and (eq ($scope.Values.workload | toString) "Deployment") (has (replace "-" "_" $name) (values $access.postgres.databases)) (not (has $name $running)) }}
+{{- fail (printf "%s would start with an empty database, while the database of %s is no longer used. Was it renamed? If so, keep contract('%s', …), since a service must keep its name. If nobody needs the data, add '%s' to the system's `abandoned`. If another release takes %s over, add %s in a later upgrade" $name $gone $gone $gone $gone $name) }}
+{{- end }}
 {{- end }}
 {{- end }}

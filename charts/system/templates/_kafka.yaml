@@ -29,7 +29,7 @@ spec:
         type: internal
         tls: true
         authentication: { type: scram-sha-512 }
-        {{- if $kafka.networkPolicyPeers }}
+        {{- if include "platform.listsKafkaPeers" . }}
         networkPolicyPeers: {{- include "platform.users" (list . "kafka") | trim | nindent 10 }}
         {{- end }}
     authorization: { type: simple }

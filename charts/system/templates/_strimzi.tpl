@@ -38,3 +38,11 @@ transaction.state.log.replication.factor: {{ .replication }}
 transaction.state.log.min.isr: {{ .minInSyncReplicas }}
 group.initial.rebalance.delay.ms: 0
 {{- end }}
+
+{{/*
+Whether Kafka's listener lists its clients. Only a cluster on the user's own machine needs no registry, and `tradewind cluster up` installs
+a Strimzi there that opens nothing.
+*/}}
+{{- define "platform.listsKafkaPeers" -}}
+{{- if or .Values.kafka.networkPolicyPeers .Values.global.image.registry }}yes{{ end -}}
+{{- end }}

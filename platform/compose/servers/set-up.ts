@@ -4,11 +4,13 @@ import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import type { PasswordCredentials } from '@tradewind/running-system/connection-info.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { withDatabase } from '@tradewind/chassis/postgres/hosts.ts';
 import { topicsOf } from '@tradewind/declaration/access.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { checkDatabase } from '@tradewind/service-runner/postgres/check-database.ts';
 import { databasesOf } from '@tradewind/running-system/databases.ts';
+import { abandonedDatabasesOf, judgeLeftDatabases } from '@tradewind/running-system/left-databases.ts';
 import type { ServerAccess } from './access.ts';
 import { userNamesOf, type Passwords, type ServedSystem } from './accounts.ts';
 import { applyAcls } from './apply-acls.ts';
@@ -17,6 +19,7 @@ import { postgresStatements } from './postgres.ts';
 
 const WITHIN_MS = 60_000;
 const AGAIN_MS = 250;
+const SERVERS_OWN = ['postgres', 'template0', 'template1'];
 
 /** The number of partitions of the topics that do not exist yet: one for all, or one for each by its name. */
 export type Partitions = number | ((topic: string) => number);
@@ -60,11 +63,22 @@ async function setUpPostgres(
     const names = async (query: string) => (await client.query<{ name: string }>(query)).rows.map(({ name }) => name);
     const roles = await names('select rolname as name from pg_roles');
     const databases = await names('select datname as name from pg_database');
+    await checkRenames(system, databases, administration);
     for (const statement of postgresStatements(system, passwords, { roles, databases })) await client.query(statement);
   } finally {
     await client.end();
   }
   await Promise.all(databasesOf(system).map(({ name }) => checkDatabase(database(name, 'ledger'))));
+}
+
+/** @throws CodedError `data-orphaned` if a service or a port seems to be renamed */
+async function checkRenames(system: ServedSystem, databases: string[], administration: string): Promise<void> {
+  const names = {
+    existing: databases.filter((name) => !SERVERS_OWN.includes(name)),
+    wanted: databasesOf(system).map(({ name }) => name),
+    abandoned: abandonedDatabasesOf(system),
+  };
+  await judgeLeftDatabases(names, (name) => withDatabase(administration, name));
 }
 
 async function setUpKafka(

@@ -41,6 +41,7 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
     postgres: databaseOwners(system),
     names: [...services, ...external, ...(programs ?? []), ...NAMES_OF_THE_CHART],
     programs,
+    abandoned: system.abandoned,
     retentionDays: system.retention && timesOf(system.retention).periodMs / DAY_MS,
   };
 }

@@ -99,8 +99,8 @@ kafka:
   operatorNamespace: strimzi
   # -- Whether Kafka, its NetworkPolicy, its topics and its users with their passwords stay when the release is uninstalled, as the volumes of the other servers do.
   keep: true
-  # -- Whether Kafka's listener lists the clients that may reach it. Otherwise Strimzi's operator opens it to every pod in the cluster, despite this chart's own policy,
-  # unless it is told to make no policies (its `generateNetworkPolicy: false`), as `make addons` does.
+  # -- Whether Kafka's listener lists the clients that may reach it also without `global.image.registry`. With a registry it always does. Otherwise Strimzi's operator
+  # opens it to every pod in the cluster, unless it is told to make no policies (its `generateNetworkPolicy: false`), as `tradewind cluster up` does.
   networkPolicyPeers: false
   # -- Whether brokers have metrics of their own, by Strimzi's reporter, and Prometheus scrapes them. The dashboards need none of them.
   metrics: false
