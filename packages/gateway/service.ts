@@ -14,6 +14,7 @@ import type { TraceContext } from '@tradewind/chassis/http/trace-context.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Manifest, PublicRoute, ServiceManifest } from '@tradewind/engine/manifest.ts';
+import { privacyProblems } from '@tradewind/privacy/errors.ts';
 import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import type { Directory, FoundRoute } from './directory/route-directory.ts';
@@ -21,6 +22,7 @@ import { createAdmission } from './http/admission.ts';
 import { describeCalls } from './http/calls.ts';
 import { clientNetwork, createClientAddress } from './http/client-address.ts';
 import { DatabaseWaits } from './http/database-waits.ts';
+import { checkErasure, isErasure } from './http/erasures.ts';
 import { withErrorShape } from './http/error-shape.ts';
 import { toServiceHeaders } from './http/headers.ts';
 import { isLogRoute, LogReaders } from './http/log-readers.ts';
@@ -121,7 +123,7 @@ interface Arrival {
 /**
  * Creates the gateway, the entry point of the platform. It finds the route, verifies the token, applies the rate limit,
  * and forwards the request with the caller's identity, a deadline and a trace context, which no caller can forge. It
- * does not read bodies.
+ * reads no body but that of an erasure.
  */
 export function gateway(
   manifest: GatewayManifest,
@@ -154,7 +156,10 @@ export function gateway(
 
   const serve = async (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
     const asked = await requests.identify(() => prepare(entry, entry.upstream ? withBearer(raw) : raw, arrival));
-    return toClientResponse(await forward(entry, asked), prefix.of(raw), entry);
+    const refusal = isErasure(entry)
+      ? await checkErasure(asked.request, routes(), (each) => http.send(each))
+      : undefined;
+    return toClientResponse(refusal ?? (await forward(entry, asked)), prefix.of(raw), entry);
   };
 
   const route = (raw: RawRequest): RoutedRequest => {
@@ -180,7 +185,12 @@ export function gateway(
     const match = router().find('POST', splitTarget(path).path);
     return match.type === 'found' && isServiceRoute(match.entry) ? match.entry.webhook : undefined;
   });
-  const handler = createBaseHandler({ name: 'gateway', problems: {} }, runtime, route, refusals.noteResponse);
+  const handler = createBaseHandler(
+    { name: 'gateway', problems: privacyProblems },
+    runtime,
+    route,
+    refusals.noteResponse,
+  );
 
   return {
     name: 'gateway',

@@ -1,6 +1,19 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { z } from 'zod';
+import { subjectSchema } from './subject.ts';
+
 /** The harm that an erasure may do, each of which an operator can accept. */
 export const harms = ['open-sagas', 'namesakes'] as const;
 export type Harm = (typeof harms)[number];
+
+export const erasureRequestSchema = z.strictObject({
+  subject: subjectSchema.meta({ description: 'The id of the person.' }),
+  copies: z
+    .array(z.string())
+    .default([])
+    .meta({ description: 'The ids of events with copies that stay, to keep on record.' }),
+  accept: z.array(z.enum(harms)).default([]).meta({ description: 'The harm that is not to stop the erasure.' }),
+});
 
 /** What a search has found out about one event of a person. */
 export interface Finding {
@@ -26,11 +39,17 @@ export function findObstacles(id: string, findings: Finding[]): Obstacle[] {
   const more = sagas.length > MAX_NAMED ? ` and ${sagas.length - MAX_NAMED} more` : '';
   const ofSagas: Obstacle = {
     harm: 'open-sagas',
-    detail: `${id} has open sagas, which would go on with placeholders: ${sagas.slice(0, MAX_NAMED).join(', ')}${more}. Let them end, or cancel them.`,
+    detail: `${id} has open sagas, which would go on without the person's data: ${sagas.slice(0, MAX_NAMED).join(', ')}${more}. Let them end, or cancel them.`,
   };
   const ofNamesakes: Obstacle = {
     harm: 'namesakes',
     detail: `${id} has personal data as ${subjects.join(' and as ')}. These may be different people, and they share one key.`,
   };
   return [...(sagas.length > 0 ? [ofSagas] : []), ...(subjects.length > 1 ? [ofNamesakes] : [])];
+}
+
+/** @throws Problem `erasure-harmful` for the first obstacle that is not accepted */
+export function refuseHarm(obstacles: Obstacle[], accepted: Harm[]): void {
+  const obstacle = obstacles.find(({ harm }) => !accepted.includes(harm));
+  if (obstacle) throw new Problem('erasure-harmful', `${obstacle.detail} To erase anyway, accept "${obstacle.harm}".`);
 }

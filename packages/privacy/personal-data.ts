@@ -137,9 +137,18 @@ export function createPersonalData({ contract, messages, ports, runtime, setting
   };
 }
 
-/** Creates the route that finds a person's events in a service without marks, whose topic may have dropped some of them. */
-export function createPersonSearch(options: Omit<PersonalDataOptions, 'messages' | 'settings'>, hasTenants: boolean) {
-  const { part } = createPersonalData({ ...options, messages: PersonalMessages.none(hasTenants), settings: {} });
+/** Creates the route that finds a person's events and open sagas in a service without marks. */
+export function createPersonSearch(
+  options: Omit<PersonalDataOptions, 'messages' | 'settings'>,
+  hasTenants: boolean,
+  finders: FindOpenSaga[],
+) {
+  const { part, sagaFinders } = createPersonalData({
+    ...options,
+    messages: PersonalMessages.none(hasTenants),
+    settings: {},
+  });
+  sagaFinders.push(...finders);
   return { routes: part.routes.filter(({ method }) => method === 'GET'), problems: part.problems };
 }
 

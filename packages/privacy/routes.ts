@@ -10,7 +10,7 @@ import { isSealedWithoutTenant } from './earlier-names.ts';
 import { erasureSchema } from './erasure-journal.ts';
 import type { Erasure } from './keys/port.ts';
 import { noteLeftCopies, readLeftCopies, type Person } from './left-copies.ts';
-import { findObstacles, harms, type Harm } from './obstacles.ts';
+import { erasureRequestSchema, findObstacles, harms, refuseHarm, type Harm } from './obstacles.ts';
 import { describeAll, foundSchema, scan, type FoundEvent, type RouteParts } from './search.ts';
 import { subjectSchema } from './subject.ts';
 import { SYSTEM_SUBJECT } from './system-keys.ts';
@@ -84,14 +84,7 @@ function eraseRoute(parts: RouteParts): Route {
     operationId: `erasePersonIn${pascalCase(contract.service)}`,
     summary:
       "Destroy a person's key, for all services and for ever. A repeated request answers with the first erasure.",
-    body: z.strictObject({
-      subject,
-      copies: z
-        .array(z.string())
-        .default([])
-        .meta({ description: 'The ids of events with copies that stay, to keep on record.' }),
-      accept: z.array(z.enum(harms)).default([]).meta({ description: 'The harm that is not to stop the erasure.' }),
-    }),
+    body: erasureRequestSchema,
     responses: { 200: { description: 'The key is destroyed.', schema: erasureSchema } },
     problems: ['sealing-off', 'erasure-harmful'],
     async handle({ body, caller, traceparent, tenant }) {
@@ -121,7 +114,7 @@ function namesOf({ messages }: RouteParts, tenant: string | undefined, id: strin
 }
 
 /**
- * Searches this service for the harm that an erasure would do. `tradewind personal-data erase` searches all services.
+ * Searches this service for the harm that an erasure would do. The gateway and `tradewind personal-data erase` search all services.
  * @throws Problem `erasure-harmful`
  */
 async function checkHarmless(
@@ -137,8 +130,7 @@ async function checkHarmless(
     found.push(...(await describeAll(parts, page.events, names)));
     after = page.next;
   }
-  const obstacle = findObstacles(id, found).find(({ harm }) => !accept.includes(harm));
-  if (obstacle) throw new Problem('erasure-harmful', `${obstacle.detail} To erase anyway, accept "${obstacle.harm}".`);
+  refuseHarm(findObstacles(id, found), accept);
 }
 
 /** Returns an id with a slash if the first tenant has data that is sealed under it, without `./` in front. */

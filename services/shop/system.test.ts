@@ -69,6 +69,7 @@ const addedRoutes: PublicRoute[] = [
   ]),
   { method: 'PATCH', path: '/products/{productId}', service: 'inventory', idempotent: true },
   { method: 'POST', path: '/products/{productId}/write-offs', service: 'inventory', idempotent: true },
+  { method: 'GET', path: '/personal-data/orders/events', service: 'orders', priority: -1 },
   { method: 'GET', path: '/personal-data/customers/events', service: 'customers', priority: -1 },
   { method: 'POST', path: '/personal-data/customers/erasures', service: 'customers' },
 ];

@@ -35,6 +35,7 @@ test('a namesake in another service stops an erasure and an export, until that i
     stopped,
   ]);
   expect(await bed.run('personal-data export 7')).toEqual(says(2, /--accept-namesakes/));
+  expect(await send('POST /personal-data/rides/erasures', { subject: '7' })).toBe('erasure-harmful');
   expect(await keyOf('7')).toBe('live');
   expect(await erase('7', '--accept-namesakes')).toEqual(says(0, /^7 was erased/));
 });
@@ -47,6 +48,17 @@ test('an open saga stops the command and the route, until it has ended', async (
   await send('POST /parcels', { parcelId: 'p1' });
   await waitUntil('the erasure is harmless', async () => (await erase('bob')).code === 0);
   expect(await keyOf('bob')).toBe('erased');
+});
+
+test('an open saga in a service without marks stops the command and the route too', async () => {
+  await send('POST /riders', { riderId: 'gil', name: 'Gil Evans' });
+  await send('POST /reminders', { riderId: 'gil' });
+  const request = () => send('POST /personal-data/rides/erasures', { subject: 'gil' });
+  expect(await erase('gil')).toEqual(says(1, /open sagas.*reminder gil/));
+  expect(await request()).toBe('erasure-harmful');
+  await send('POST /notes', { riderId: 'gil', text: 'Done' });
+  await waitUntil('the erasure is harmless', async () => (await request()) !== 'erasure-harmful');
+  expect(await keyOf('gil')).toBe('erased');
 });
 
 test('a flag accepts an open saga, and a later request with data of the person gets 409', async () => {

@@ -21,6 +21,11 @@ const delivery = saga(rides, 'delivery', { input: parcel.extend(rider.shape), id
   timeout: '1d',
 });
 
+const reminder = saga(notes, 'reminder', { input: z.object({ riderId: id }), id: 'riderId' }).waitFor(notes.Noted, {
+  key: 'riderId',
+  timeout: '1d',
+});
+
 const services = [
   service(rides, [
     aggregate(rides, 'rider', { id: 'riderId', ...stateless, decide: { Join: rides.Joined, Ride: rides.Ridden } }),
@@ -39,6 +44,8 @@ const services = [
   service(notes, [
     aggregate(notes, 'note', { id: 'riderId', ...stateless, decide: { Note: notes.Noted } }),
     post('/notes', notes.Note),
+    reminder,
+    post('/reminders', reminder),
   ]),
 ];
 

@@ -58,7 +58,7 @@ async function eraseKey({ keys, search }: Unserved, { env }: CommandContext): Pr
 async function findHoldings(api: OperatorApi, person: Person, context: CommandContext, { search: stored }: Unserved) {
   const { served, removed, unmarked } = await withSearch(api, person, context, async (search) => {
     const { personal, searchable, others } = await search.places();
-    const withRetention = searchable.filter((service) => !personal.includes(service));
+    const withoutMarks = searchable.filter((service) => !personal.includes(service));
     const inTopic = async (service: string): Promise<Holding> => ({
       service,
       key: 'none',
@@ -67,7 +67,7 @@ async function findHoldings(api: OperatorApi, person: Person, context: CommandCo
     return {
       served: await inTurn(personal, (service) => search.inStore(service)),
       // A service without marks can still have copies of personal values.
-      unmarked: [...(await inTurn(withRetention, (each) => search.inStore(each))), ...(await inTurn(others, inTopic))],
+      unmarked: [...(await inTurn(withoutMarks, (each) => search.inStore(each))), ...(await inTurn(others, inTopic))],
       removed: (await stored?.events([...searchable, ...others])) ?? [],
     };
   });

@@ -82,7 +82,7 @@ export class PersonSearch {
     return { ...parts, others: publishers.filter((service) => !parts.searchable.includes(service)) };
   }
 
-  /** Searches the store of a service that has personal data or retention. */
+  /** Searches the store of a service that has personal data, sagas or retention. */
   async inStore(service: string): Promise<Holding> {
     const found: FoundEvent[] = [];
     const near: string[] = [];
