@@ -9,6 +9,7 @@ const EDITS = {
     ],
   },
   laundry: {
+    'system.ts': [["['customer'], strip", "['customer'], shared: true, strip"]],
     'counter.ts': [
       ["{ roles: ['customer'] }", "{ roles: ['customer'], shared: true }"],
       ['wash, everybody', "wash, { ...everybody, takes: 'all' }"],

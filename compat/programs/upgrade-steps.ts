@@ -11,6 +11,7 @@ export const UPGRADE_STEPS: Edits = {
     ["owner: 'guestId'", "shows: 'all', owner: 'guestId'"],
   ],
   'parcels/billing/billing.ts': [['billing.InvoiceSent })', 'billing.InvoiceSent, pivot: true })']],
+  'parcels/shipping/system.ts': [["['customer'], start", "['customer'], checksCaller: true, start"]],
   'tables/invoices.ts': [['fleet.Lent })', 'fleet.Lent, pivot: true })']],
   'tickets/billing.ts': [['attempts: Infinity', 'pivot: true']],
   'tickets/orders.ts': [['attempts: Infinity', 'pivot: true']],

@@ -227,6 +227,8 @@ export interface PartContext {
   readonly outboxOf?: ((service: string) => Pick<Outbox, 'backlog'> | undefined) | undefined;
   /** What the service shares with the others of its process. */
   readonly sharedProcess?: SharedProcess | undefined;
+  /** The names that the service lists as given up. */
+  readonly abandoned?: readonly string[] | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];
   /** Returns the value of another part, such as a port's adapter or the values of settings. */

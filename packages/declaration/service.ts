@@ -12,7 +12,7 @@ import type { z } from 'zod';
 import { checkMarks } from './check-marks.ts';
 import type { Handling } from './commands/handling.ts';
 import { removedConfig } from './removed-settings.ts';
-import { findGuessedConversions } from './guessed-conversions.ts';
+import { checkConversions } from './guessed-conversions.ts';
 import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
 import { isSettings } from './parts/settings.ts';
@@ -112,6 +112,7 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
   ofParts.push(tenantNeeds(contract, ofParts, options));
   const personal = findPersonal(contract, ofParts, options);
   checkMarks(contract, ofParts);
+  checkConversions(contract, parts);
   const needs = mergeNeeds(contract, [
     ...ofParts,
     personal ? erasureNeeds(contract, ofParts) : {},
@@ -129,10 +130,10 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
 }
 
 /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
-export function warningsIn(declared: Pick<DeclaredService, 'parts' | 'warnings'> & { contract?: Contract }): string[] {
-  const { parts, contract, warnings = [] } = declared;
+export function warningsIn(declared: Pick<DeclaredService, 'parts' | 'warnings'>): string[] {
+  const { parts, warnings = [] } = declared;
   const ofParts = parts.flatMap((each) => each.warnings?.() ?? []);
-  return [...new Set([...warnings, ...ofParts, ...(contract ? findGuessedConversions(contract, parts) : [])])];
+  return [...new Set([...warnings, ...ofParts])];
 }
 
 function warningsOfMessages({ warnings = [] }: Contract, personal: PersonalMessages | undefined): string[] {

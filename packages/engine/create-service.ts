@@ -33,7 +33,7 @@ import { createFeed } from './feed/route.ts';
 import { partsEngine } from './parts.ts';
 import type { PausableService } from './pausable-service.ts';
 import { createRetention } from './retention/create.ts';
-import { completeRoute, reviewRoute } from './review-route.ts';
+import { checkHandWritten, completeRoute, reviewRoute } from './review-route.ts';
 import { tenantChecksOf } from './tenants/gate.ts';
 import { scopeRoute } from './tenants/scope-route.ts';
 import { startTenants } from './tenants/stored-data.ts';
@@ -73,7 +73,7 @@ export function createService(
     changes,
     createRetention(declared, ports.store, runtime),
     takeUpCommands(declared, ports, runtime),
-    searchPeople(declared, ports, runtime),
+    searchPeople(declared, ports, runtime, parts),
     createDeadLetters(declared, ports, runtime),
     createWorkerStates(declared, ports.store, runtime),
   ];
@@ -127,14 +127,16 @@ export function createService(
   };
 }
 
-/** A service with personal data has this route anyway, and the topic of one without retention has all its events. */
+/** A service with personal data has this route anyway. Of one without sagas and retention, the topic tells all. */
 function searchPeople(
   { contract, needs, personal, retention, tenants }: DeclaredService,
   ports: ServicePorts,
   runtime: ServiceRuntime,
+  parts: CreatedPart[],
 ): CreatedPart {
-  return needs.store && retention && !personal
-    ? createPersonSearch({ contract, ports, runtime }, tenants !== undefined)
+  const finders = parts.flatMap(({ findOpenSaga }) => findOpenSaga ?? []);
+  return needs.store && !personal && (retention || finders.length > 0)
+    ? createPersonSearch({ contract, ports, runtime }, tenants !== undefined, finders)
     : {};
 }
 
@@ -252,6 +254,7 @@ function createPartsOn(
     personal: sealing?.personal,
     tenants: declared.tenants,
     retention: declared.retention,
+    abandoned: declared.abandoned,
     expiries: ports.expiries,
     watchCall: ports.watchCall,
     rebuildsChanged: ports.rebuildsChanged,
@@ -282,7 +285,10 @@ function createPartsOn(
     },
   };
   for (const part of parts) created.set(part, part.create(context));
-  for (const each of created.values()) addHooksOf(each);
+  for (const [part, each] of created) {
+    if (part.kind === 'custom') checkHandWritten(each);
+    addHooksOf(each);
+  }
   isWrapped = [...created.values()].some((each) => each.aroundAppend && !each.allowsSharedCommits);
   return [...created.values(), ...(sealing ? [sealing.part] : [])];
 }

@@ -46,6 +46,7 @@ test.each<[ServiceOptions, string | undefined]>([
     tag: 'loans',
     audience: 'public',
     roles: [],
+    shared: true,
     responses: {},
     problems: [],
     handle: () => Promise.reject(new Error('a bug')),

@@ -1,4 +1,6 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
+import type { CreatedPart } from '@tradewind/declaration/part.ts';
+import { checkOwnCode } from '@tradewind/declaration/routes/exposure.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 
@@ -11,6 +13,8 @@ const OPTIONS: KnownOptions<Route> = {
   tag: 'plain',
   audience: 'plain',
   roles: 'guard',
+  checksCaller: 'plain',
+  shared: 'plain',
   tenanted: 'plain',
   needsToken: 'guard',
   takesToken: 'plain',
@@ -45,6 +49,15 @@ export function reviewRoute(route: Route): string[] {
   const unkept = UNKEPT.find((option) => option in route);
   if (unkept) refuseDeclaration(`${route.method} ${route.path} can have no ${unkept}: its "handle" must see to that`);
   return reviewOptions(`${route.method} ${route.path}`, route, OPTIONS);
+}
+
+/**
+ * Refuses a public route of a hand-written part that is open beyond operators, and does not say whose data it reaches.
+ * @throws CodedError `declaration-invalid`
+ */
+export function checkHandWritten({ routes = [] }: CreatedPart): void {
+  for (const route of routes.filter(({ audience }) => audience === 'public'))
+    checkOwnCode({ ...route, roles: route.roles ?? [] }, route.method, 'all that it serves');
 }
 
 /** Fills in what only OpenAPI needs, since no types are checked at the start and a route may be written by hand. */

@@ -91,6 +91,11 @@ test('a new optional field is safe, unless the deployed object is strict', () =>
   expect(strict.findings).toMatchObject([{ code: 'field-refused', field: 'floor' }]);
 });
 
+test('a new optional field of a command is safe if its receiver is deployed first', () => {
+  const report = check({ commands: { Hold: hold.extend({ floor: z.int().optional() }) } });
+  expect(report).toMatchObject({ verdict: 'compatible', stages: [['rooms'], ['bookings']] });
+});
+
 test('a new field with a default is safe in a command, but not in an event, which readers do not parse', () => {
   const schema = hold.extend({ nights: z.int().default(1) });
   expect(check({ commands: { Hold: schema } }).verdict).toBe('compatible');

@@ -15,6 +15,10 @@ export interface Precedence {
  * services that read it; a command's receiver is the service that owns it.
  */
 export function precedencesOf(everything: Parties[]): Precedence[] {
+  return [...ofNewVersions(everything), ...everything.flatMap(ofNewFields)];
+}
+
+function ofNewVersions(everything: Parties[]): Precedence[] {
   return everything.flatMap((parties) => {
     const { message, all } = parties;
     return all.flatMap((writer) => {
@@ -31,6 +35,20 @@ export function precedencesOf(everything: Parties[]): Precedence[] {
           why: `${service} must ${takes} ${what} before ${writer.service} ${makes} it.`,
         }));
     });
+  });
+}
+
+/** A receiver leaves a command with a field that it does not know to its next release, which holds up the sender's saga. */
+function ofNewFields({ message, owner, all }: Parties): Precedence[] {
+  if (message.kind !== 'command') return [];
+  return all.flatMap(({ service, after }) => {
+    if (service === owner.service || !after?.writes) return [];
+    const at = writtenVersionOf(after) - 1;
+    const known = owner.before?.versions[at]?.properties;
+    const field = known && Object.keys(after.versions[at]?.properties ?? {}).find((name) => !(name in known));
+    if (field === undefined) return [];
+    const why = `${owner.service} must know the field ${field} of ${labelOf(message)} before ${service} sends it.`;
+    return { first: owner.service, then: service, message: labelOf(message), why };
   });
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { refuseDeclaration } from './declaration-error.ts';
 import { behaviourOf, type Convert } from './behaviour.ts';
 
 /**
@@ -86,21 +87,24 @@ export interface NamedSchema {
 }
 
 /**
- * Says where a conversion of what the user's code makes is left out because another function counts as the same. That
- * is a guess, since no samples prove it. A conversion such as rounding runs again in any case.
+ * Refuses a conversion of what the user's code makes, if it would be left out because another function counts as the same.
+ * That is a guess, since no samples prove it. A conversion such as rounding runs again in any case.
  * @param sources what the code has got.
+ * @throws CodedError `declaration-invalid`
  */
-export function describeGuesses(made: readonly NamedSchema[], sources: readonly NamedSchema[]): string[] {
+export function checkNoGuess(made: readonly NamedSchema[], sources: readonly NamedSchema[]): void {
   const placed = ({ name, schema }: NamedSchema) =>
     conversionsIn(schema).map((each) => ({ ...each, schema, place: each.field ? `${each.field} in ${name}` : name }));
   const earlier = sources.flatMap(placed);
-  return made.flatMap(placed).flatMap((own) => {
+  for (const own of made.flatMap(placed)) {
     const same = earlier.filter((other) => other.schema !== own.schema && countsAsSame(own, other));
     const guess = same.find(({ field }) => field === own.field) ?? same[0];
     const isSure = earlier.some(({ convert, field }) => convert === own.convert && field === guess?.field);
-    if (!guess || isSure || behaviourOf(own.convert).isIdempotent) return [];
-    return `the conversion of ${own.place} does not run after that of ${guess.place}, since the two functions agree on some samples. To be sure, give both the same schema or function; if they differ, convert in your own code`;
-  });
+    if (guess && !isSure && !behaviourOf(own.convert).isIdempotent)
+      refuseDeclaration(
+        `the conversion of ${own.place} may be the same as that of ${guess.place}, and must then not run again: give both the same schema or function; if they differ, convert in your own code`,
+      );
+  }
 }
 
 /**

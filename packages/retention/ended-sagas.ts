@@ -1,9 +1,10 @@
 import type { LoadedStream } from '@tradewind/event-store/port.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
-import { engine, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
+import { engine, isKeptEvent, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
 import {
   absent,
   evolve,
@@ -17,7 +18,7 @@ import { findStep } from '@tradewind/sagas/find-step.ts';
 import { toCommandId } from '@tradewind/sagas/runtime/commands.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { Pass, Keeper } from './job.ts';
-import { doom, type Doomed } from './remove.ts';
+import { doom, loadIfOld, type Doomed } from './remove.ts';
 import { isStillFolded } from './removed-parts.ts';
 
 /** A saga as retention sees it. */
@@ -38,6 +39,21 @@ const LOADED_AT_ONCE = 50;
 /** Returns the streams of the sagas that these events end. */
 export function sagasEndedBy(events: Envelope[]): string[] {
   return events.filter(({ type }) => type === ENDED).map(({ subject }) => subject);
+}
+
+/** Finds the streams in which some of these events have waited in vain for their saga's start, and that have only old events. */
+export async function findNeverStarted(pass: Pass, keeper: Keeper, events: Envelope[]): Promise<Doomed[]> {
+  const doomed: Doomed[] = [];
+  for (const stream of new Set(events.filter(isKeptBeforeStart).map(({ subject }) => subject))) {
+    const all = await loadIfOld(pass, keeper, stream);
+    const last = all?.every(isKeptEvent) ? all.at(-1) : undefined;
+    if (last) doomed.push(doom(last));
+  }
+  return doomed;
+}
+
+function isKeptBeforeStart(event: Envelope): boolean {
+  return isKeptEvent(event) && asRecord(event.data).beforeStart !== undefined;
 }
 
 /** Finds those of these sagas that can go, with their families. A family goes once its last member is old, since they read each other. */

@@ -4,7 +4,7 @@ import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { findSpentCommands } from './causes.ts';
 import { releaseClosedAggregates } from './closed-aggregates.ts';
-import { findEndedSagas, sagasEndedBy } from './ended-sagas.ts';
+import { findEndedSagas, findNeverStarted, sagasEndedBy } from './ended-sagas.ts';
 import { findEndedSchedules } from './ended-schedules.ts';
 import type { Pass, Keeper } from './job.ts';
 import { removeReceipts, removeStreams, doom, type Doomed } from './remove.ts';
@@ -45,8 +45,8 @@ export async function expireEvents(
     [keeper],
     idsOfSideStreams(keeper, events).filter((id) => !pending.includes(id)),
   );
-  for (const others of [await findEndedSchedules(pass, keeper, events), await findCutNotices(keeper, events)])
-    keeper.counts.otherStreams += await removeStreams(pass, keeper, others, false);
+  for (const find of [findEndedSchedules, findNeverStarted, findCutNotices])
+    keeper.counts.otherStreams += await removeStreams(pass, keeper, await find(pass, keeper, events), false);
 }
 
 /**
@@ -67,7 +67,7 @@ export async function countExpiring(
 }
 
 /** Finds notices, and the placeholders of deleted tenants' events. The last notices of an idle service stay in its topic, and so in its store. */
-async function findCutNotices({ store }: Keeper, events: Envelope[]): Promise<Doomed[]> {
+async function findCutNotices(_: Pass, { store }: Keeper, events: Envelope[]): Promise<Doomed[]> {
   const notices = events
     .filter(({ subject }) => subject.startsWith(NOTICE_PREFIX) || subject.startsWith(PLACEHOLDER_STREAMS))
     .map(doom);

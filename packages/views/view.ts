@@ -3,7 +3,7 @@ import { namedSchemaOf } from '@tradewind/declaration/guessed-conversions.ts';
 import type { EventName } from '@tradewind/declaration/handled-events.ts';
 import { toStoredName } from '@tradewind/declaration/stored-names.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
-import { describeGuesses, withoutConversions } from '@tradewind/messages/conversions.ts';
+import { checkNoGuess, withoutConversions } from '@tradewind/messages/conversions.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { z } from 'zod';
 import { checkDefinition } from './check-definition.ts';
@@ -19,7 +19,6 @@ import type {
   ViewDefinition,
 } from './definition.ts';
 import { createFold } from './fold/fold.ts';
-import { findDoubtsOfSort } from './indexes/check-indexes.ts';
 import { indexesOf } from './indexes/indexes.ts';
 import { columnsOf } from './indexes/kinds.ts';
 import { viewOutline } from './outline.ts';
@@ -71,6 +70,7 @@ export function view(name: string, definition: AnyDefinition): View {
     ),
   ];
   const fold = createFold(name, definition);
+  checkNoGuess([{ name: `the view ${name}`, schema: row }], fold.events.map(namedSchemaOf));
   const isPlain = (field: string) => !fold.personal.some(({ path }) => path[0] === field);
   const indexes = indexesOf(definition);
   const totals: Record<string, View['totals'][string]> = {};
@@ -95,11 +95,7 @@ export function view(name: string, definition: AnyDefinition): View {
       personalRows: fold.personal,
       groups: [{ name: groupOf(service, declared), parks: true }],
     }),
-    warnings: () => [
-      ...doubts,
-      ...describeGuesses([{ name: `the view ${name}`, schema: row }], fold.events.map(namedSchemaOf)),
-      ...findDoubtsOfSort(name, definition),
-    ],
+    warnings: () => doubts,
     outline: ({ service }) => viewOutline(service, declared),
     create: (context) => engine().createView(declared, context),
     get: (route) => readRoute(declared, route),

@@ -34,7 +34,7 @@ const booking = saga(desk, 'booking', { input: stay, id: 'bookingId', started: d
 const stays = view('stays', { from: [desk], row: stay, key: 'bookingId', by: ['card'], on: { Requested: (_, given) => unlessBroken(given) } });
 let rings = 0;
 const bell = part({ create: () => ({ routes: [defineRoute({
-  method: 'POST', path: '/bell', operationId: 'ring', summary: '', tag: 'desk', audience: 'public', roles: [], responses: {}, problems: [],
+  method: 'POST', path: '/bell', operationId: 'ring', summary: '', tag: 'desk', audience: 'public', roles: [], shared: true, responses: {}, problems: [],
   handle: async () => ({ status: ++rings === 1 ? 503 : 200, body: { rings } }),
 })] }) });
 export default system('inn', { services: [service(desk, [

@@ -93,7 +93,10 @@ test('a service cannot have a name that the chart needs', () => {
 /** Declares a system with a program that is built, one that has an image, and one that runs elsewhere. */
 function withPrograms(): System {
   const services = [remote(billing, { build: './python', health: '/up' })];
-  const upstreams = [upstream('claims', { roles: [], image: 'acme/claims:3' }), upstream('old', { roles: [] })];
+  const upstreams = [
+    upstream('claims', { roles: [], shared: true, image: 'acme/claims:3' }),
+    upstream('old', { roles: [], shared: true }),
+  ];
   return assembleSystem(declareSystem('sample', { services, upstreams }), services);
 }
 

@@ -15,7 +15,7 @@ writeFileSync(
 );
 
 function start(command: string, env: Record<string, string> = {}) {
-  const upstreams = ['one', 'two'].map((name) => upstream(name, { roles: [], start: command }));
+  const upstreams = ['one', 'two'].map((name) => upstream(name, { roles: [], shared: true, start: command }));
   const file = path.join(folder, 'system.ts');
   const system = { kind: 'system' as const, name: 'pair', services: [], upstreams, file, serviceFiles: new Map() };
   return withPrograms({ system, port: 0, folder, env, say: () => undefined }, async (given) => ({

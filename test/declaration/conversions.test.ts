@@ -140,16 +140,15 @@ test("a conversion that only a view's row has runs on what an event brings, and 
   ).toThrow('convert it in the handler');
 });
 
-test('a conversion that only an event has runs when the event is made, with a warning if the state keeps its result', () => {
+test('a conversion that only an event has runs when the event is made, and is refused if the state keeps its result', () => {
   const late = contract('late', { commands: { Price: priced }, events: { Priced: priced.extend({ price: cents }) } });
   const rules = { id: 'itemId' as const, initial: 0, decide: { Price: late.Priced } };
-  const keeping = aggregate(late, 'item', { ...rules, evolve: { Priced: (_, { price }) => price } });
-  given(keeping)
+  given(aggregate(late, 'item', { ...rules, evolve: {} }))
     .when(late.Price(at(12)))
-    .thenEvents(late.Priced(at(12)))
-    .thenState(1200);
-  expect(warningsIn(service(late, [keeping]))).toEqual([expect.stringContaining('late.Priced converts price')]);
-  expect(warningsIn(service(late, [aggregate(late, 'item', { ...rules, evolve: {} })]))).toEqual([]);
+    .thenEvents(late.Priced(at(12)));
+  expect(() => aggregate(late, 'item', { ...rules, evolve: { Priced: (_, { price }) => price } })).toThrow(
+    'late.Priced would convert price',
+  );
   expect(warningsIn(declared)).toEqual([]);
 });
 
@@ -166,30 +165,31 @@ describe('two functions that only seem to be the same', () => {
     const own = contract('own', { commands: { Do: from }, events: { Done: second } });
     const selling = contract('shop', { events: { Sold: from } });
     return [
-      service(own, [worker(own.Do, { run: own.Done })]),
-      service(desk, [
-        saga(desk, 'paying', { input: from, id: 'paymentId' }).step(bank.Pay, { done: bank.Paid, mayStay: true }),
-      ]),
-      service(desk, [on(selling.Sold).send(bank.Pay)]),
-      service(desk, [
-        view('sold', { from: [selling], row: second, key: 'paymentId', on: { Sold: (_, data) => data } }),
-      ]),
+      () => service(own, [worker(own.Do, { run: own.Done })]),
+      () =>
+        service(desk, [
+          saga(desk, 'paying', { input: from, id: 'paymentId' }).step(bank.Pay, { done: bank.Paid, mayStay: true }),
+        ]),
+      () => service(desk, [on(selling.Sold).send(bank.Pay)]),
+      () =>
+        service(desk, [
+          view('sold', { from: [selling], row: second, key: 'paymentId', on: { Sold: (_, data) => data } }),
+        ]),
     ];
   }
 
-  test('are named at the start, with the way to be sure', () => {
-    const guess = (own: string, other: string) => [
-      expect.stringMatching(`amount in ${own} does not run after that of amount in ${other},.* the same schema`),
-    ];
-    expect(servicesWith(first).map(warningsIn)).toEqual([
-      guess('own.Done', 'own.Do'),
-      guess('bank.Pay', 'the input of the saga paying'),
-      guess('bank.Pay', 'shop.Sold'),
-      guess('the view sold', 'shop.Sold'),
-    ]);
+  test.each([
+    [0, 'own.Done', 'own.Do'],
+    [1, 'bank.Pay', 'the input of the saga paying'],
+    [2, 'bank.Pay', 'shop.Sold'],
+    [3, 'the view sold', 'shop.Sold'],
+  ])('are refused, with the way to be sure: %i, %s and %s', (at, own, other) => {
+    expect(servicesWith(first)[at]).toThrow(
+      new RegExp(`amount in ${own} may be the same as that of amount in ${other},.* the same schema`),
+    );
   });
 
-  test('are not named once the schema is shared', () => {
-    expect(servicesWith(second.extend({})).flatMap(warningsIn)).toEqual([]);
+  test('are accepted once the schema is shared', () => {
+    expect(servicesWith(second.extend({})).flatMap((declare) => warningsIn(declare()))).toEqual([]);
   });
 });

@@ -136,7 +136,15 @@ test('a router refuses a rule that it would not ask, and a route refuses roles t
 });
 
 test('a route by hand is reviewed too, and the start logs each warning', async () => {
-  const route = { method: 'GET', path: '/raw', operationId: 'raw', audience: 'public', roles: [], problems: [] };
+  const route = {
+    method: 'GET',
+    path: '/raw',
+    operationId: 'raw',
+    audience: 'public',
+    roles: [],
+    shared: true,
+    problems: [],
+  };
   const serving = (more: object) =>
     t.service(club, [members, t.part({ create: () => ({ routes: [loose.defineRoute!({ ...route, ...more })] }) })]);
   expect(() => inspect(serving({ needToken: true }))).toThrow('did you mean needsToken?');

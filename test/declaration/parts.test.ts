@@ -14,6 +14,7 @@ import {
   router,
   saga,
   service,
+  upstream,
   view,
   worker,
   z,
@@ -109,6 +110,24 @@ test.each<[string, (options: object) => Part]>([
   expect(() => declare({ roles })).toThrow('/loans is open to the role customer, so it must say whose data it reaches');
   const said = [{ roles, shared: true }, { roles, checksCaller: true }, {}];
   expect(said.flatMap((options) => warningsIn(shedWith(declare(options))))).toEqual([]);
+});
+
+test('an upstream and a hand-written route beyond operators must say that too', async () => {
+  const [roles, refusal] = [
+    ['customer', 'operator'],
+    '/loans is open to the role customer, so it must say whose data it reaches',
+  ];
+  expect(() => upstream('loans', { roles })).toThrow(refusal);
+  expect(upstream('loans', { roles, checksCaller: true }).warnings).toEqual([]);
+  const open = { method: 'GET', path: '/loans', operationId: 'loans', audience: 'public', roles };
+  const byHand = (said: object) =>
+    shedWith(
+      part({
+        create: () => ({ routes: [{ ...open, ...said, handle: async () => ({ status: 200, body: {} }) }] as never }),
+      }),
+    );
+  await expect(async () => bed.start(byHand({}))).rejects.toThrow(refusal);
+  expect((await bed.request(await bed.start(byHand({ shared: true })), 'GET /loans')).status).toBe(200);
 });
 
 test.each(['refers to', 'has a copy of'])(

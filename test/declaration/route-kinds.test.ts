@@ -13,7 +13,14 @@ const refuse = () => {
   throw new t.Refusal('pad-full', 'The pad is full.');
 };
 const byHand = (route: object) => {
-  const described = { operationId: 'ping', summary: 'Answers.', tag: 'Notes', audience: 'public', roles: [] };
+  const described = {
+    operationId: 'ping',
+    summary: 'Answers.',
+    tag: 'Notes',
+    audience: 'public',
+    roles: [],
+    shared: true,
+  };
   const routes = [t.defineRoute({ method: 'GET', path: '/ping', ...described, ...route } as never)];
   return t.part({ create: () => ({ routes }) });
 };

@@ -42,7 +42,7 @@ export async function startGateway(
     name: 'post',
     services: [{ name: 'own' }],
     routes: [{ method: 'GET' as const, path: '/claims/moved', service: 'own' }],
-    upstreams: [upstream('claims', { roles: ['merchant'], ...options })],
+    upstreams: [upstream('claims', { roles: ['merchant'], checksCaller: true, ...options })],
   };
   const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
   const env = {

@@ -27,6 +27,8 @@ export interface Release {
   removed?: readonly ((typeof REMOVABLE)[number] | 'book')[];
   isUnlisted?: boolean;
   keepsMembers?: boolean;
+  /** Adds a saga that waits for the provider's delivery. */
+  hasWelcome?: boolean;
 }
 
 /** The calls of the worker `Ask`. Each hangs until it is told whether to fail. */
@@ -47,7 +49,7 @@ const smallDesk = contract('desk', { commands: deskCommands, events: deskEvents 
 const smallTill = contract('till', { commands: tillCommands, events: tillEvents }) as typeof wholeTill;
 const chat = contract('chat', { commands: { Say: marked }, events: { Said: marked } });
 
-function deskParts(desk: typeof wholeDesk, { removed = [], keepsMembers }: Release) {
+function deskParts(desk: typeof wholeDesk, { removed = [], keepsMembers, hasWelcome }: Release) {
   const member = aggregate(desk, 'member', {
     id: 'id',
     initial: { mail: '' },
@@ -80,6 +82,9 @@ function deskParts(desk: typeof wholeDesk, { removed = [], keepsMembers }: Relea
             send: desk.Renew,
           }),
         ]),
+    ...(hasWelcome
+      ? [saga(desk, 'welcome', { input: marked, id: 'id' }).waitFor(desk.Noted, { key: 'id', timeout: '1d' })]
+      : []),
     worker(desk.Renew, { run: () => [] }),
     ...(removed.includes('poll') ? [] : [poll(), post('/polls', desk.Vote)]),
   ];

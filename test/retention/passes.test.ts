@@ -37,6 +37,19 @@ test('an aggregate goes by its real state, with its copies, and a dry run counts
   expect(await bed.askLedger()).toEqual([]);
 });
 
+test('an event that was kept for a saga which never starts goes by its own age', async () => {
+  await bed.release({ retention: '90d', hasWelcome: true });
+  await bed.write('provider', 'old', { id: 'old' });
+  await age(91);
+  await bed.write('provider', 'young', { id: 'young' });
+  await bed.settle();
+  expect(await bed.dump('saga-event-kept.*mark-old')).not.toEqual([]);
+  expect(await bed.expire()).toMatchObject({ code: 0 });
+  expect(await marks()).toEqual(['young']);
+  expect(await bed.dump('saga-event-kept.*mark-young')).not.toEqual([]);
+  expect(await bed.askLedger()).toEqual([]);
+});
+
 test("data ages by the database's clock, whatever a writer or the job has", async () => {
   await bed.release({ retention: '90d' }, 120);
   await bed.write('orders', 'ahead');

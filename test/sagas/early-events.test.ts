@@ -111,6 +111,19 @@ describe('an event that comes before its saga', () => {
     expect(shipped).toEqual([]);
     await expectLedgerToHold(bed, declared);
   });
+
+  test('loses its personal data by an erasure', async () => {
+    const declared = shopWith(paid);
+    const replica = await bed.start(declared);
+    await deliver('Paid')(replica);
+    await bed.clock.sleep(2_000);
+    const search = async () => (await bed.request(replica, 'GET /personal-data/shop/events?subject=o1')).body;
+    expect(JSON.stringify(await search())).toMatch(/saga-event-kept[^]*Lovelace/);
+    await bed.request(replica, 'POST /personal-data/shop/erasures', { body: { subject: 'o1' } });
+    expect(JSON.stringify(await search())).toMatch(/saga-event-kept/);
+    expect(JSON.stringify(await search())).not.toContain('Lovelace');
+    await expectLedgerToHold(bed, declared);
+  });
 });
 
 describe.each<[string, (options: { from?: 'now' | 'beginning' }) => Part]>([
@@ -144,5 +157,27 @@ describe.each<[string, (options: { from?: 'now' | 'beginning' }) => Part]>([
     await release('while-away');
     await release('new', declare({}));
     expect(shipped).toEqual(['while-away', 'new']);
+  });
+});
+
+describe('a reaction whose changed command gives it another name', () => {
+  const before = on(shop.Noted, { from: 'now' }).send(shop.Note, () => undefined);
+  const changed = (name?: string) => on(shop.Noted, { from: 'now', ...(name && { name }) }).send(shop.Ship);
+  beforeEach(async () => {
+    await (await bed.start(shopWith(before))).stop();
+    const between = await bed.start(shopWith());
+    await note(between, 'unread');
+    await between.stop();
+  });
+
+  test('is refused, and misses no event under its former name', async () => {
+    await expect(bed.start(shopWith(changed()))).rejects.toThrow("give it { name: 'noted-note' }");
+    await note(await bed.start(shopWith(changed('noted-note'))), 'new');
+    expect(shipped.toSorted()).toEqual(['new', 'unread']);
+  });
+
+  test('starts once the former one is given up', async () => {
+    await note(await bed.start(service(shop, [...receivers, changed()], { abandoned: ['noted-note'] })), 'new');
+    expect(shipped).toEqual(['new']);
   });
 });

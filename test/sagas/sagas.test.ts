@@ -809,7 +809,9 @@ describe('who caused an event', () => {
         context = given;
         const handle = () => given.tasks.publish([taskFor(given, 's1')]).then(() => ({ status: 200, body: {} }));
         const described = { operationId: 'ask', summary: '', tag: '', responses: {}, problems: [] };
-        return { routes: [{ ...described, method: 'POST', path: '/ask', audience: 'public', roles: [], handle }] };
+        return {
+          routes: [{ ...described, method: 'POST', path: '/ask', audience: 'public', roles: [], shared: true, handle }],
+        };
       },
     });
     await bed.start(seatService);

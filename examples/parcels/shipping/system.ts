@@ -16,7 +16,12 @@ const paidIfShipped = invariant('a parcel is paid and routed if, and only if, it
   holds: ({ charges, slots, shipments }) => charges === shipments && slots === shipments,
 });
 
-const claims = upstream('claims', { roles: ['customer'], start: 'node claims/app.js', build: './claims' });
+const claims = upstream('claims', {
+  roles: ['customer'],
+  checksCaller: true,
+  start: 'node claims/app.js',
+  build: './claims',
+});
 
 export default system('parcels', {
   services: ['./shipping.ts', './routing.ts'],

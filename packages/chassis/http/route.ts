@@ -104,6 +104,10 @@ export interface Route<
   audience: 'public' | 'internal';
   /** The roles that may call the route; if empty, everyone may, without a token. Other services always may. */
   roles: (Role | (string & {}))[];
+  /** Says that `handle` keeps each caller to their own data. Beyond operators, a hand-written route needs this or `shared`. */
+  checksCaller?: boolean;
+  /** Says that each caller may reach all that the route serves. */
+  shared?: boolean;
   /**
    * Says that the route keeps tenants apart. With `true` it runs for the request's tenant; with `'by-content'` it finds
    * the tenant itself, as a webhook does. No other route takes a caller who has a tenant.

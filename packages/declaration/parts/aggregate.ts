@@ -13,7 +13,8 @@ import { readAggregateRoute } from '../routes/aggregate-routes.ts';
 import type { Readable } from '../routes/route.ts';
 import type { AggregateRules } from '../state/fold.ts';
 import { checkInitial } from '../state/initial.ts';
-import { warningsOf } from '../state/warnings.ts';
+import { checkEvolved } from '../state/conversions.ts';
+import { describeUnstorable } from '../state/warnings.ts';
 import { toStoredName, type Renamable } from '../stored-names.ts';
 import { checkUnique, type Unique } from '../unique/rule.ts';
 
@@ -156,6 +157,7 @@ export function aggregate<
     ({ definition: { schema } }) => 'shape' in schema && !(rules.id in asRecord(schema.shape)),
   );
   if (nameless) refuseDeclaration(`${nameOf(nameless)} lacks the field ${rules.id}, which names a ${name}`);
+  checkEvolved(contract, rules);
   const queued = commands.filter(({ isLocal }) => !isLocal);
   const declared: Aggregate<Emitted<D>, C, State, keyof D & string> = {
     kind: 'aggregate',
@@ -168,7 +170,7 @@ export function aggregate<
     expires: rules.closed && { idField: rules.id },
     uses: queued.length > 0 ? [dispatcher] : [],
     needs: () => ({ handles: queued, streams: storedAs }),
-    warnings: () => [...doubts, ...warningsOf(contract, rules)],
+    warnings: () => [...doubts, ...[describeUnstorable(rules, rules.initial) ?? []].flat()],
     create: (context) => engine().createAggregate<State>(declared, context),
     get: (route) => readAggregateRoute(declared, route),
   };

@@ -3,11 +3,16 @@ import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-er
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { z } from 'zod';
+import { checkOwnCode } from '../routes/exposure.ts';
 import { PROGRAM_OPTIONS, programSettings, toProgram, type Program, type ProgramOptions } from './program.ts';
 
 interface UpstreamOptions extends ProgramOptions {
   /** The roles of which a caller needs one. With an empty list, everybody may call. */
   roles: readonly string[];
+  /** Says that the program keeps each caller to their own data. Beyond operators, an upstream needs this or `shared`. */
+  checksCaller?: boolean;
+  /** Says that each caller may reach all that the program serves. */
+  shared?: boolean;
   /** The program gets the requests at this path and beneath it, unless a service has a route for them. Default `/NAME`. */
   path?: string;
   /** Removes `path` from each request, and puts it before the paths of redirects. */
@@ -26,7 +31,7 @@ interface UpstreamOptions extends ProgramOptions {
 
 /** An existing HTTP service behind the gateway, as JSON. */
 export interface Upstream extends Required<
-  Omit<UpstreamOptions, keyof ProgramOptions | 'deadline' | 'passToken' | 'verbatim'>
+  Omit<UpstreamOptions, keyof ProgramOptions | 'deadline' | 'passToken' | 'verbatim' | 'checksCaller' | 'shared'>
 > {
   roles: string[];
   kind: 'upstream';
@@ -41,6 +46,8 @@ export interface Upstream extends Required<
 const OPTIONS: KnownOptions<UpstreamOptions> = {
   ...PROGRAM_OPTIONS,
   roles: 'guard',
+  checksCaller: 'plain',
+  shared: 'plain',
   path: 'plain',
   strip: 'plain',
   bodyLimit: 'plain',
@@ -63,6 +70,7 @@ export function upstream(name: string, options: UpstreamOptions): Upstream {
   if (!/^(\/|(\/[\w~-][\w.~-]*)+)$/.test(path))
     refuseDeclaration(`the path of ${subject} must be like /claims, without parameters and without a slash at its end`);
   checkBodyLimit(subject, bodyLimit);
+  checkOwnCode({ ...options, path }, `${subject} at`, 'all that it serves');
   return {
     kind: 'upstream',
     program: toProgram(name, 'gateway', options),

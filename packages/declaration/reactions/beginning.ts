@@ -12,9 +12,9 @@ export interface Beginning {
 }
 
 /** @throws CodedError `declaration-invalid` */
-export function toBeginning(subject: string, from: Beginning['from'], hint = ''): Beginning {
+export function toBeginning(subject: string, from: Beginning['from']): Beginning {
   if (from === 'now' || from === 'beginning') return { from };
   if (from !== undefined) refuseDeclaration(`from of ${subject} must be 'now' or 'beginning'`);
-  const fault = `${subject} is new, and the log may have earlier events for it: give it { from: 'now' } to skip them, or { from: 'beginning' } to act on each${hint}`;
+  const fault = `${subject} is new, and the log may have earlier events for it: give it { from: 'now' } to skip them, or { from: 'beginning' } to act on each`;
   return { unsaid: declarationErrors.error('declaration-invalid', fault) };
 }

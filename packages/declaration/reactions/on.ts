@@ -56,8 +56,7 @@ const OPTIONS: KnownOptions<ReactionOptions> = { name: 'plain', from: 'plain' };
 export function on<Event extends EventType>(event: Event, options: ReactionOptions = {}): On<DataOf<Event>> {
   if (event?.kind !== 'event') refuseDeclaration('on needs an event of a contract, as in on(orders.Confirmed)');
   const subject = `the reaction to ${nameOf(event)}`;
-  const hint = '. If it only has another command than before, give it its former name';
-  const { from = 'now', unsaid } = toBeginning(subject, options.from, hint);
+  const { from = 'now', unsaid } = toBeginning(subject, options.from);
   if (options.name !== undefined) checkName(subject, options.name, MAX_NAME_LENGTH);
   const nameBy = (...messages: (EventType | CommandType)[]) =>
     options.name ?? messages.map(({ type, formerly = type }) => kebabCase(formerly)).join('-');

@@ -1,6 +1,8 @@
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { RouteSpec } from './spec.ts';
 
+type Exposed = Partial<Omit<RouteSpec, 'roles'>> & { path: string; roles: readonly string[] };
+
 /** What a kind of route would expose if its options said nothing. */
 interface Exposure {
   method: string;
@@ -19,7 +21,7 @@ interface Exposure {
 export const ONLY_OWNER = `owner: 'FIELD'`;
 export const OWN_CHECK = 'checksCaller: true if its own code keeps each caller to their data';
 
-function isBeyondOperators({ roles }: Pick<RouteSpec, 'roles'>): boolean {
+function isBeyondOperators({ roles }: Exposed): boolean {
   return roles.length === 0 || roles.some((role) => role !== 'operator');
 }
 
@@ -28,7 +30,7 @@ function isBeyondOperators({ roles }: Pick<RouteSpec, 'roles'>): boolean {
  * message names all that is missing.
  * @throws CodedError `declaration-invalid`
  */
-export function checkExposure(route: RouteSpec, exposure: Exposure): void {
+export function checkExposure(route: Exposed, exposure: Exposure): void {
   if (!isBeyondOperators(route) || exposure.checksCaller === true) return;
   const missing = [missingReach(route, exposure), missingTakes(route, exposure), missingShows(route, exposure)];
   const cures = missing.filter((each) => each !== undefined);
@@ -38,21 +40,35 @@ export function checkExposure(route: RouteSpec, exposure: Exposure): void {
   refuseDeclaration(`${exposure.method} ${route.path} is open to ${openTo}, so it must say ${cures.join('; and ')}`);
 }
 
-function missingReach({ owner, allow, shared, roles }: RouteSpec, { reach, guards }: Exposure): string | undefined {
+/** Works like `checkExposure`, for a route whose callers only its own code can keep to their data. */
+export function checkOwnCode(
+  {
+    path,
+    roles,
+    shared = false,
+    checksCaller,
+  }: Pick<Exposed, 'path' | 'roles' | 'shared'> & Pick<Exposure, 'checksCaller'>,
+  method: string,
+  reach: string,
+): void {
+  checkExposure({ path, roles, shared }, { method, reach, guards: OWN_CHECK, checksCaller });
+}
+
+function missingReach({ owner, allow, shared, roles }: Exposed, { reach, guards }: Exposure): string | undefined {
   if (owner !== undefined || allow || shared === true) return undefined;
   // A caller without a token owns nothing.
   const binding = roles.length === 0 ? '' : `${guards ?? `${ONLY_OWNER} or allow`}, or `;
   return `whose data it reaches: add ${binding}shared: true if each caller may reach ${reach}`;
 }
 
-function missingTakes(route: RouteSpec, { takes }: Exposure): string | undefined {
+function missingTakes(route: Exposed, { takes }: Exposure): string | undefined {
   if (!takes || route.takes !== undefined) return undefined;
-  const given = [...route.params, route.owner, ...Object.keys(route.fixed ?? {})];
+  const given = [...(route.params ?? []), route.owner, ...Object.keys(route.fixed ?? {})];
   const open = takes.filter((field) => !given.includes(field));
   return `which fields a caller may set: add takes: ${toList(open)} without those that are not theirs to set, or takes: 'all'`;
 }
 
-function missingShows(route: RouteSpec, { shows }: Exposure): string | undefined {
+function missingShows(route: Exposed, { shows }: Exposure): string | undefined {
   if (!shows || route.shows !== undefined) return undefined;
   const list = shows.length > 0 ? `${toList(shows)} without those that are not theirs to see` : `['FIELD', …]`;
   return `which fields a caller may see: add shows: ${list}, or shows: 'all'`;

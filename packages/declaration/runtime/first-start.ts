@@ -7,6 +7,8 @@ import { EventWriter } from '../commands/own-events.ts';
 import type { PartContext } from '../part.ts';
 import { added, PartAdded, type Reading } from '../reactions/part-added.ts';
 
+const MOST_PARTS = 10_000;
+
 /** A start with another declaration than the one before. `at` is in epoch milliseconds. */
 export type Start = Omit<z.output<typeof added>, 'part'> & { at: number };
 
@@ -43,6 +45,12 @@ export async function findFirstStart(
 /** Reads the noted starts of a part, oldest first. */
 export async function readStarts({ store }: Pick<PartContext, 'store'>, part: string): Promise<Start[]> {
   return (await store.load([{ stream: streamOf(part) }])).flatMap(({ events }) => events.map(toStart));
+}
+
+/** Lists the parts that have ever started, of those whose consumer group has a prefix. The names are without it. */
+export async function listStarted({ store }: Pick<PartContext, 'store'>, prefix: string): Promise<string[]> {
+  const streams = await store.listStreams(streamOf(prefix), '', MOST_PARTS);
+  return streams.map(({ stream }) => stream.slice(streamOf(prefix).length));
 }
 
 function streamOf(part: string): string {

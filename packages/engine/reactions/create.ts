@@ -18,6 +18,7 @@ import { isOld, hasExpired, type CausedAt } from '../retention/late-messages.ts'
 import { findOverruled, sinceOf } from './changed-reading.ts';
 import { listChanges, toSending, type ReactionChange } from './changes.ts';
 import { checkPast } from './check-past.ts';
+import { checkRename } from './check-rename.ts';
 import { reportLostCauses } from './lost-causes.ts';
 
 /** How far an event's time may lie before the moment at which the log gets it, for a reaction that is just starting. */
@@ -129,6 +130,7 @@ async function findSince(definition: ReactionDefinition, context: PartContext, g
   const { name, event, from, commandIn, toData } = definition;
   const reads = readingOf(definition);
   const sends = toSending(commandIn(context.contract.service), toData);
+  await checkRename(definition, context, group);
   const skipsNothing = await checkPast(definition, context, group);
   const found = await findFirstStart(context, group, { reads, sends, ...(skipsNothing && { skipsNothing }) });
   const overruled = findOverruled(name, found, reads);

@@ -26,25 +26,24 @@ export function findFaultOfIndexes(definition: AnyDefinition, reserved: string[]
   const { row, by = [], sort = [], search = [], totals = {} } = definition;
   const clash = (['sort', 'search'] as const).find((option) => by.includes(option) && definition[option]?.length);
   return [
-    findFaultOfFields(row, sort, '"sort"', SORTED),
+    findFaultOfFields(row, sort, '"sort"', SORTED) ?? findFaultOfTimes(definition),
     findFaultOfFields(row, search, '"search"', SEARCHED),
     clash && `cannot have ${clash} in "by", which is a parameter of its lists: rename the field`,
     ...Object.entries(totals).map(([name, each]) => findFaultOfTotals(row, name, each, reserved)),
   ].find(Boolean);
 }
 
-/** Warns of each sorted field whose times may have any offset, but do not count as instants. */
-export function findDoubtsOfSort(view: string, { row, sort = [] }: AnyDefinition): string[] {
+/** Finds a sorted field whose times may have any offset, but do not count as instants. */
+function findFaultOfTimes({ row, sort = [] }: AnyDefinition): string | undefined {
   const hasOffsets = (field: string) => {
     const schema = unwrapped(row.shape[field]);
     return schema instanceof z.core.$ZodISODateTime && schema._zod.def.offset;
   };
-  return columnsOf(row, sort)
-    .filter(({ field, kind }) => kind === 'text' && hasOffsets(field))
-    .map(
-      ({ field }) =>
-        `the view ${view} sorts ${field} as text, so times with different offsets are out of order: use z.iso.datetime({ offset: true }), without local or a precision of minutes`,
-    );
+  const { field } = columnsOf(row, sort).find((each) => each.kind === 'text' && hasOffsets(each.field)) ?? {};
+  return (
+    field &&
+    `would sort ${field} as text, so times with different offsets would be out of order: use z.iso.datetime({ offset: true }), without local or a precision of minutes`
+  );
 }
 
 function findFaultOfTotals(row: z.ZodObject, name: string, totals: TotalsDefinition, reserved: string[]) {

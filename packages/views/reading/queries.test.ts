@@ -188,11 +188,12 @@ test('a filter finds a number however it is written', async () => {
   expect([await ids('/sales?hall=1.0'), await ids('/sales?hall=02')]).toEqual(['ac', 'b']);
 });
 
-test('a sort by times that count as text gets a warning if they may have offsets', () => {
-  const warningsOf = (soldAt: z.ZodType<string>) =>
-    view('v', { ...base, row: sale.extend({ soldAt }), sort: ['soldAt'] }).warnings?.();
-  expect(warningsOf(z.iso.datetime({ offset: true, precision: -1 }))).toEqual([expect.stringContaining('as text')]);
-  expect([sale.shape.soldAt, z.iso.datetime({ precision: -1 }), z.string()].flatMap(warningsOf)).toEqual([]);
+test('a sort by times that count as text is refused if they may have offsets', () => {
+  const sortedBy = (soldAt: z.ZodType<string>) => () =>
+    view('v', { ...base, row: sale.extend({ soldAt }), sort: ['soldAt'] });
+  expect(sortedBy(z.iso.datetime({ offset: true, precision: -1 }))).toThrow('would sort soldAt as text');
+  for (const each of [sale.shape.soldAt, z.iso.datetime({ precision: -1 }), z.string()])
+    expect(sortedBy(each)).not.toThrow();
 });
 
 test('a time with ten digits of a second sorts by its instant', async () => {

@@ -17,7 +17,7 @@ export default system('inn', { services: ['./desk.ts'], counts: '/visits' });
 const DESK = `import { contract, defineRoute, part, service, settings, z } from 'tradewind';
 const word: string = 'first';
 const words = settings({ GREETING: z.string().default('hello') });
-const route = { method: 'GET' as const, summary: '', tag: 'desk', audience: 'public' as const, roles: [], responses: {}, problems: [] };
+const route = { method: 'GET' as const, summary: '', tag: 'desk', audience: 'public' as const, roles: [], shared: true, responses: {}, problems: [] };
 const desk = part({
   store: true,
   uses: [words],

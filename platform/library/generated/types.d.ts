@@ -984,6 +984,10 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
     audience: 'public' | 'internal';
     /** The roles that may call the route; if empty, everyone may, without a token. Other services always may. */
     roles: (Role | (string & {}))[];
+    /** Says that `handle` keeps each caller to their own data. Beyond operators, a hand-written route needs this or `shared`. */
+    checksCaller?: boolean;
+    /** Says that each caller may reach all that the route serves. */
+    shared?: boolean;
     /**
      * Says that the route keeps tenants apart. With `true` it runs for the request's tenant; with `'by-content'` it finds
      * the tenant itself, as a webhook does. No other route takes a caller who has a tenant.
@@ -1938,6 +1942,8 @@ declare module 'tradewind/internal/declaration/part.ts' {
     readonly outboxOf?: ((service: string) => Pick<Outbox, 'backlog'> | undefined) | undefined;
     /** What the service shares with the others of its process. */
     readonly sharedProcess?: SharedProcess | undefined;
+    /** The names that the service lists as given up. */
+    readonly abandoned?: readonly string[] | undefined;
     /** All parts of the service, for a part that serves others. */
     readonly parts: readonly Part[];
     /** Returns the value of another part, such as a port's adapter or the values of settings. */
@@ -2289,6 +2295,10 @@ declare module 'tradewind/internal/declaration/programs/upstream.ts' {
   interface UpstreamOptions extends ProgramOptions {
     /** The roles of which a caller needs one. With an empty list, everybody may call. */
     roles: readonly string[];
+    /** Says that the program keeps each caller to their own data. Beyond operators, an upstream needs this or `shared`. */
+    checksCaller?: boolean;
+    /** Says that each caller may reach all that the program serves. */
+    shared?: boolean;
     /** The program gets the requests at this path and beneath it, unless a service has a route for them. Default `/NAME`. */
     path?: string;
     /** Removes `path` from each request, and puts it before the paths of redirects. */
@@ -2305,7 +2315,7 @@ declare module 'tradewind/internal/declaration/programs/upstream.ts' {
     verbatim?: boolean;
   }
   /** An existing HTTP service behind the gateway, as JSON. */
-  export interface Upstream extends Required<Omit<UpstreamOptions, keyof ProgramOptions | 'deadline' | 'passToken' | 'verbatim'>> {
+  export interface Upstream extends Required<Omit<UpstreamOptions, keyof ProgramOptions | 'deadline' | 'passToken' | 'verbatim' | 'checksCaller' | 'shared'>> {
     roles: string[];
     kind: 'upstream';
     program: Program;

@@ -39,6 +39,7 @@ export function notificationRoutes(model: NotificationModel): Route[] {
       tag: 'Notifications',
       audience: 'public',
       roles: ['customer', 'operator'],
+      checksCaller: true,
       query: listQuery,
       responses: { 200: { description: 'One page.', schema: notificationPageSchema } },
       problems: ['cursor-invalid'],

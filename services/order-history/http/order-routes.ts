@@ -43,6 +43,7 @@ function get(parts: OrderRoutesParts): Route {
     tag: 'Orders',
     audience: 'public',
     roles: ['customer', 'operator'],
+    checksCaller: true,
     params,
     query: orderQuery,
     responses: {
@@ -69,6 +70,7 @@ function list({ model }: OrderRoutesParts): Route {
     tag: 'Orders',
     audience: 'public',
     roles: ['customer', 'operator'],
+    checksCaller: true,
     query: listQuery,
     responses: { 200: { description: 'One page.', schema: orderPageSchema } },
     problems: ['cursor-invalid'],
@@ -105,6 +107,7 @@ function events(parts: OrderRoutesParts): Route {
     tag: 'Orders',
     audience: 'public',
     roles: ['customer', 'operator'],
+    checksCaller: true,
     params,
     query: orderQuery,
     responses: {

@@ -72,6 +72,7 @@ export function providerCallbackRoute(payments: Payments, { readCallback }: Requ
     tag: 'Payments',
     audience: 'public',
     roles: [],
+    shared: true,
     raw: true,
     responses: { 204: { description: 'Recorded once, or ignored since it reports no outcome of a charge.' } },
     problems: [],
