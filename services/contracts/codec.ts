@@ -1,5 +1,7 @@
 import { Decoder, encode, type EnvelopeAttributes, type WireMessage } from '@tradewind/messages/codec.ts';
-import type { Envelope, NewEvent } from '@tradewind/messages/envelope.ts';
+import type { Envelope, Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
+import { sourceOf } from '@tradewind/messages/names.ts';
+import type { Contract, PartContext } from 'tradewind';
 import { commands, events, type CommandName, type CommandOf, type EventName, type EventOf } from './catalogue.ts';
 
 const eventDecoder = new Decoder(Object.values(events));
@@ -8,6 +10,22 @@ const commandDecoder = new Decoder(Object.values(commands));
 /** Encodes an event for its stream. The event's data comes from the service itself, so it is not validated again. */
 export function encodeEvent(event: EventOf<EventName>, attributes: EnvelopeAttributes): NewEvent {
   return encode(events[event.type].definition, event.data, attributes);
+}
+
+/** The part of a hand-written part's context that names, numbers and dates its messages. */
+export interface Sender {
+  contract: Contract;
+  runtime: Pick<PartContext['runtime'], 'clock' | 'random'>;
+}
+
+/** Returns the attributes of a new message of a service, which is ordered with the others of its `partitionkey`. */
+export function newAttributes(
+  { contract, runtime }: Sender,
+  partitionkey: string,
+  lineage: Lineage,
+  id = runtime.random.id(),
+): EnvelopeAttributes {
+  return { ...lineage, id, source: sourceOf(contract.service), partitionkey, now: runtime.clock.now() };
 }
 
 /** Encodes a command for its exchange. */

@@ -1,8 +1,6 @@
-import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { id, part } from 'tradewind';
-
-export { cursor } from '@tradewind/chassis/http/fields.ts';
+import { createCursorCodec } from 'tradewind/chassis/http/cursor.ts';
 
 const PREFIX = streamName.customer('');
 

@@ -1,7 +1,8 @@
+import { cursor } from '@tradewind/contracts/fields.ts';
 import { customerId } from '@tradewind/contracts/ids.ts';
 import { money, Problem, Refusal, route, textLine, z } from 'tradewind';
 import { accounts, availableCredit, customer, reservedCredit, type Customer } from './domain/customer.ts';
-import { cursor, customerIds } from './released-format.ts';
+import { customerIds } from './released-format.ts';
 
 const params = z.strictObject({ customerId });
 

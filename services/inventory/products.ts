@@ -1,9 +1,7 @@
 import { decodeEvent, decodeEventName } from '@tradewind/contracts/codec.ts';
-import type { ImpliedLevel } from '@tradewind/declaration/recovery.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
-import type { EventStore, Level, LevelChange, Version } from '@tradewind/event-store/port.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import type { Money } from 'tradewind';
+import type { Envelope, ImpliedLevel, Money } from 'tradewind';
+import type { EventStore, Level, LevelChange, Version } from 'tradewind/event-store/port.ts';
 import type { Line } from './domain/lines.ts';
 import { movementsOf } from './domain/movements.ts';
 import { availableUnits, type Product, type ProductEvent } from './domain/product.ts';

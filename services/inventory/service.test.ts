@@ -328,7 +328,7 @@ test('products are read by id, and all of them page by page', async () => {
   expect(seen).toEqual(['a', 'b', 'c', 'd', 'e']);
 });
 
-test.each(['cursor=abc', 'cursor=', `cursor=${Buffer.from('product:').toString('base64url')}`])(
+test.each(['cursor=abc', `cursor=${Buffer.from('product:').toString('base64url')}`])(
   '%s is no cursor of ours',
   async (query) => {
     expect(await platform.request('GET', `/products?${query}`)).toMatchObject({
@@ -343,7 +343,6 @@ test.each([
   'limit=101',
   'limit=x',
   'limit=1.5',
-  'ids=',
   'ids=a,,b',
   `ids=${Array(101).fill('a').join(',')}`,
   'other=1',

@@ -1,32 +1,19 @@
 import { inventory } from '@tradewind/contracts/inventory.ts';
-import { ofOrder } from '@tradewind/contracts/lineage.ts';
 import { removedSettings } from '@tradewind/contracts/removed-settings.ts';
-import { handler, part, service } from 'tradewind';
-import { problems } from './http/problems.ts';
-import { productCommandRoutes } from './http/product-commands.ts';
-import { productQueryRoutes } from './http/product-queries.ts';
-import { migrate } from './postgres/migrate.ts';
-import { levelsMovedBy } from './products.ts';
-import { Stock } from './stock.ts';
-
-const products = part({
-  storeMigration: migrate,
-  sends: [inventory.CatalogueChanged],
-  create({ store, runtime }) {
-    const stock = new Stock(store, runtime);
-    const routes = [...productQueryRoutes(store), ...productCommandRoutes({ stock, store, ...runtime })];
-    return { value: stock, routes, problems, recovery: { implied: (event) => ({ levels: levelsMovedBy(event) }) } };
-  },
-});
+import { handler, service } from 'tradewind';
+import { change, receive, register, writeOff } from './http/product-commands.ts';
+import { get, list } from './http/product-queries.ts';
+import { stock } from './stock.ts';
 
 const reservations = handler(
   [inventory.ReserveStock, inventory.ReleaseStock, inventory.SellStock, inventory.ReturnStock],
   {
-    uses: [products],
-    create({ use }) {
-      const stock = use(products);
-      return (command, { lineage, inbox }) => stock.handle(command, ofOrder(lineage, command.data), inbox);
-    },
+    uses: [stock],
+    create:
+      ({ use }) =>
+      // A reader that has parked an event of an order then also holds back the answers to that order's refunds.
+      (command, { lineage, inbox }) =>
+        use(stock).handle(command, { ...lineage, correlationid: command.data.orderId }, inbox),
   },
 );
 
@@ -34,4 +21,4 @@ const reservations = handler(
  * The service that holds products and their stock, which an order's saga reserves, sells and releases, and a refund
  * returns.
  */
-export default service(inventory, [products, reservations, removedSettings]);
+export default service(inventory, [reservations, list, get, register, receive, change, writeOff, removedSettings]);

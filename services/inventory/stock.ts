@@ -1,14 +1,12 @@
-import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { VersionCheck } from '@tradewind/chassis/http/preconditions.ts';
-import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
-import type { Random } from '@tradewind/chassis/random.ts';
-import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
-import type { AppendEffects, EventStore } from '@tradewind/event-store/port.ts';
-import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
-import { decodeEvent, encodeEvent } from '@tradewind/contracts/codec.ts';
-import type { EnvelopeAttributes } from '@tradewind/messages/codec.ts';
-import type { NewEvent, Lineage } from '@tradewind/messages/envelope.ts';
+import { decodeEvent, encodeEvent, newAttributes, type Sender } from '@tradewind/contracts/codec.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
+import { inventory } from '@tradewind/contracts/inventory.ts';
+import { part, type Envelope, type Lineage, type NewEvent, type PartContext, type PartWrite } from 'tradewind';
+import { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
+import { Aggregates, type VersionedState } from 'tradewind/event-store/aggregates.ts';
+import type { AppendEffects, EventStore } from 'tradewind/event-store/port.ts';
+import { retryOnConflict } from 'tradewind/event-store/retry-on-conflict.ts';
+import { broadcastsOf } from './catalogue-changed.ts';
 import { unitsByProduct } from './domain/lines.ts';
 import { evolveProduct } from './domain/movements.ts';
 import { decideProduct, type ProductCommand, type ProductEvent } from './domain/product.ts';
@@ -19,8 +17,29 @@ import {
   type ReservationEvent,
   type StockCommand,
 } from './domain/reservation.ts';
-import { findProducts, levelChanges, productChange, stillShort, type KeptProduct } from './products.ts';
+import { migrate } from './postgres/migrate.ts';
+import {
+  findProducts,
+  levelChanges,
+  levelsMovedBy,
+  listProducts,
+  productChange,
+  stillShort,
+  type KeptProduct,
+} from './products.ts';
 import { ScarceProducts } from './scarce-products.ts';
+
+type StockContext = Sender & Pick<PartContext, 'store'>;
+
+/** The stock of all products, as counters in the event store. */
+export const stock = part({
+  storeMigration: migrate,
+  sends: [inventory.CatalogueChanged],
+  create: (context) => ({
+    value: new Stock(context),
+    recovery: { implied: (event) => ({ levels: levelsMovedBy(event) }) },
+  }),
+});
 
 /**
  * Changes products and reservations. An event changes its products' units in the same commit, which fails if there are
@@ -28,7 +47,7 @@ import { ScarceProducts } from './scarce-products.ts';
  */
 export class Stock {
   readonly #store: EventStore;
-  readonly #world: { clock: Clock; random: Random };
+  readonly #context: StockContext;
   readonly #reservations: Aggregates<Reservation, ReservationEvent>;
   /**
    * Serialises the changes of each product. A change fails if the product has changed since it was read, so orders for
@@ -37,12 +56,13 @@ export class Stock {
   readonly #changing = new KeyedQueue();
   readonly #scarce = new ScarceProducts();
 
-  constructor(store: EventStore, world: { clock: Clock; random: Random }) {
+  constructor(context: StockContext) {
+    const { store, runtime } = context;
     this.#store = store;
-    this.#world = world;
+    this.#context = context;
     this.#reservations = new Aggregates({
       store,
-      ...world,
+      ...runtime,
       decider: reservation,
       decode: decodeEvent<ReservationEvent['type']>,
       snapshotSchema: 'reservation.1',
@@ -50,36 +70,40 @@ export class Stock {
     });
   }
 
-  /**
-   * Handles a command for a product.
-   * @param checkVersion throws if this version must not be changed.
-   * @param effects returns what to commit with the events, given the product's state after them.
-   * @throws Refusal
-   */
-  async change(
-    command: ProductCommand,
-    { lineage, checkVersion }: { lineage: Lineage; checkVersion: VersionCheck | undefined },
-    effects: (after: KeptProduct) => AppendEffects,
-  ): Promise<KeptProduct> {
+  find(productIds: string[]): Promise<KeptProduct[]> {
+    return findProducts(this.#store, productIds);
+  }
+
+  async load(productId: string): Promise<KeptProduct> {
+    const [product = { productId, version: 0, state: { status: 'absent' } }] = await this.find([productId]);
+    return product;
+  }
+
+  list(after: string, limit: number): Promise<KeptProduct[]> {
+    return listProducts(this.#store, after, limit);
+  }
+
+  /** Returns a route's write of a command for a product. Its commit throws the `Refusal` of `decideProduct`. */
+  change(command: ProductCommand): PartWrite<KeptProduct> {
     const { productId } = command.data;
-    const change = async (): Promise<KeptProduct> => {
-      const [before] = await findProducts(this.#store, [productId]);
-      if (!before) throw new Error('a product that is not there is absent');
-      checkVersion?.(before.version);
+    const attempt: PartWrite<KeptProduct>['commit'] = async ({ lineage, checkVersion, respond }) => {
+      const before = await this.load(productId);
+      checkVersion(before.version);
       const event = decideProduct(command, before.state);
       const after = { productId, version: before.version + 1, state: evolveProduct(before.state, event, productId) };
-      const levels = [productChange(before, after.state)];
-      const write = {
-        stream: streamName.product(productId),
-        expected: 'any' as const,
-        events: this.#encode([event], lineage),
-      };
-      await this.#store.append([write], { ...effects(after), levels });
-      return after;
+      const events = this.#encode([event], lineage);
+      await this.#store.append([{ stream: streamName.product(productId), expected: 'any', events }], {
+        ...respond(after),
+        levels: [productChange(before, after.state)],
+        tasks: broadcastsOf(event, this.#context, lineage),
+      });
     };
-    const changed = await this.#changing.run([productId], () => retryOnConflict(this.#world, change));
-    if (changed === 'already-handled') throw new Error('there is no message that could have been handled');
-    return changed;
+    return {
+      id: productId,
+      commit: (request) =>
+        this.#changing.run([productId], () => retryOnConflict(this.#context.runtime, () => attempt(request))),
+      recover: ([first]) => recoverRegistered(first),
+    };
   }
 
   /**
@@ -89,7 +113,7 @@ export class Stock {
    */
   async handle(command: StockCommand, lineage: Lineage, message: NonNullable<AppendEffects['inbox']>): Promise<void> {
     const inbox = command.type === 'ReturnStock' ? message : undefined;
-    await retryOnConflict(this.#world, async (fresh) => {
+    await retryOnConflict(this.#context.runtime, async (fresh) => {
       const before = await this.#reservation(command, fresh);
       const reads = command.type === 'ReserveStock' && (fresh || this.#scarce.includesAny(command.data.lines));
       const products = reads ? await this.#productsOf(command) : undefined;
@@ -116,19 +140,17 @@ export class Stock {
   }
 
   #encode(events: (ProductEvent | ReservationEvent)[], lineage: Lineage): NewEvent[] {
-    return events.map((event) =>
-      encodeEvent(event, {
-        ...messageAttributes(this.#world, lineage),
-        partitionkey: 'productId' in event.data ? event.data.productId : event.data.orderId,
-      }),
-    );
+    return events.map((event) => {
+      const key = 'productId' in event.data ? event.data.productId : event.data.orderId;
+      return encodeEvent(event, newAttributes(this.#context, key, lineage));
+    });
   }
 }
 
-/** Returns the envelope attributes of every message from inventory, except its key. */
-export function messageAttributes(
-  { clock, random }: { clock: Clock; random: Random },
-  lineage: Lineage,
-): Omit<EnvelopeAttributes, 'partitionkey'> {
-  return { ...lineage, id: random.id(), source: '/tradewind/inventory', now: clock.now() };
+/** Returns a product as its registration left it. No other event shows the units, which orders change at the same time. */
+function recoverRegistered(envelope: Envelope): KeptProduct | undefined {
+  const event = decodeEvent<ProductEvent['type']>(envelope);
+  if (event.type !== 'ProductRegistered') return undefined;
+  const { productId } = event.data;
+  return { productId, version: 1, state: evolveProduct({ status: 'absent' }, event, productId) };
 }

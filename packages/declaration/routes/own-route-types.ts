@@ -1,4 +1,6 @@
+import type { AppendEffects } from '@tradewind/event-store/port.ts';
 import type { Contract, EventIn } from '@tradewind/messages/contract.ts';
+import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import type { z } from 'zod';
 import type { Part } from '../part.ts';
 import type { RouteOptions, RouteSpec, RuleCaller } from './spec.ts';
@@ -118,6 +120,22 @@ export type WriteTo<Used> =
         | { cancel: Used; id: string }
       : never;
 
+/** A write that a hand-written part commits. The route's `answer` gets its `Result`. */
+export interface PartWrite<Result = unknown> {
+  /** The id of the thing that is changed. It becomes the correlation id of `lineage`. */
+  id: string;
+  /** Makes one append, and has no other effect: it also runs for a repeated request, whose append then fails. */
+  commit(request: {
+    lineage: Lineage;
+    /** Throws unless `If-Match` allows this version to be changed. */
+    checkVersion(version: number): void;
+    /** Makes the answer from the result. The append must have the returned effects. */
+    respond(result: Result): Pick<AppendEffects, 'response'>;
+  }): Promise<unknown>;
+  /** Makes the result again from the request's events, for a repeat whose answer a restore has lost. */
+  recover?(events: [Envelope, ...Envelope[]]): Result | undefined;
+}
+
 /** Names a committed write. */
 export interface Written {
   /** The id of the aggregate or saga. */
@@ -127,15 +145,18 @@ export interface Written {
 }
 
 /** What `answer` gets for a write. */
-export type ResultOf<Used, Write> = Write extends { type: infer Command }
-  ? Used extends Deciding<infer C, infer State, infer Decides>
-    ? Command extends Decides
-      ? Written & Found<State> & { events: EventIn<C>[] }
-      : never
-    : never
-  : Write extends object
-    ? Written
-    : undefined;
+export type ResultOf<Used, Write> =
+  Write extends PartWrite<infer Result>
+    ? Result
+    : Write extends { type: infer Command }
+      ? Used extends Deciding<infer C, infer State, infer Decides>
+        ? Command extends Decides
+          ? Written & Found<State> & { events: EventIn<C>[] }
+          : never
+        : never
+      : Write extends object
+        ? Written
+        : undefined;
 
 export interface OwnRouteOptions extends Omit<RouteOptions, 'shared'> {
   /** With `owner`: the parts of `uses` that have no owner. Without it, `true` says that its callers share all that the route reaches. */
@@ -152,7 +173,7 @@ export interface OwnRouteOptions extends Omit<RouteOptions, 'shared'> {
   headers?: readonly string[];
   /** Whether a write needs the header `Idempotency-Key`. With `none`, the header is ignored. Default: `optional`. */
   key?: 'optional' | 'required' | 'none';
-  /** `false` says that the route's resource is not its aggregate, so `If-Match` is not compared with that one's version. */
+  /** `false` says that the route's resource is not its aggregate, so `If-Match` is not compared with that one's version. A `PartWrite` needs `true`. */
   conditional?: boolean;
   /** The status for the code of each `Refusal`, and for general problems such as `request-invalid`. Default: 409 for a `Refusal`. */
   refusals?: Record<string, RefusalSpec>;
@@ -180,7 +201,7 @@ export interface OwnRouteDefinition<
   read?(request: Request, context: Lookups<Used> & { written: WrittenBy<Write> }): Read | Promise<Read>;
 }
 
-type WrittenBy<Write> = Write extends object ? Written : undefined;
+type WrittenBy<Write> = Write extends PartWrite ? undefined : Write extends object ? Written : undefined;
 
 /** A route of `route(…)`, with its options checked. */
 export interface OwnRoute extends OwnRouteDefinition<OwnRequest, Usable, Answers, object | undefined> {

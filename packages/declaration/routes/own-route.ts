@@ -16,6 +16,7 @@ import type {
   OwnRouteDefinition,
   OwnRouteOptions,
   ParamsIn,
+  PartWrite,
   Reply,
   Usable,
   WriteTo,
@@ -73,7 +74,7 @@ export function route<
   Params extends z.ZodObject = Empty,
   Query extends z.ZodObject = Empty,
   Body extends z.ZodType = z.ZodUndefined,
-  Write extends WriteTo<Uses[number]> | undefined = WriteTo<Uses[number]> | undefined,
+  Write extends WriteTo<Uses[number]> | PartWrite | undefined = WriteTo<Uses[number]> | undefined,
   // As constants, a status and a value of an enumeration keep their literal types.
   const Answered extends Reply<Given> = Reply<Given>,
   const Read extends Reply<Given> | (Verb extends 'GET' ? never : void) = Reply<Given>,

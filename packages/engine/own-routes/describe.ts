@@ -57,12 +57,12 @@ function writeFieldsOf({
   write,
   key,
   uses,
-  conditional = true,
+  conditional,
 }: OwnRoute): Pick<Route, 'idempotent' | 'keyOptional' | 'conditional'> {
   if (!write) return {};
   return {
     ...(key === 'required' ? { idempotent: true } : key !== 'none' && { keyOptional: true }),
-    conditional: conditional && uses.some(isAggregate),
+    conditional: conditional ?? uses.some(isAggregate),
   };
 }
 

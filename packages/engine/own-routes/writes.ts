@@ -10,7 +10,7 @@ import { AFTER_HEADER, decodeWrite, encodeWrite } from '@tradewind/declaration/r
 import { foldOf } from '@tradewind/declaration/state/fold.ts';
 import { isolate } from '@tradewind/declaration/state/isolation.ts';
 import { refuseExpired } from '@tradewind/event-store/horizon.ts';
-import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
+import { IdempotentResponses, type RecoveredRequest } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
@@ -22,6 +22,7 @@ import { checkCancellable } from '@tradewind/sagas/routes/saga-routes.ts';
 import { isSaga, type Saga } from '@tradewind/sagas/saga.ts';
 import { commitCommand, checkOwned } from '../aggregates/commit-command.ts';
 import { createLookups, ownerOf } from './lookups.ts';
+import { commitByPart, isPartWrite } from './part-write.ts';
 import { readWrite, type RouteWrite } from './read-write.ts';
 import { detailsOf, toResponse } from './replies.ts';
 
@@ -76,7 +77,7 @@ export class RouteWrites {
         this.#write({ request, asked, keep }, before).catch((error: unknown) =>
           keepRefusal(error, { ...this.#kept, store: this.#context.store, keep, requestId: request.requestId }),
         ),
-      ({ events, ...place }) => this.#answerAgain(place, events.length, asked),
+      (recovered) => this.#remake(recovered, request, asked),
     );
     return response.headers?.['idempotent-replay'] ? this.#toReplay(response, asked) : response;
   }
@@ -90,7 +91,9 @@ export class RouteWrites {
   async #write(call: Call, before?: () => Promise<void>): Promise<RouteResponse> {
     const { request, asked, keep } = call;
     const lookups = createLookups(this.#own, this.#context, request, { before });
-    const write = readWrite(this.#own, await this.#own.write?.(asked, lookups), request.tenant);
+    const returned = await this.#own.write?.(asked, lookups);
+    if (isPartWrite(returned)) return commitByPart(this.#own, returned, call, (result) => this.#show(result, asked));
+    const write = readWrite(this.#own, returned, request.tenant);
     if (write) return write.type === 'command' ? this.#send(write, call) : this.#toSaga(write, call);
     const response = this.#answer(undefined, asked);
     if (keep) await this.#context.store.append([], { response: keep(response) });
@@ -161,12 +164,25 @@ export class RouteWrites {
   }
 
   #answer(written: Written | undefined, asked: OwnRequest): RouteResponse {
+    const response = this.#show(written, asked);
+    return written ? { ...response, headers: { ...response.headers, [AFTER_HEADER]: written.after } } : response;
+  }
+
+  /** Calls the route's `answer`. */
+  #show(result: unknown, asked: OwnRequest): RouteResponse {
     const use = (part: Part) => {
       if (isSettings(part) && this.#own.uses.includes(part)) return this.#context.use(part);
       throw new TypeError(`the answer of ${this.#own.method} ${this.#own.path} can use only settings of its "uses"`);
     };
-    const response = toResponse(this.#own, this.#own.answer?.(written, asked, { use: use as Lookups['use'] }));
-    return written ? { ...response, headers: { ...response.headers, [AFTER_HEADER]: written.after } } : response;
+    return toResponse(this.#own, this.#own.answer?.(result as Written, asked, { use: use as Lookups['use'] }));
+  }
+
+  /** Makes the answer to a request again whose events a recovery has brought back; undefined if they do not suffice. */
+  async #remake({ events, ...place }: RecoveredRequest, request: RouteRequest, asked: OwnRequest) {
+    if (this.#targetOf(place.stream)) return this.#answerAgain(place, events.length, asked);
+    const write = await this.#own.write?.(asked, createLookups(this.#own, this.#context, request, {}));
+    const result = isPartWrite(write) ? write.recover?.(events) : undefined;
+    return result === undefined ? undefined : this.#show(result, asked);
   }
 
   async #toReplay(stored: RouteResponse, asked: OwnRequest): Promise<RouteResponse> {

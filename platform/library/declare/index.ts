@@ -9,6 +9,7 @@ export {
   type CommandType,
   type Contract,
   type DataOf,
+  type EventIn,
   type EventType,
 } from '@tradewind/messages/contract.ts';
 export { versions } from '@tradewind/messages/versions.ts';
@@ -16,13 +17,14 @@ export { personal } from '@tradewind/messages/personal.ts';
 export { id, int64 } from '@tradewind/messages/id.ts';
 export { textLine } from '@tradewind/chassis/http/fields.ts';
 export { parseExactJson } from '@tradewind/messages/large-integers.ts';
-export { money, type Money } from '@tradewind/messages/money.ts';
+export { MAX_AMOUNT, money, type Money } from '@tradewind/messages/money.ts';
+export { formatMoney } from '@tradewind/messages/format-money.ts';
 export type { Duration } from '@tradewind/messages/duration.ts';
 
 // These exports declare a system, its services, and their parts.
 export { system } from '@tradewind/declaration/system.ts';
 export { standIn } from '@tradewind/declaration/stand-in.ts';
-export { service } from '@tradewind/declaration/service.ts';
+export { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 export { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 export { worker } from '@tradewind/declaration/parts/worker.ts';
 export { saga } from '@tradewind/sagas/saga.ts';
@@ -54,7 +56,11 @@ export { workload, type Visitor } from '@tradewind/declaration/workload.ts';
 export { part } from '@tradewind/declaration/parts/custom.ts';
 export { handler, type CommandContext } from '@tradewind/declaration/parts/handler.ts';
 export { callerOf, router } from '@tradewind/declaration/express/router.ts';
-export type { Part, PartContext, Port } from '@tradewind/declaration/part.ts';
+export type { Part, PartContext, Port, PortDefinition } from '@tradewind/declaration/part.ts';
+export type { PartWrite } from '@tradewind/declaration/routes/own-route-types.ts';
+export type { ImpliedLevel, Review } from '@tradewind/declaration/recovery.ts';
+export type { Envelope, Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
+export type { SagaFormat, SagaSubject } from '@tradewind/sagas/definition.ts';
 export { defineRoute, type Caller } from '@tradewind/chassis/http/route.ts';
 export { Problem } from '@tradewind/chassis/http/problem.ts';
 

@@ -8,6 +8,28 @@ declare module 'tradewind' {
   export type { AppCaller, Embedded, Handle, Transaction } from 'tradewind/internal/platform/embed/types.ts';
 }
 
+declare module 'tradewind/chassis/batcher.ts' {
+  interface BatcherOptions<Item, Result> {
+    /** Sends a batch. @returns one result for each item, in the same order */
+    send(items: Item[]): Promise<Result[]>;
+    /** Returns an item's size. A batch has at most `maxWeight`, unless it is a single item. */
+    weigh(item: Item): number;
+    maxWeight: number;
+    /**
+     * The minimum time between the starts of two batches, in ms. Default 0. It makes batches larger, and delays a call
+     * only if that comes soon after another batch.
+     */
+    everyMs?: number;
+  }
+  /** Batches concurrent calls: those that arrive while a batch is in flight go together in the next one. */
+  export class Batcher<Item, Result> {
+    #private;
+    constructor(options: BatcherOptions<Item, Result>);
+    add(item: Item): Promise<Result>;
+  }
+  export {};
+}
+
 declare module 'tradewind/chassis/http/client.ts' {
   import type { Readable } from 'node:stream';
   import type { RawResponse } from 'tradewind/internal/chassis/http/raw.ts';
@@ -94,6 +116,22 @@ declare module 'tradewind/chassis/http/cursor.ts' {
    */
   export function createCursorCodec<Position>({ write, read }: CursorFormat<Position>): CursorCodec<Position>;
   export {};
+}
+
+declare module 'tradewind/chassis/keyed-queue.ts' {
+  /**
+   * Runs tasks of the same key one after another, and tasks of different keys concurrently. A task with several keys
+   * waits for all of them. It joins all queues in one step, so two such tasks cannot deadlock.
+   */
+  export class KeyedQueue {
+    #private;
+    run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
+    isBusy(key: string): boolean;
+    /** Waits for the turn of a key. @returns the function that ends the turn */
+    acquire(key: string): Promise<() => void>;
+    /** Resolves when the currently queued tasks of these keys have ended. */
+    settled(keys: readonly string[]): Promise<void>;
+  }
 }
 
 declare module 'tradewind/chassis/postgres/migrate.ts' {
@@ -657,6 +695,11 @@ declare module 'tradewind/event-store/port.ts' {
   export const storeErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"stream-conflict" | "level-short" | "already-handled" | "key-used" | "event-invalid" | "store-unavailable" | "store-behind-log" | "log-behind-store" | "store-unchecked">;
 }
 
+declare module 'tradewind/event-store/postgres/migrate.ts' {
+  /** Brings the tables of an event store up to date. */
+  export function migrate(url: string): Promise<void>;
+}
+
 declare module 'tradewind/event-store/retry-on-conflict.ts' {
   import type { Clock } from 'tradewind/internal/chassis/clock.ts';
   import type { Random } from 'tradewind/internal/chassis/random.ts';
@@ -1084,22 +1127,6 @@ declare module 'tradewind/internal/chassis/jose/issuer.ts' {
   } | {
     listener: string;
   });
-}
-
-declare module 'tradewind/internal/chassis/keyed-queue.ts' {
-  /**
-   * Runs tasks of the same key one after another, and tasks of different keys concurrently. A task with several keys
-   * waits for all of them. It joins all queues in one step, so two such tasks cannot deadlock.
-   */
-  export class KeyedQueue {
-    #private;
-    run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
-    isBusy(key: string): boolean;
-    /** Waits for the turn of a key. @returns the function that ends the turn */
-    acquire(key: string): Promise<() => void>;
-    /** Resolves when the currently queued tasks of these keys have ended. */
-    settled(keys: readonly string[]): Promise<void>;
-  }
 }
 
 declare module 'tradewind/internal/chassis/logger.ts' {
@@ -2612,7 +2639,9 @@ declare module 'tradewind/internal/declaration/routes/error-shape.ts' {
 }
 
 declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
+  import type { AppendEffects } from 'tradewind/event-store/port.ts';
   import type { Contract, EventIn } from 'tradewind/internal/messages/contract.ts';
+  import type { Envelope, Lineage } from 'tradewind/internal/messages/envelope.ts';
   import type { z } from 'zod';
   import type { Part } from 'tradewind/internal/declaration/part.ts';
   import type { RouteOptions, RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
@@ -2749,6 +2778,21 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     cancel: Used;
     id: string;
   } : never;
+  /** A write that a hand-written part commits. The route's `answer` gets its `Result`. */
+  export interface PartWrite<Result = unknown> {
+    /** The id of the thing that is changed. It becomes the correlation id of `lineage`. */
+    id: string;
+    /** Makes one append, and has no other effect: it also runs for a repeated request, whose append then fails. */
+    commit(request: {
+      lineage: Lineage;
+      /** Throws unless `If-Match` allows this version to be changed. */
+      checkVersion(version: number): void;
+      /** Makes the answer from the result. The append must have the returned effects. */
+      respond(result: Result): Pick<AppendEffects, 'response'>;
+    }): Promise<unknown>;
+    /** Makes the result again from the request's events, for a repeat whose answer a restore has lost. */
+    recover?(events: [Envelope, ...Envelope[]]): Result | undefined;
+  }
   /** Names a committed write. */
   export interface Written {
     /** The id of the aggregate or saga. */
@@ -2757,7 +2801,7 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     after: string;
   }
   /** What `answer` gets for a write. */
-  export type ResultOf<Used, Write> = Write extends {
+  export type ResultOf<Used, Write> = Write extends PartWrite<infer Result> ? Result : Write extends {
     type: infer Command;
   } ? Used extends Deciding<infer C, infer State, infer Decides> ? Command extends Decides ? Written & Found<State> & {
     events: EventIn<C>[];
@@ -2777,7 +2821,7 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     headers?: readonly string[];
     /** Whether a write needs the header `Idempotency-Key`. With `none`, the header is ignored. Default: `optional`. */
     key?: 'optional' | 'required' | 'none';
-    /** `false` says that the route's resource is not its aggregate, so `If-Match` is not compared with that one's version. */
+    /** `false` says that the route's resource is not its aggregate, so `If-Match` is not compared with that one's version. A `PartWrite` needs `true`. */
     conditional?: boolean;
     /** The status for the code of each `Refusal`, and for general problems such as `request-invalid`. Default: 409 for a `Refusal`. */
     refusals?: Record<string, RefusalSpec>;
@@ -2796,7 +2840,7 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
       written: WrittenBy<Write>;
     }): Read | Promise<Read>;
   }
-  type WrittenBy<Write> = Write extends object ? Written : undefined;
+  type WrittenBy<Write> = Write extends PartWrite ? undefined : Write extends object ? Written : undefined;
   export {};
 }
 
@@ -2804,7 +2848,7 @@ declare module 'tradewind/internal/declaration/routes/own-route.ts' {
   import { z } from 'zod';
   import type { Part } from 'tradewind/internal/declaration/part.ts';
   import type { OwnOffering } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import type { Answers, Method, OwnRequest, OwnRouteDefinition, ParamsIn, Reply, Usable, WriteTo } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  import type { Answers, Method, OwnRequest, OwnRouteDefinition, ParamsIn, PartWrite, Reply, Usable, WriteTo } from 'tradewind/internal/declaration/routes/own-route-types.ts';
   type Empty = z.ZodObject<Record<never, never>>;
   type PathParams<Path, Given> = Record<Exclude<ParamsIn<Path>, keyof Given>, string> & Given;
   type OutputOf<Schema extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Schema['shape'] extends never ? unknown : z.output<Schema>;
@@ -2816,7 +2860,7 @@ declare module 'tradewind/internal/declaration/routes/own-route.ts' {
    * Declares a route of any method and shape, on the parts in `uses`.
    * @throws CodedError `declaration-invalid`
    */
-  export function route<Verb extends Method, Path extends string, Given extends Answers, const Uses extends readonly Usable[] = [], Params extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Query extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Body extends import('tradewind/internal/schema.ts').Schema = z.ZodUndefined, Write extends WriteTo<Uses[number]> | undefined = WriteTo<Uses[number]> | undefined, const Answered extends Reply<Given> = Reply<Given>, const Read extends Reply<Given> | (Verb extends 'GET' ? never : void) = Reply<Given>>(method: Verb, path: Path, definition: {
+  export function route<Verb extends Method, Path extends string, Given extends Answers, const Uses extends readonly Usable[] = [], Params extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Query extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Body extends import('tradewind/internal/schema.ts').Schema = z.ZodUndefined, Write extends WriteTo<Uses[number]> | PartWrite | undefined = WriteTo<Uses[number]> | undefined, const Answered extends Reply<Given> = Reply<Given>, const Read extends Reply<Given> | (Verb extends 'GET' ? never : void) = Reply<Given>>(method: Verb, path: Path, definition: {
     /** The aggregates, sagas, views, queries, questions and other parts that the route reads or writes. */
     uses?: Uses;
     /** The schemas of those parameters of the path that are not just any text. */
@@ -3110,7 +3154,7 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
 }
 
 declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' {
-  import type { KeyedQueue } from 'tradewind/internal/chassis/keyed-queue.ts';
+  import type { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
   import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
   import type { OutgoingTask } from 'tradewind/event-store/port.ts';
   import type { NewEvent } from 'tradewind/internal/messages/envelope.ts';
@@ -5092,6 +5136,12 @@ declare module 'tradewind/internal/messages/envelope.ts' {
   export type NewEvent = Omit<Envelope, 'subject' | 'streamversion'>;
 }
 
+declare module 'tradewind/internal/messages/format-money.ts' {
+  import type { Money } from 'tradewind/internal/messages/money.ts';
+  /** Formats an amount, such as `EUR 12.05` for 1205 cents, without floating point. */
+  export function formatMoney({ amount, currency }: Money): string;
+}
+
 declare module 'tradewind/internal/messages/id.ts' {
   import { z } from 'zod';
   /** The form of every id: up to 64 letters, digits, `-`, `_` and `.`, but no dot first. */
@@ -5107,6 +5157,11 @@ declare module 'tradewind/internal/messages/large-integers.ts' {
 
 declare module 'tradewind/internal/messages/money.ts' {
   import { z } from 'zod';
+  /**
+   * The largest amount of a field, such as IDR 10 trillion. It is exact in every JSON reader, and so is a sum of nine
+   * such amounts.
+   */
+  export const MAX_AMOUNT = 1000000000000000;
   /** The schema of an amount of money: minor units, such as cents, with an ISO 4217 code. */
   export const money: z.ZodObject<{
     amount: z.ZodInt;
@@ -5915,17 +5970,18 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
 
 declare module 'tradewind/internal/platform/library/declare/index.ts' {
   export { z } from 'zod';
-  export { contract, withLocalCommands, type CommandType, type Contract, type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
+  export { contract, withLocalCommands, type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/internal/messages/contract.ts';
   export { versions } from 'tradewind/internal/messages/versions.ts';
   export { personal } from 'tradewind/internal/messages/personal.ts';
   export { id, int64 } from 'tradewind/internal/messages/id.ts';
   export { textLine } from 'tradewind/internal/chassis/http/fields.ts';
   export { parseExactJson } from 'tradewind/internal/messages/large-integers.ts';
-  export { money, type Money } from 'tradewind/internal/messages/money.ts';
+  export { MAX_AMOUNT, money, type Money } from 'tradewind/internal/messages/money.ts';
+  export { formatMoney } from 'tradewind/internal/messages/format-money.ts';
   export type { Duration } from 'tradewind/internal/messages/duration.ts';
   export { system } from 'tradewind/internal/declaration/system.ts';
   export { standIn } from 'tradewind/internal/declaration/stand-in.ts';
-  export { service } from 'tradewind/internal/declaration/service.ts';
+  export { service, type DeclaredService } from 'tradewind/internal/declaration/service.ts';
   export { aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
   export { worker } from 'tradewind/internal/declaration/parts/worker.ts';
   export { saga } from 'tradewind/internal/sagas/saga.ts';
@@ -5955,7 +6011,11 @@ declare module 'tradewind/internal/platform/library/declare/index.ts' {
   export { part } from 'tradewind/internal/declaration/parts/custom.ts';
   export { handler, type CommandContext } from 'tradewind/internal/declaration/parts/handler.ts';
   export { callerOf, router } from 'tradewind/internal/declaration/express/router.ts';
-  export type { Part, PartContext, Port } from 'tradewind/internal/declaration/part.ts';
+  export type { Part, PartContext, Port, PortDefinition } from 'tradewind/internal/declaration/part.ts';
+  export type { PartWrite } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  export type { ImpliedLevel, Review } from 'tradewind/internal/declaration/recovery.ts';
+  export type { Envelope, Lineage, NewEvent } from 'tradewind/internal/messages/envelope.ts';
+  export type { SagaFormat, SagaSubject } from 'tradewind/internal/sagas/definition.ts';
   export { defineRoute, type Caller } from 'tradewind/internal/chassis/http/route.ts';
   export { Problem } from 'tradewind/internal/chassis/http/problem.ts';
   export { audit, type Finding } from 'tradewind/internal/ledger/audit.ts';
@@ -10358,6 +10418,18 @@ declare module 'tradewind/messages/errors.ts' {
   /** Defines the errors of one package or service. docs/reference/errors.md is generated from all catalogues. */
   export function errorCatalogue<Code extends string>(owner: string, kinds: Record<Code, ErrorKind>): ErrorCatalogue<Code>;
   export const messageErrors: ErrorCatalogue<"message-type-unknown" | "message-from-the-future" | "message-invalid">;
+}
+
+declare module 'tradewind/process/migrate.ts' {
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  /** Migrates the databases of one service, which `env` names. A failure ends the process with one line and an exit code. */
+  export function migrateService(service: DeclaredService, env: Record<string, string | undefined>): Promise<void>;
+}
+
+declare module 'tradewind/process/run.ts' {
+  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  /** Runs one service as this process, on the servers that `env` names, until a signal stops it. */
+  export function runService(service: DeclaredService, env: Record<string, string | undefined>): Promise<void>;
 }
 
 declare module 'tradewind/shop' {

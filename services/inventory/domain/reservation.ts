@@ -1,5 +1,4 @@
 import type { CommandOf, EventOf } from '@tradewind/contracts/catalogue.ts';
-import type { Decider } from '@tradewind/messages/decider.ts';
 import { unitsByProduct, type Line } from './lines.ts';
 import { availableUnits, type Product } from './product.ts';
 
@@ -20,7 +19,7 @@ export type Reservation =
   /** The stock is sold. `returned` has the ids of the refunds that have been answered. */
   | { status: 'sold'; returned?: string[] };
 
-export const reservation: Pick<Decider<never, ReservationEvent, Reservation>, 'evolve' | 'initial'> = {
+export const reservation: { evolve: typeof evolve; initial: Reservation } = {
   evolve,
   initial: { status: 'absent' },
 };

@@ -14,6 +14,7 @@ import type pg from 'pg';
 import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { findProducts } from '../products.ts';
+import { inventory } from '@tradewind/contracts/inventory.ts';
 import { Stock } from '../stock.ts';
 import { migrate } from './migrate.ts';
 
@@ -75,7 +76,7 @@ test('the units of products are what their events and snapshots say', async () =
 
 test('an order is one event, also while a client without a name is connected', async () => {
   const data = { orderId: 'e', lines: [{ productId: 'tea', quantity: 4 }] };
-  const stock = new Stock(store, { clock, random });
+  const stock = new Stock({ store, contract: inventory, runtime: { clock, random } });
   await stock.handle({ type: 'ReserveStock', data }, lineage, { consumer: 'c', messageId: 'm' });
   expect(await unitsOf('tea')).toEqual([7, 8, 7, 5]);
   expect(await store.load([{ stream: 'product-tea' }, { stream: 'reservation-e' }])).toMatchObject([
@@ -96,7 +97,7 @@ test('a process goes on loading and appending while the triggers and the view ar
   await runMigrations({ url, folder: pathToFileURL(folder), table: 'inventory_migrations' });
   const running = await openPostgresEventStore({ url, topic: 't', name: 'inventory', clock });
   undo.defer(() => running.close());
-  const stock = new Stock(running, { clock, random });
+  const stock = new Stock({ store: running, contract: inventory, runtime: { clock, random } });
   const release = async (orderId: string) => {
     await stock.handle({ type: 'ReleaseStock', data: { orderId, lines: [] } }, lineage, {
       consumer: 'c',

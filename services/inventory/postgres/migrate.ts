@@ -1,5 +1,5 @@
-import { migrate as run } from '@tradewind/chassis/postgres/migrate.ts';
-import { migrate as migrateStore } from '@tradewind/event-store/postgres/migrate.ts';
+import { migrate as run } from 'tradewind/chassis/postgres/migrate.ts';
+import { migrate as migrateStore } from 'tradewind/event-store/postgres/migrate.ts';
 
 /** Brings the store of inventory up to date. */
 export async function migrate(url: string): Promise<void> {

@@ -1,5 +1,5 @@
+import { toDetail } from '@tradewind/contracts/fields.ts';
 import { cancelReason } from '@tradewind/contracts/saga-events.ts';
-import { SAGA_LOST, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 
 /** Why an order will not be fulfilled. */
 export type CancelReason = (typeof cancelReason.options)[number];
@@ -23,5 +23,5 @@ export function toReleasedReason({ reason, detail }: { reason: string; detail?: 
   if (released) return { reason: released, ...(detail !== undefined && { detail }) };
   if (reason === 'requested') return { reason: 'requested-by-customer', detail: BY_THE_SHOP };
   const named = detail === undefined ? reason : `${reason}: ${detail}`;
-  return { reason: reason === SAGA_LOST ? 'step-timed-out' : 'payment-declined', detail: toDetail(named) };
+  return { reason: reason === 'saga-lost' ? 'step-timed-out' : 'payment-declined', detail: toDetail(named) };
 }

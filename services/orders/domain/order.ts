@@ -1,8 +1,6 @@
 import { orderId } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
-import { formatMoney } from '@tradewind/messages/format-money.ts';
-import { MAX_AMOUNT } from '@tradewind/messages/money.ts';
-import { aggregate, Refusal, withLocalCommands, z, type DataOf } from 'tradewind';
+import { aggregate, formatMoney, MAX_AMOUNT, Refusal, withLocalCommands, z, type DataOf } from 'tradewind';
 import { toReleasedReason, type CancelReason } from './cancel-reason.ts';
 
 export const MAX_LINES = 15;

@@ -1,8 +1,9 @@
-import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { HttpClient, HttpResponse } from '@tradewind/chassis/http/client.ts';
-import { CodedError } from '@tradewind/messages/errors.ts';
 import { productId } from '@tradewind/contracts/ids.ts';
-import { money, Problem, z, type Money } from 'tradewind';
+import { money, Problem, z, type Money, type PartContext } from 'tradewind';
+import type { HttpClient, HttpResponse } from 'tradewind/chassis/http/client.ts';
+import { CodedError } from 'tradewind/messages/errors.ts';
+
+type Clock = PartContext['runtime']['clock'];
 
 interface PriceCacheSettings {
   /** How long a cached price is used. */

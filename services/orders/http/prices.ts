@@ -1,5 +1,4 @@
 import { inventory } from '@tradewind/contracts/inventory.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { part } from 'tradewind';
 import { startPriceInvalidation } from '../messaging/price-invalidation.ts';
 import { ordersSettings } from '../settings.ts';
@@ -13,7 +12,8 @@ export const prices = part({
   uses: [ordersSettings],
   calls: [{ service: 'inventory' }],
   handles: [inventory.CatalogueChanged],
-  create({ http = refuseDeclaration('orders needs the address of inventory'), tasks, runtime, use }) {
+  create({ http, tasks, runtime, use }) {
+    if (!http) throw new Error('orders needs the address of inventory');
     const limits = { ttlMs: use(ordersSettings).PRICE_TTL_MS, timeoutMs: PRICE_TIMEOUT_MS };
     const cache = new PriceCache({ http, clock: runtime.clock }, limits);
     return { value: cache, start: async () => [await startPriceInvalidation(tasks, cache, runtime)] };

@@ -1,10 +1,8 @@
-import { decodeEvent, decodeEventName } from '@tradewind/contracts/codec.ts';
+import { decodeEvent, decodeEventName, encodeCommand, newAttributes } from '@tradewind/contracts/codec.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
-import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
-import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import type { NewEvent } from '@tradewind/messages/envelope.ts';
-import { part, type PartContext } from 'tradewind';
+import { part, type NewEvent, type PartContext } from 'tradewind';
+import type { OutgoingTask } from 'tradewind/event-store/port.ts';
 import { notifyCustomerMessages } from '../domain/notify-customer.ts';
 
 /** Notifies a customer in the commit that confirms, cancels or refunds their order, whichever part makes that commit. */
@@ -28,10 +26,9 @@ function notificationsOf(event: NewEvent, context: PartContext): OutgoingTask[] 
   const outcome = decodeEvent<typeof name>(event);
   const { orderId } = outcome.data;
   const lineage = { correlationid: orderId, causationid, ...(traceparent !== undefined && { traceparent }) };
-  const writer = new EventWriter(context, orderId, lineage);
-  return notifyCustomerMessages([outcome]).map(({ id, routingKey, command: { type, data } }) => ({
-    exchange: notifications[type].exchange.name,
+  return notifyCustomerMessages([outcome]).map(({ id, routingKey, command }) => ({
+    exchange: notifications[command.type].exchange.name,
     routingKey,
-    envelope: { ...writer.message(notifications[type], data, id), subject: streamName.order(orderId) },
+    envelope: encodeCommand(command, newAttributes(context, orderId, lineage, id), streamName.order(orderId)),
   }));
 }

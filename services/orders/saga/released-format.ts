@@ -1,14 +1,13 @@
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { compensationStep, everyStep } from '@tradewind/contracts/saga-events.ts';
-import type { EventIn } from '@tradewind/messages/contract.ts';
-import type { SagaFormat } from '@tradewind/sagas/definition.ts';
-import { engine, firstInput, type Plan, type SagaEvent } from '@tradewind/sagas/domain/events.ts';
-import type { DataOf } from 'tradewind';
+import type { DataOf, EventIn, SagaFormat } from 'tradewind';
 import { toReleasedReason } from '../domain/cancel-reason.ts';
 
 type Terms = DataOf<typeof orders.SagaStarted>;
 type Stored = EventIn<typeof orders>;
+type SagaEvent = Parameters<SagaFormat['write']>[0];
+type Plan = Extract<SagaEvent, { type: 'SagaStarted' }>['data']['plan'];
 
 /** The steps assumed for a saga that was stored without a plan. */
 const releasedPlan: Plan = {
@@ -76,19 +75,22 @@ function writeStepEvent(event: Extract<SagaEvent, { data: { step: string } }>, o
 function read({ type, data }: Stored): SagaEvent | undefined {
   switch (type) {
     case 'SagaStarted':
-      return engine.SagaStarted({ input: firstInput(data), plan: releasedPlan });
+      return {
+        type: 'SagaStarted',
+        data: { input: { type: 'tradewind.engine.saga-input.v1', data }, plan: releasedPlan },
+      };
     case 'SagaStepDone':
-      return engine.SagaStepDone({ step: data.step });
+      return { type: 'SagaStepDone', data: { step: data.step } };
     case 'SagaStepResent':
-      return engine.SagaStepResent({ step: data.step, attempt: data.attempt });
+      return { type: 'SagaStepResent', data: { step: data.step, attempt: data.attempt } };
     case 'SagaCompensating':
-      return engine.SagaCompensating({ reason: data.reason, steps: data.steps });
+      return { type: 'SagaCompensating', data: { reason: data.reason, steps: data.steps } };
     case 'SagaParked':
-      return engine.SagaCompensationFailed({ step: data.step, detail: data.detail });
+      return { type: 'SagaCompensationFailed', data: { step: data.step, detail: data.detail } };
     case 'SagaResumed':
-      return engine.SagaResumed({ step: data.step, by: data.by });
+      return { type: 'SagaResumed', data: { step: data.step, by: data.by } };
     case 'SagaEnded':
-      return engine.SagaEnded({ outcome: data.outcome });
+      return { type: 'SagaEnded', data: { outcome: data.outcome } };
     default:
       return undefined;
   }

@@ -1,15 +1,13 @@
+import { encodeEvent, newAttributes } from '@tradewind/contracts/codec.ts';
 import { splitRefundId } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
-import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
-import type { Named } from '@tradewind/messages/contract.ts';
-import type { Lineage } from '@tradewind/messages/envelope.ts';
-import type { LoadedSubject, SagaSubject } from '@tradewind/sagas/definition.ts';
-import { part, type PartContext } from 'tradewind';
+import { part, type EventIn, type Lineage, type PartContext, type SagaSubject } from 'tradewind';
 import { toReleasedReason } from '../domain/cancel-reason.ts';
 import { conclude, order, type Order } from '../domain/order.ts';
 import { refunds } from '../domain/refund.ts';
 
-type Conclusion = Parameters<LoadedSubject['conclude']>[0];
+type Conclusion = Parameters<Awaited<ReturnType<SagaSubject['load']>>['conclude']>[0];
+type OwnEvent = EventIn<typeof orders>;
 
 /** Confirms or cancels an order in the commit that decides its saga. */
 export const orderAsSubject = part<SagaSubject>({
@@ -70,7 +68,7 @@ function cancelledFor(state: Order): string | undefined {
  * Cancels an order that a restore has lost together with its saga. The customer may have had a 202, and so is notified.
  * The event also prevents a new order with the same id, whose saga would already have ended.
  */
-function cancelLost(conclusion: Conclusion, lostTerms: unknown): Named[] {
+function cancelLost(conclusion: Conclusion, lostTerms: unknown): OwnEvent[] {
   const { orderId, customerId } = (lostTerms ?? {}) as { orderId?: string; customerId?: string };
   if (conclusion.outcome === 'confirmed' || !orderId || !customerId) return [];
   return [orders.OrderCancelled({ orderId, customerId, ...toReleasedReason(conclusion) })];
@@ -79,9 +77,10 @@ function cancelLost(conclusion: Conclusion, lostTerms: unknown): Named[] {
 function toCommit(
   context: PartContext,
   { orderId, stream, version }: { orderId: string; stream: string; version: number },
-  events: Named[],
+  events: OwnEvent[],
   lineage: Lineage,
 ) {
-  const writer = new EventWriter(context, orderId, { ...lineage, correlationid: orderId });
-  return { write: { stream, expected: version, events: writer.events(events) }, tasks: [], committed: () => undefined };
+  const ofOrder = { ...lineage, correlationid: orderId };
+  const encoded = events.map((event) => encodeEvent(event, newAttributes(context, orderId, ofOrder)));
+  return { write: { stream, expected: version, events: encoded }, tasks: [], committed: () => undefined };
 }

@@ -1,5 +1,5 @@
 import { productId } from '@tradewind/contracts/ids.ts';
-import { money, z } from 'tradewind';
+import { money, Refusal, z } from 'tradewind';
 import type { KeptProduct } from '../products.ts';
 
 const unitCount = (description: string) => z.int().min(0).meta({ description });
@@ -18,32 +18,15 @@ export const productSchema = z
   })
   .meta({ id: 'Product' });
 
-export const productPageSchema = z
-  .strictObject({
-    items: z.array(productSchema),
-    nextCursor: z.string().optional().meta({ description: 'Cursor of the next page, where there may be one.' }),
-  })
-  .meta({ id: 'ProductPage' });
+export const unknownProduct = {
+  'product-unknown': { status: 404, title: 'No such product', help: 'Register the product first, or choose another.' },
+};
 
-export type ProductBody = z.infer<typeof productSchema>;
-
-/**
- * Builds the response body for a product.
- * @returns undefined if it is not registered.
- */
-export function toProductBody({ productId, state, version }: KeptProduct): ProductBody | undefined {
-  if (state.status === 'absent') return undefined;
+/** Makes the body of a product, and names the version for its `ETag`. */
+export function show({ productId, state, version }: KeptProduct) {
+  if (state.status === 'absent') throw new Refusal('product-unknown', `There is no product ${productId}.`);
   const { name, price, available, reserved, sold, writtenOff = 0 } = state;
   const received = available + reserved + sold + writtenOff;
-  return {
-    productId,
-    name,
-    price,
-    available,
-    reserved,
-    sold,
-    ...(writtenOff > 0 && { writtenOff }),
-    received,
-    version,
-  };
+  const units = { available, reserved, sold, ...(writtenOff > 0 && { writtenOff }), received };
+  return { version, body: { productId, name, price, ...units, version } };
 }

@@ -1,0 +1,1 @@
+export { Batcher } from '@tradewind/chassis/system/batcher.ts';

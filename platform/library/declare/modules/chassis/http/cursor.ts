@@ -1,0 +1,1 @@
+export { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';

@@ -1,0 +1,1 @@
+export { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';

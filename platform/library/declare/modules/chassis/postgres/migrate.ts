@@ -1,0 +1,1 @@
+export { migrate } from '@tradewind/chassis/postgres/migrate.ts';

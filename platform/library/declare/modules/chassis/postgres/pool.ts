@@ -1,0 +1,1 @@
+export { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';

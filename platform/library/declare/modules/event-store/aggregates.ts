@@ -1,0 +1,1 @@
+export { Aggregates } from '@tradewind/event-store/aggregates.ts';

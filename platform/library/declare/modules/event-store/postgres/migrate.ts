@@ -1,0 +1,1 @@
+export { migrate } from '@tradewind/event-store/postgres/migrate.ts';

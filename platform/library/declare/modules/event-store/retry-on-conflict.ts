@@ -1,0 +1,1 @@
+export { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';

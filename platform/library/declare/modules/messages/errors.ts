@@ -1,0 +1,1 @@
+export { CodedError, errorCatalogue } from '@tradewind/messages/errors.ts';

@@ -1,0 +1,1 @@
+export { migrateService } from '@tradewind/service-runner/process/migrate.ts';

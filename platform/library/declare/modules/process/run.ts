@@ -1,0 +1,1 @@
+export { runService } from '@tradewind/service-runner/process/run.ts';
