@@ -103,7 +103,7 @@ export function taskTopologyOf({ needs }: DeclaredService): Topology {
  * Returns the durable queues of a service: one for each command that it gets through the shared command exchange, and
  * those that its parts declare in `queues`.
  */
-export function queuesOf({ handles, queues }: ServiceNeeds): ServiceNeeds['queues'] {
+export function queuesOf({ handles, queues }: Pick<ServiceNeeds, 'handles' | 'queues'>): ServiceNeeds['queues'] {
   const own = handles
     .filter(hasOwnQueue)
     .map((command) => ({ name: command.queue, command, patterns: [command.queue] }));

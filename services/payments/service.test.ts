@@ -5,11 +5,16 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { loseAppendResponses, ServiceTestBed } from '../../test/harness/service-test-bed.ts';
-import type { ChargeStore } from './provider/charge-store.ts';
-import { createMemoryChargeStore } from './provider/memory/charge-store.ts';
-import { paymentKey, providerErrors, type PaymentProvider } from './provider/port.ts';
-import { createSimulatedProvider, type SimulatedProvider } from './provider/simulated.ts';
-import payments, { provider as providerPort } from './service.ts';
+import type { ChargeStore } from './simulated-provider/charge-store.ts';
+import { createMemoryChargeStore } from './simulated-provider/memory/charge-store.ts';
+import { paymentKey, providerErrors } from './provider/port.ts';
+import {
+  createSimulatedProvider,
+  type CallingProvider,
+  type SimulatedProvider,
+} from './simulated-provider/simulated.ts';
+import { simulatedProvider as providerPort } from './simulated-provider/port.ts';
+import payments from './service.ts';
 
 const eur = (amount: number) => ({ amount, currency: 'EUR' });
 const take = (orderId: string, paymentMethod = 'card-ok'): CommandOf<'TakePayment'> => ({
@@ -23,15 +28,16 @@ let provider: SimulatedProvider;
 /** The order id of each charge that the provider was asked for. */
 let charged: string[];
 /** Replaces calls of the provider. */
-let instead: Partial<PaymentProvider>;
+let instead: Partial<CallingProvider>;
 
 /** The simulated provider, with a record of what it was asked. */
-const observed = (): PaymentProvider => ({
+const observed = (): CallingProvider => ({
   charge(charge) {
     charged.push(charge.orderId);
-    return provider.charge(charge);
+    return (instead.charge ?? provider.charge.bind(provider))(charge);
   },
-  lookup: (key) => (instead.lookup ?? provider.lookup.bind(provider))(key),
+  lookup: (key) => provider.lookup(key),
+  readCallback: (request) => (instead.readCallback ?? provider.readCallback.bind(provider))(request),
   refund: (key) => provider.refund(key),
   refundPart: (refund) => provider.refundPart(refund),
   onCallback: (listener) => provider.onCallback(listener),
@@ -74,8 +80,10 @@ test('what a database that was put back has forgotten is learnt from the provide
   await platform.stop();
   platform = new ServiceTestBed(payments);
   const { clock, ports } = platform;
-  let current: Pick<EventStore, 'load' | 'append'> = { ...ports.store };
+  let current: Pick<EventStore, 'load' | 'append' | 'findLevels' | 'findHandled'> = { ...ports.store };
   ports.store.load = (...args) => current.load(...args);
+  ports.store.findLevels = (...args) => current.findLevels(...args);
+  ports.store.findHandled = (...args) => current.findHandled!(...args);
   ports.store.append = (...args) => current.append(...args);
   await start();
   for (const command of [take('one'), refund('one')]) {
@@ -162,24 +170,26 @@ test('a late charge after its refund is declined, and nothing is taken', async (
   expect(charged).toEqual([]);
 });
 
-test('a charge whose answer comes too late is found, not made again', async () => {
+test('a charge whose answer comes too late is asked for again, and made once', async () => {
   await platform.send(take('one', 'card-late'));
   await platform.waitUntilSettled();
   await platform.clock.sleep(10_000);
   expect(await story('one')).toEqual(['PaymentTaken']);
   expect(await entry('one')).toMatchObject({ charges: 1 });
-  expect(charged).toEqual(['one']);
+  expect(charged).toEqual(['one', 'one']);
 });
 
 test('a callback is believed while nothing else can be learnt', async () => {
-  instead.lookup = () => Promise.reject(providerErrors.error('provider-unavailable'));
+  instead.charge = (charge) =>
+    charged.length > 1 ? Promise.reject(providerErrors.error('provider-unavailable')) : provider.charge(charge);
   await platform.send(take('one', 'card-late'));
   await platform.waitUntilSettled();
   expect(await platform.events(streamName.payment('one'))).toMatchObject([
     { type: 'PaymentTaken', data: { amount: eur(700) } },
   ]);
-  expect((await platform.envelopes()).map(({ causationid }) => causationid)).toEqual(['payment-one:taken']);
-  expect(await platform.envelopes()).toMatchObject([{ authtype: 'service_account', authid: 'payment-provider' }]);
+  expect((await platform.envelopes()).filter(({ subject }) => subject === streamName.payment('one'))).toMatchObject([
+    { causationid: expect.stringMatching(/^webhook:payment-provider:/), authid: 'payment-provider' },
+  ]);
 });
 
 test('a refund that comes while the charge waits for its late answer gives the money back', async () => {
@@ -214,27 +224,30 @@ test('a refund that the provider refuses is reported, and succeeds when it is as
   expect(await story('one')).toEqual(['PaymentTaken', 'RefundFailed', 'PaymentRefunded']);
 });
 
-test('a callback over HTTP counts once, and only from inside the platform', async () => {
-  const body = {
-    id: 'payment-one:taken',
-    orderId: 'one',
-    amount: eur(700),
-    outcome: { status: 'taken', reference: 'r' },
+test('a callback over HTTP counts once, and only if the provider confirms it', async () => {
+  const callBack = async () => {
+    const { status, body } = await platform.request('POST', '/payments/provider-callbacks', { caller: '', body: 1 });
+    return `${status} ${String(body['outcome'] ?? body['code'])}`;
   };
-  const report = (caller: string) => platform.request('POST', '/payments/callbacks', { caller, body });
-  expect(await report('customer:ada')).toMatchObject({ status: 403 });
-  expect(
-    (await Promise.all([report('service:provider'), report('service:provider')])).map(({ status }) => status),
-  ).toEqual([204, 204]);
+  expect(await callBack()).toBe('200 ignored');
+  instead.readCallback = () => Promise.reject(new Error('the adapter has failed'));
+  expect(await callBack()).toBe('503 service-unavailable');
+  await provider.charge({ key: paymentKey('one'), orderId: 'one', amount: eur(700), paymentMethod: 'card-ok' });
+  instead.readCallback = ({ headers }) => provider.readCallback({ body: Buffer.from(paymentKey('one')), headers });
+  expect((await Promise.all([callBack(), callBack()])).sort()).toEqual(['200 done', '200 repeated']);
   await platform.waitUntilSettled();
-  expect(await platform.envelopes()).toMatchObject([{ authtype: 'service_account', authid: 'provider' }]);
   expect(await story('one')).toEqual(['PaymentTaken']);
-  expect(
-    await platform.request('POST', '/payments/callbacks', {
-      caller: 'service:provider',
-      body: { ...body, outcome: { status: 'maybe' } },
-    }),
-  ).toMatchObject({ status: 422 });
+});
+
+test('a charge that the provider calls closed after it has refunded it is recorded as taken', async () => {
+  await provider.charge({ key: paymentKey('one'), orderId: 'one', amount: eur(700), paymentMethod: 'card-ok' });
+  await provider.refund(paymentKey('one'));
+  instead.charge = async () => ({ status: 'closed' });
+  for (const command of [take('one'), refund('one')]) {
+    await platform.send(command);
+    await platform.waitUntilSettled();
+  }
+  expect(await story('one')).toEqual(['PaymentTaken', 'PaymentRefunded']);
 });
 
 test("a payment is nobody else's business", async () => {

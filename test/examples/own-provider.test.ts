@@ -94,14 +94,14 @@ test('a callback comes through the gateway without a token, and counts only if t
   await shop.place('o1', { tea: 2 }, 'pending');
   await shop.clock.until(() => charges.has('payment-o1'));
   for (const body of ['key=payment-o1&state=paid', 'key=payment-o9', 'key=..', ''])
-    expect((await callBack(body)).status).toBe(204);
+    expect(await callBack(body)).toMatchObject({ status: 200, body: { outcome: 'ignored' } });
   expect(shop.happened('payments')).toEqual([]);
 
   Object.assign(charges.get('payment-o1') ?? {}, { state: 'paid' });
   await Promise.all([callBack('key=payment-o1'), callBack('key=payment-o1')]);
   expect(await shop.settle()).toEqual({});
-  expect(shop.stored('payments')).toMatchObject([
-    { type: 'tradewind.payment.taken.v1', causationid: 'ch-payment-o1:paid' },
+  expect(shop.stored('payments').filter(({ subject }) => subject === 'payment-o1')).toMatchObject([
+    { type: 'tradewind.payment.taken.v1', authid: 'payment-provider' },
   ]);
   expect(await statusOf('o1')).toBe('confirmed');
 });

@@ -79,9 +79,14 @@ export const participantBugs: Mutant[] = [
     patches: [
       {
         file: stock,
-        find: 'await this.#store.append([write], { ...effects(after), levels });',
-        replace: `await this.#store.append([write], { levels });
-      await this.#store.append([], effects(after));`,
+        find: '...respond(after),',
+        replace: '',
+      },
+      {
+        file: stock,
+        find: 'tasks: broadcastsOf(event, this.#context, lineage), });',
+        replace: `tasks: broadcastsOf(event, this.#context, lineage) });
+      await this.#store.append([], respond(after));`,
       },
     ],
   },
@@ -90,9 +95,9 @@ export const participantBugs: Mutant[] = [
     description: 'a charge with an unknown outcome is sent again under a new key',
     patches: [
       {
-        file: 'services/payments/provider/charge-once.ts',
-        find: 'const key = paymentKey(charge.orderId);',
-        replace: 'const key = again ? `${paymentKey(charge.orderId)}-again` : paymentKey(charge.orderId);',
+        file: 'services/payments/workers.ts',
+        find: 'const outcome = await provider.charge(wanted);',
+        replace: `const outcome = await provider.charge(wanted).catch(() => provider.charge({ ...wanted, key: wanted.key + '-again' }));`,
       },
     ],
   },
@@ -101,9 +106,9 @@ export const participantBugs: Mutant[] = [
     description: 'a timeout of the payment provider counts as a declined payment',
     patches: [
       {
-        file: 'services/payments/provider/charge-once.ts',
-        find: "const outcome = found.status === 'none' ? await provider.charge({ ...charge, key }) : found;",
-        replace: `const outcome = found.status !== 'none' ? found : await provider.charge({ ...charge, key }).catch((error: unknown) => {
+        file: 'services/payments/workers.ts',
+        find: 'const outcome = await provider.charge(wanted);',
+        replace: `const outcome = await provider.charge(wanted).catch((error: unknown) => {
     if (providerErrors.is(error, 'provider-timeout')) return { status: 'declined' as const };
     throw error;
   });`,
@@ -115,9 +120,9 @@ export const participantBugs: Mutant[] = [
     description: 'a refund is sent only if the charge was recorded',
     patches: [
       {
-        file: 'services/payments/domain/payment.ts',
-        find: "return status === 'absent' || (type === 'RefundPayment' && status === 'taken');",
-        replace: "return type === 'RefundPayment' ? status === 'taken' : status === 'absent';",
+        file: 'services/payments/workers.ts',
+        find: 'const outcome = mayHoldMoney(state)',
+        replace: "const outcome = state.status === 'taken'",
       },
     ],
   },
@@ -125,7 +130,7 @@ export const participantBugs: Mutant[] = [
     name: 'refunds-share-a-key',
     description: 'all refunds of an order have one key at the payment provider',
     patches: [
-      { file: 'services/payments/payments.ts', find: 'refundKey(refundId)', replace: 'refundKey(`${orderId}~1`)' },
+      { file: 'services/payments/workers.ts', find: 'refundKey(refundId)', replace: 'refundKey(`${orderId}~1`)' },
     ],
   },
   {

@@ -17,7 +17,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { personal } from '@tradewind/messages/personal.ts';
 import { notificationModel } from '@tradewind/notifications/service.ts';
-import { provider } from '@tradewind/payments/service.ts';
+import { simulatedProvider } from '@tradewind/payments/simulated-provider/port.ts';
 import { recoverDatabases } from '@tradewind/recovery/databases.ts';
 import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
 import type { RecoveryReport } from '@tradewind/recovery/report.ts';
@@ -389,7 +389,7 @@ describe('the shop', () => {
     await open();
     await bed.stop();
     bed.memory.of('notifications').ports.delete(notificationModel);
-    bed.memory.of('payments').ports.delete(provider);
+    bed.memory.of('payments').ports.delete(simulatedProvider);
     const report = await bed.recover();
     expect(report.rebuilt).toEqual([{ service: 'notifications', what: 'notifications', count: 1 }]);
     expect(losses(report)).toEqual(['outside payment-first']);

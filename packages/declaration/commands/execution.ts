@@ -31,6 +31,8 @@ export interface Execution {
   /** A worker's own writes, which commit with its answer. */
   transaction?: OpenTransaction | undefined;
   committed?(): void;
+  /** For a worker that has returned a command: lets the aggregate decide it on the stored state, without another call. */
+  decideAgain?(): Promise<Execution>;
 }
 
 /** A decision of an aggregate, with the state that it was made on. */

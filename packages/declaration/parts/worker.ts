@@ -11,6 +11,7 @@ import type { Decided, NamesIn } from '../commands/own-events.ts';
 import { engine } from '../engine.ts';
 import type { Part, PartContext } from '../part.ts';
 import { checkLimits, type Bounds, type Limits } from '../workers/limits.ts';
+import { bindQueue, type WorkerQueue } from '../workers/queue.ts';
 import { toRetryPolicy, type Retries } from '../workers/retries.ts';
 import { checkConfined, type Transactional } from '../workers/transactional.ts';
 import { commandSettings } from './handler.ts';
@@ -31,8 +32,10 @@ export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http
 export type Worked = Decided<Named> | void;
 
 export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
-  /** Ports and settings that `run` gets from `use`. */
+  /** Ports, settings and other parts that `run` gets from `use`. */
   uses?: readonly Part[];
+  /** For a command with an `exchange` of its own: the worker's durable queue, and the patterns that bind it there. */
+  queue?: WorkerQueue;
   /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. Default 5 minutes. */
   deadline?: Duration;
   /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
@@ -58,7 +61,7 @@ export interface WorkerDefinition<Command extends CommandType, Result, Db = unkn
   ): Worked;
   /**
    * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it, or `RetryAfter` to
-   * have it tried later. Any other error is retried.
+   * have it tried later. Any other error is retried. It returns events, or one command for an aggregate in `uses`.
    */
   run(command: DataOf<Command>, context: WorkContext & { db: NoInfer<Db> }): Result;
 }
@@ -76,6 +79,7 @@ export interface DeclaredWorker<Command extends CommandType, Db, StandIn> {
 
 const OPTIONS: KnownOptions<WorkerDefinition<CommandType, unknown>> = {
   uses: 'plain',
+  queue: 'plain',
   deadline: 'guard',
   limits: 'guard',
   retries: 'plain',
@@ -114,6 +118,7 @@ export function worker<
     deadline === undefined ? undefined : toMilliseconds(deadline, `the deadline of the worker ${name}`);
   const keyIn = limits && checkLimits(limits, name);
   const retry = retryPolicyOf(name, { limits, retries });
+  const { queued, needs } = bindQueue(name, command, definition.queue);
   return {
     kind: 'worker',
     name,
@@ -121,10 +126,10 @@ export function worker<
     handling: toHandling(`the worker ${name}`, 'worker', definition.replaces, ['handler', 'program']),
     isPaced: (retries ?? limits) !== undefined,
     ...withTables(name, definition, [dispatcher, commandSettings, ...uses]),
-    needs: () => ({ handles: [command] }),
+    needs: () => needs,
     warnings: () => doubts,
     create: (context) =>
-      engine().createWorker({ name, storedAs, command, definition, deadlineMs, keyIn, retry }, context),
+      engine().createWorker({ name, storedAs, command: queued, definition, deadlineMs, keyIn, retry }, context),
   };
 }
 

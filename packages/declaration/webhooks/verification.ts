@@ -5,6 +5,8 @@ interface WebhookRequest<Header extends string> {
   body: Buffer;
   /** The headers that the webhook names, spelled as it names them. */
   headers: Record<Header, string>;
+  /** These and the usual headers that the request has, such as `content-type`, in lower case. */
+  allHeaders: Record<string, string>;
 }
 
 /** The functions that answer a provider who tests a webhook's address before it sends deliveries. */

@@ -37,6 +37,12 @@ export interface WebhookDefinition<Header extends string, Delivery, Key, Result,
   summary?: string;
 }
 
+/** What a part gets from `use(webhook)`. */
+export interface WebhookInlet {
+  /** Verifies and takes a delivery that has come without HTTP, as over a provider's socket. It throws where the route would refuse. */
+  deliver(body: string | Uint8Array, headers?: Record<string, string>): Promise<void>;
+}
+
 const OPTIONS: KnownOptions<WebhookDefinition<string, unknown, unknown, unknown, unknown>> = {
   path: 'plain',
   headers: 'plain',
@@ -68,7 +74,7 @@ export function webhook<
   contract: C,
   name: string,
   definition: WebhookDefinition<Header, Delivery, Key, Result, Item>,
-): Part<undefined, NamesIn<Result> & keyof C['events']> {
+): Part<WebhookInlet, NamesIn<Result> & keyof C['events']> {
   checkName('a webhook', name);
   const { path, headers, uses = [], bodyLimit } = definition;
   if (!Array.isArray(headers) || [definition.verify, definition.id, definition.handle].some((each) => !each))
@@ -88,7 +94,7 @@ export function webhook<
       service === contract.service
         ? {}
         : refuseDeclaration(`${service} lists the webhook ${name}, which belongs to ${contract.service}`),
-    create: (context) => engine().createWebhook({ name, storedAs, route }, definition, context),
+    create: (context) => engine().createWebhook({ name, storedAs, route, contract }, definition, context),
   };
 }
 

@@ -18,9 +18,16 @@ export async function callWorker(service: DispatchContext, delivered: Delivered,
   // A hand-written executor may have no effect outside, and then needs no such record.
   if (!executor.actsOutside) return { stored: found, execution: await executor.execute(command, context) };
   const stored = compensation || executed || found === begun ? found : await begin(service, delivered, found);
-  const execution = executed ?? (await (compensation ? runUndo : run)(service, delivered, stored.receipt, context));
+  const execution = await (executed
+    ? reuse(executed)
+    : (compensation ? runUndo : run)(service, delivered, stored.receipt, context));
   if (execution.refusal && !compensation) await checkRefusalIsFinal(service, delivered, stored);
   return { stored, execution };
+}
+
+/** The commit of a call's result has conflicted, perhaps because the aggregate that it reports to has changed. */
+async function reuse(executed: Execution): Promise<Execution> {
+  return executed.decideAgain?.() ?? executed;
 }
 
 /**

@@ -19,10 +19,10 @@ export class ReceiptRecovery {
   }
 
   /** For an event that a recovery copies back from the log, returns the update of its command's receipt, and its inbox rows. */
-  impliedBy(event: Envelope & UndidAttribute, { commandId, undoes }: EventCause): Implied {
+  impliedBy(event: Envelope & UndidAttribute, { commandId, commandType, undoes }: EventCause): Implied {
     if (commandId === undefined) return {};
     const inbox = this.#inboxRowsOf([commandId, event.undid ?? []].flat());
-    const writer = this.#findWriter(event.subject);
+    const writer = this.#findReporter(event.subject, commandType) ?? this.#findWriter(event.subject);
     if (!writer) return { inbox };
     const undone = undoes && this.#parts.executors.has(undoes.type) ? undoes.id : event.undid;
     const compensation = undone === undefined ? undefined : { id: commandId, unless: [] };
@@ -52,6 +52,18 @@ export class ReceiptRecovery {
     return [...this.#parts.handlings]
       .filter(([, handling]) => replacesHandler(handling))
       .flatMap(([type]) => commandIds.map((id) => inboxRowOf(this.#parts, type, id)));
+  }
+
+  /** Returns the worker of a command, if the stream is that of an aggregate to which the worker can report. */
+  #findReporter(stream: string, commandType: string | undefined): Part | undefined {
+    const { parts, contract } = this.#parts.context;
+    const isItsAggregate = ({ kind, storedAs }: Part) => kind === 'aggregate' && stream.startsWith(`${storedAs}-`);
+    return parts.find(
+      (part) =>
+        part.kind === 'worker' &&
+        part.uses?.some(isItsAggregate) &&
+        part.needs?.(contract).handles?.some(({ definition }) => definition.type === commandType),
+    );
   }
 
   /** Returns the part that writes a stream, or an empty object for the runtime's answers. */

@@ -1,31 +1,32 @@
 import { actAs } from '@tradewind/chassis/acting.ts';
-import { defineRoute, type Route, type RouteRequest } from '@tradewind/chassis/http/route.ts';
+import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Decided } from '@tradewind/declaration/commands/own-events.ts';
 import type { PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/describe-route.ts';
 import { toRouteSpec, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { answerRefusals } from '@tradewind/declaration/routes/write-request.ts';
-import type { WebhookDefinition } from '@tradewind/declaration/webhooks/webhook.ts';
-import type { Named } from '@tradewind/messages/contract.ts';
+import type { WebhookDefinition, WebhookInlet } from '@tradewind/declaration/webhooks/webhook.ts';
+import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
 import { Deliveries, OUTCOMES, type Entry } from './deliveries.ts';
-import { Verifier } from './verifier.ts';
+import { Verifier, type Received } from './verifier.ts';
 
 /** Creates the routes of a webhook, which answer challenges, verify a delivery and take its messages. */
 export function createWebhook<Header extends string, Delivery extends object, Item>(
-  { name, storedAs, route }: { name: string; storedAs: string; route: RouteSpec },
+  { name, storedAs, route, contract }: { name: string; storedAs: string; route: RouteSpec; contract: Contract },
   definition: WebhookDefinition<Header, Delivery, string, Decided<Named>, Item>,
   context: PartContext,
-): CreatedPart<undefined> {
+): CreatedPart<WebhookInlet> {
   const { headers, key, bodyLimit, summary = `The webhook ${name}.` } = definition;
-  const deliveries = new Deliveries(context, { kind: 'webhook', name, storedAs, key, tenant: definition.tenant });
+  const inlet = { name, storedAs, key, tenant: definition.tenant, commands: contract.commands };
+  const deliveries = new Deliveries(context, { kind: 'webhook', ...inlet });
   const verifier = new Verifier(context, name, definition);
   const toEntry = (item: Item): Entry => ({
     id: () => definition.id(item),
     tenant: () => definition.tenant?.(item),
     messages: () => definition.handle(item),
   });
-  const take = async (request: RouteRequest) => {
+  const take = async (request: Received) => {
     const read = await verifier.read(request);
     if ('answer' in read) return read.answer;
     const entries = splitDelivery<Item>(name, read.delivery, definition).map(toEntry);
@@ -50,7 +51,12 @@ export function createWebhook<Header extends string, Delivery extends object, It
     problems: ['webhook-unverified'],
     handle: (request) => answerRefusals(request, take(request)),
   });
-  return { routes: definition.challenge?.inQuery ? [post, challengeRoute(context, post, verifier)] : [post] };
+  const deliver: WebhookInlet['deliver'] = async (body, given = {}) => {
+    const inLowerCase = Object.entries(given).map(([header, value]) => [header.toLowerCase(), value] as const);
+    await take({ raw: { body: Buffer.from(body) }, headers: Object.fromEntries(inLowerCase) });
+  };
+  const routes = definition.challenge?.inQuery ? [post, challengeRoute(context, post, verifier)] : [post];
+  return { routes, value: { deliver } };
 }
 
 function challengeRoute(

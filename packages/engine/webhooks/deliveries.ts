@@ -9,7 +9,7 @@ import { toStoredTenant } from '@tradewind/declaration/tenants/tenants.ts';
 import { commitStep } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { withLevels } from '@tradewind/event-store/joint-append.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
-import type { Named } from '@tradewind/messages/contract.ts';
+import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
@@ -44,6 +44,8 @@ interface Inlet {
   key?: string | undefined;
   /** The declared function `tenant`, if there is one. */
   tenant?: unknown;
+  /** The commands that the inlet may return, if those include local ones. Default: those of the service's contract. */
+  commands?: Contract['commands'];
 }
 
 /** A checked message, the id of the thing that it is about, and the executor that turns it into a write. */
@@ -191,7 +193,7 @@ export class Deliveries {
   }
 
   #address(made: Named, tenant: string | undefined): Addressed {
-    const { commands } = this.#context.contract;
+    const { commands = this.#context.contract.commands } = this.#inlet;
     const command = Object.hasOwn(commands, made.type) ? commands[made.type] : undefined;
     if (!command) return this.#addressEvent(made, tenant);
     const aggregate = findAggregate(this.#context, command, this.#subject);

@@ -10,6 +10,9 @@ import { CodedError } from '@tradewind/messages/errors.ts';
 /** A refused request is logged at most this often, since anybody can send one. */
 const LOG_INTERVAL_MS = 10_000;
 
+/** A request to a webhook, or a delivery that has come without HTTP. */
+export type Received = Pick<RouteRequest, 'headers' | 'traceparent'> & { raw?: { body: Buffer; path?: string } };
+
 /** Tells a provider's deliveries from its challenges, and from the requests of others. */
 export class Verifier<Header extends string, Delivery> {
   readonly #context: PartContext;
@@ -28,7 +31,7 @@ export class Verifier<Header extends string, Delivery> {
    * Returns the delivery of a `POST`, or the answer if it is a challenge.
    * @throws Problem `webhook-unverified`
    */
-  async read(request: RouteRequest): Promise<{ delivery: Delivery } | { answer: RouteResponse }> {
+  async read(request: Received): Promise<{ delivery: Delivery } | { answer: RouteResponse }> {
     const body = request.raw?.body ?? Buffer.alloc(0);
     // A request with a body is never answered for its query, so that no delivery gets 200 without an effect.
     const unsigned = body.length === 0 ? await this.#answerQuery(request) : undefined;
@@ -51,7 +54,7 @@ export class Verifier<Header extends string, Delivery> {
     );
   }
 
-  async #answerQuery({ raw }: RouteRequest): Promise<RouteResponse | undefined> {
+  async #answerQuery({ raw }: Received): Promise<RouteResponse | undefined> {
     const { challenge } = this.#definition;
     const query = Object.fromEntries(new URLSearchParams(splitTarget(raw?.path ?? '').query));
     if (!challenge?.inQuery || Object.keys(query).length === 0) return undefined;
@@ -70,7 +73,7 @@ export class Verifier<Header extends string, Delivery> {
     try {
       const missing = named.find(([, value]) => value === undefined);
       if (missing) throw new Error(`the header ${missing[0]} is missing`);
-      const delivery = await this.#definition.verify({ body, headers }, this.#verifyContext());
+      const delivery = await this.#definition.verify({ body, headers, allHeaders: given }, this.#verifyContext());
       if (!delivery) throw new Error('verify has returned no delivery');
       return delivery;
     } catch (error) {

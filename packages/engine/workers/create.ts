@@ -1,4 +1,5 @@
 import { inTenant } from '@tradewind/chassis/tenant.ts';
+import type { Execution } from '@tradewind/declaration/commands/execution.ts';
 import { checkEvents, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
 import { commandSettings } from '@tradewind/declaration/parts/handler.ts';
@@ -16,6 +17,7 @@ import type { Executor } from '../commands/executor.ts';
 import { Confinement } from './confinement.ts';
 import { Gate } from './gate.ts';
 import { Limiter } from './limiter.ts';
+import { decideReport, readReport } from './reports.ts';
 
 /** Creates the executor that calls a worker's code, and turns its result into the write of its answer. */
 export function createWorker<Command extends CommandType, Db, StandIn>(
@@ -33,6 +35,16 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     keyOf,
   };
   const confinement = new Confinement(name, definition, context);
+  const toExecution = (
+    { result, transaction }: Uncommitted<Worked>,
+    lineage: Lineage,
+  ): Promise<Execution> | Execution => {
+    const report = readReport(name, definition, result);
+    if (report) return decideReport(context, report, lineage);
+    const { correlationid } = lineage;
+    const events = new EventWriter(context, correlationid, lineage).events(checkEvents(contract, result ?? undefined));
+    return { write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events }, transaction };
+  };
   const executor: Executor = {
     actsOutside: true,
     isConfined: () => confinement.holds,
@@ -42,7 +54,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     gate: new Gate(context, states, command.queue),
     inTurn: (_command, _lineage, work) => work(),
     async execute({ data }, { lineage, undoes, confined, onLateEnd }) {
-      const { correlationid, causationid: key, tenant = firstOf(context.tenants) } = lineage;
+      const { causationid: key, tenant = firstOf(context.tenants) } = lineage;
       const noteEnd = limits && context.watchCall?.({ worker: command.queue, limits, key: keyOf({ data }, lineage) });
       let worked: Uncommitted<Worked> | undefined;
       try {
@@ -51,13 +63,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
             perform(definition, data, { key, tenant, undoes, signal, lineage, runtime, ...reach });
           return inTenant(lineage.tenant, () => (confined ? confinement.run(call) : call()));
         });
-        const events = new EventWriter(context, correlationid, lineage).events(
-          checkEvents(contract, worked.result ?? undefined),
-        );
-        return {
-          write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events },
-          transaction: worked.transaction,
-        };
+        return await toExecution(worked, lineage);
       } catch (refusal) {
         void worked?.transaction?.end();
         if (refusal instanceof Refusal) return { refusal };

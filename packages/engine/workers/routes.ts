@@ -6,7 +6,8 @@ import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { shareRead } from '@tradewind/chassis/share-read.ts';
 import type { CreatedPart } from '@tradewind/declaration/part.ts';
-import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { queuesOf } from '@tradewind/declaration/access.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
@@ -50,9 +51,8 @@ export function createWorkerStates(
 export function workerQueuesOf({ contract, parts }: DeclaredService): string[] {
   return parts
     .filter(({ kind }) => kind === 'worker' || kind === 'handler')
-    .flatMap((part) => part.needs?.(contract).handles ?? [])
-    .filter(hasOwnQueue)
-    .map(({ queue }) => queue);
+    .flatMap((part) => queuesOf({ handles: [], queues: [], ...part.needs?.(contract) }))
+    .map(({ name }) => name);
 }
 
 /** A worker serves all tenants, so its routes are for operators of the platform. */

@@ -1,22 +1,21 @@
 import { expect, test } from '@jest/globals';
-import { fold } from '@tradewind/messages/decider.ts';
 import type { PaymentEvent } from '@tradewind/contracts/catalogue.ts';
 import fc from 'fast-check';
-import {
-  needsProvider,
-  payment,
-  type ChargeResult,
-  type Payment,
-  type PaymentCommand,
-  type RefundResult,
-} from './payment.ts';
+import type { DataOf } from 'tradewind';
+import { mayHoldMoney, paying, payment, type Payment } from './payment.ts';
+
+type ChargeResult = DataOf<typeof paying.RecordCharge>['outcome'];
+type RefundResult = DataOf<typeof paying.RecordRefund>['outcome'];
+type PaymentCommand = ReturnType<typeof paying.RecordCharge | typeof paying.RecordRefund>;
+
+const decide = ({ type, data }: PaymentCommand, state: Payment) =>
+  [payment.rules.decide[type]?.(data, state, { now: 0 }) ?? []].flat() as PaymentEvent[];
+const fold = (events: PaymentEvent[], state: Payment) =>
+  events.reduce((before, { type, data }) => (payment.rules.evolve[type]?.(before, data) ?? before) as Payment, state);
 
 const eur = (amount: number) => ({ amount, currency: 'EUR' });
-const take = (result: ChargeResult): PaymentCommand => ({
-  type: 'TakePayment',
-  data: { orderId: 'one', amount: eur(100), result },
-});
-const refund = (result: RefundResult): PaymentCommand => ({ type: 'RefundPayment', data: { orderId: 'one', result } });
+const take = (outcome: ChargeResult) => paying.RecordCharge({ orderId: 'one', amount: eur(100), outcome });
+const refund = (outcome: RefundResult) => paying.RecordRefund({ orderId: 'one', outcome });
 const charged = take({ status: 'taken', reference: 'r1' });
 const refunded = refund({ status: 'refunded', amount: eur(100), reference: 'r1' });
 const nothingTaken = refund({ status: 'nothing-taken' });
@@ -24,10 +23,10 @@ const nothingTaken = refund({ status: 'nothing-taken' });
 function play(commands: PaymentCommand[]): { state: Payment; events: PaymentEvent[] } {
   return commands.reduce<{ state: Payment; events: PaymentEvent[] }>(
     ({ state, events }, command) => {
-      const decided = payment.decide(command, state);
-      return { state: fold(payment, decided, state), events: [...events, ...decided] };
+      const decided = decide(command, state);
+      return { state: fold(decided, state), events: [...events, ...decided] };
     },
-    { state: payment.initial, events: [] },
+    { state: { status: 'absent' }, events: [] },
   );
 }
 const names = (commands: PaymentCommand[]) => play(commands).events.map((event) => event.type);
@@ -108,21 +107,18 @@ test('however handlers overtake each other, money is taken at most once, never a
     fc.property(fc.boolean(), fc.array(anyStep, { maxLength: 25 }), (willing, steps) => {
       const provider = new Provider(willing);
       const answers: PaymentCommand[] = [];
-      let story: { state: Payment; events: PaymentEvent[] } = { state: payment.initial, events: [] };
+      let story: { state: Payment; events: PaymentEvent[] } = { state: { status: 'absent' }, events: [] };
       for (const step of steps) {
         if ('ask' in step) {
           if (step.ask === 'take')
-            answers.push(take(needsProvider('TakePayment', story.state) ? provider.charge() : { status: 'closed' }));
-          else
-            answers.push(
-              refund(needsProvider('RefundPayment', story.state) ? provider.refund() : { status: 'nothing-taken' }),
-            );
+            answers.push(take(story.state.status === 'absent' ? provider.charge() : { status: 'closed' }));
+          else answers.push(refund(mayHoldMoney(story.state) ? provider.refund() : { status: 'nothing-taken' }));
           continue;
         }
         const command = answers[step.record % Math.max(1, answers.length)];
         if (!command) continue;
-        const events = payment.decide(command, story.state);
-        story = { state: fold(payment, events, story.state), events: [...story.events, ...events] };
+        const events = decide(command, story.state);
+        story = { state: fold(events, story.state), events: [...story.events, ...events] };
       }
       const types = story.events.map((event) => event.type);
       const sum = (type: PaymentEvent['type']) =>

@@ -1,27 +1,35 @@
-import type { Decider } from '@tradewind/messages/decider.ts';
-import type { CommandOf, EventOf, PaymentEvent } from '@tradewind/contracts/catalogue.ts';
-import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
-import type { Money } from 'tradewind';
+import { toDetail } from '@tradewind/contracts/fields.ts';
+import { orderId } from '@tradewind/contracts/ids.ts';
+import { payments } from '@tradewind/contracts/payments.ts';
+import { aggregate, money, withLocalCommands, z, type Money } from 'tradewind';
 
-/** The provider's answer to a charge. `closed`: a refund came first, so this key is never charged. */
-export type ChargeResult = { status: 'taken'; reference: string } | { status: 'declined' } | { status: 'closed' };
+const reference = z.string();
+const refused = z.object({ status: z.literal('refused'), detail: z.string() });
 
-/** The provider's answer to a refund. `nothing-taken`: no money was taken under this key, and none will be. */
-export type RefundResult =
-  | { status: 'refunded'; amount: Money; reference: string }
-  | { status: 'nothing-taken' }
-  | { status: 'refused'; detail: string };
-
-/** The provider's answer to the refund of a confirmed order. */
-export type ReturnResult = { status: 'refunded'; reference?: string } | { status: 'refused'; detail: string };
-
-type Repayment = CommandOf<'ReturnPayment'>['data'];
-
-/** A command with the provider's answer. */
-export type PaymentCommand =
-  | { type: 'TakePayment'; data: { orderId: string; amount: Money; result: ChargeResult } }
-  | { type: 'RefundPayment'; data: { orderId: string; result: RefundResult } }
-  | { type: 'ReturnPayment'; data: Repayment & { result: ReturnResult } };
+/** The contract, with the commands by which the workers and the webhook report what the provider has said. */
+export const paying = withLocalCommands(payments, {
+  RecordCharge: z.object({
+    orderId,
+    amount: money,
+    /** `closed`: a refund came first, so this order is never charged. */
+    outcome: z.union([
+      z.object({ status: z.literal('taken'), reference }),
+      z.object({ status: z.enum(['declined', 'closed']) }),
+    ]),
+  }),
+  RecordRefund: z.object({
+    orderId,
+    /** `nothing-taken`: no money was taken for this order, and none will be. */
+    outcome: z.union([
+      z.object({ status: z.literal('refunded'), amount: money, reference }),
+      z.object({ status: z.literal('nothing-taken') }),
+      refused,
+    ]),
+  }),
+  RecordReturn: payments.ReturnPayment.definition.schema.extend({
+    outcome: z.union([z.object({ status: z.literal('refunded'), reference: reference.optional() }), refused]),
+  }),
+});
 
 /** The payment of one order. `barred`: the refund arrived before the charge, which is declined when it arrives. */
 export type Payment =
@@ -30,119 +38,75 @@ export type Payment =
   | { status: 'taken'; amount: Money; reference: string; returns?: Record<string, number> }
   | { status: 'declined'; amount: Money }
   | { status: 'barred' }
-  | { status: 'refunded'; amount: Money; reference?: string };
-
-export const payment: Decider<PaymentCommand, PaymentEvent, Payment> = {
-  decide,
-  evolve,
-  initial: { status: 'absent' },
-};
+  | { status: 'refunded'; amount: Money; reference?: string | undefined };
 
 /** The amount of a refund without a charge, whose currency is unknown. XXX is ISO 4217's "no currency". */
 const NO_MONEY: Money = { amount: 0, currency: 'XXX' };
 
-/** Whether the provider must be asked. In other states the payment's own state decides. */
-export function needsProvider(type: PaymentCommand['type'], { status }: Payment): boolean {
-  return status === 'absent' || (type === 'RefundPayment' && status === 'taken');
+/** Records each outcome once, whether a call, a callback or a refund has learned it first. */
+export const payment = aggregate(paying, 'payment', {
+  id: 'orderId',
+  initial: { status: 'absent' } as Payment,
+  // A reader that has parked an event of an order then also holds back the events of that order's refunds.
+  correlatedBy: 'orderId',
+
+  decide: {
+    RecordCharge({ outcome, ...charge }, { status }) {
+      if (status !== 'absent' && status !== 'barred') return [];
+      if (status === 'barred' || outcome.status === 'closed')
+        return payments.PaymentDeclined({ ...charge, reason: 'refunded-before-taken' });
+      return outcome.status === 'taken'
+        ? payments.PaymentTaken({ ...charge, providerReference: outcome.reference })
+        : payments.PaymentDeclined({ ...charge, reason: 'card-declined' });
+    },
+
+    // The saga waits for an answer to its refund, so one that finds nothing taken refunds 0.
+    RecordRefund({ orderId, outcome }, state) {
+      if (state.status === 'declined')
+        return payments.PaymentRefunded({ orderId, amount: { ...state.amount, amount: 0 } });
+      if (!mayHoldMoney(state)) return [];
+      switch (outcome.status) {
+        case 'refunded': {
+          const money = { orderId, amount: outcome.amount, providerReference: outcome.reference };
+          // The provider may have a charge that is not recorded yet, since its answer was lost.
+          return [
+            ...(state.status === 'absent' ? [payments.PaymentTaken(money)] : []),
+            payments.PaymentRefunded(money),
+          ];
+        }
+        case 'nothing-taken':
+          return state.status === 'absent'
+            ? payments.PaymentRefunded({ orderId, amount: NO_MONEY })
+            : payments.RefundFailed({ orderId, detail: 'The provider knows of no such charge.' });
+        case 'refused':
+          return payments.RefundFailed({ orderId, detail: toDetail(outcome.detail) });
+      }
+    },
+
+    RecordReturn({ outcome, ...refund }, state) {
+      if (state.status === 'taken' && state.returns?.[refund.refundId] !== undefined) return [];
+      return outcome.status === 'refused'
+        ? payments.PaymentReturnRefused({ ...refund, detail: toDetail(outcome.detail) })
+        : payments.PaymentReturned({ ...refund, providerReference: outcome.reference });
+    },
+  },
+
+  evolve: {
+    PaymentTaken: (_, { amount, providerReference }) => ({ status: 'taken', amount, reference: providerReference }),
+    PaymentDeclined: ({ status }, { amount }) =>
+      status === 'barred' ? { status: 'refunded', amount: { ...amount, amount: 0 } } : { status: 'declined', amount },
+    PaymentRefunded: ({ status }, { amount, providerReference }) =>
+      status === 'absent' ? { status: 'barred' } : { status: 'refunded', amount, reference: providerReference },
+    PaymentReturned: (state, { refundId, amount }) => withReturn(state, refundId, amount.amount),
+    PaymentReturnRefused: (state, { refundId }) => withReturn(state, refundId, 0),
+  },
+});
+
+/** Whether the provider may have the customer's money. It may also if nothing is recorded, since its answer can be lost. */
+export function mayHoldMoney({ status }: Payment): boolean {
+  return status === 'absent' || status === 'taken';
 }
 
-function decide(command: PaymentCommand, state: Payment): PaymentEvent[] {
-  if (command.type === 'ReturnPayment') return giveBack(command.data, state);
-  return command.type === 'TakePayment' ? take(command.data, state) : refund(command.data, state);
-}
-
-function take(
-  { orderId, amount, result }: { orderId: string; amount: Money; result: ChargeResult },
-  state: Payment,
-): PaymentEvent[] {
-  const decline = (reason: EventOf<'PaymentDeclined'>['data']['reason']): PaymentEvent[] => [
-    { type: 'PaymentDeclined', data: { orderId, amount, reason } },
-  ];
-  if (state.status === 'barred') return decline('refunded-before-taken');
-  if (state.status !== 'absent') return [];
-  switch (result.status) {
-    case 'taken':
-      return [taken(orderId, amount, result.reference)];
-    case 'declined':
-      return decline('card-declined');
-    case 'closed':
-      return decline('refunded-before-taken');
-  }
-}
-
-/** Records a refund. It always answers, because the saga waits. If nothing was taken, it refunds 0. */
-function refund({ orderId, result }: { orderId: string; result: RefundResult }, state: Payment): PaymentEvent[] {
-  switch (state.status) {
-    case 'absent':
-      // The provider may have a charge that is not recorded here: its handler may have crashed, or not appended yet.
-      return result.status === 'refunded'
-        ? [taken(orderId, result.amount, result.reference), refunded(orderId, result)]
-        : nothingTaken(orderId, result);
-    case 'taken':
-      return result.status === 'refunded'
-        ? [refunded(orderId, result)]
-        : [failed(orderId, result.status === 'refused' ? result.detail : 'The provider knows of no such charge.')];
-    case 'declined':
-      return [{ type: 'PaymentRefunded', data: { orderId, amount: { ...state.amount, amount: 0 } } }];
-    default:
-      return [];
-  }
-}
-
-function giveBack({ result, ...data }: Repayment & { result: ReturnResult }, state: Payment): PaymentEvent[] {
-  if (state.status === 'taken' && state.returns?.[data.refundId] !== undefined) return [];
-  return result.status === 'refused'
-    ? [{ type: 'PaymentReturnRefused', data: { ...data, detail: toDetail(result.detail) } }]
-    : [
-        {
-          type: 'PaymentReturned',
-          data: { ...data, ...(result.reference !== undefined && { providerReference: result.reference }) },
-        },
-      ];
-}
-
-function nothingTaken(orderId: string, result: Exclude<RefundResult, { status: 'refunded' }>): PaymentEvent[] {
-  return result.status === 'refused'
-    ? [failed(orderId, result.detail)]
-    : [{ type: 'PaymentRefunded', data: { orderId, amount: NO_MONEY } }];
-}
-
-function taken(orderId: string, amount: Money, providerReference: string): PaymentEvent {
-  return { type: 'PaymentTaken', data: { orderId, amount, providerReference } };
-}
-
-function refunded(orderId: string, { amount, reference }: { amount: Money; reference: string }): PaymentEvent {
-  return { type: 'PaymentRefunded', data: { orderId, amount, providerReference: reference } };
-}
-
-function failed(orderId: string, detail: string): PaymentEvent {
-  return { type: 'RefundFailed', data: { orderId, detail: detail.slice(0, 500) } };
-}
-
-function evolve(state: Payment, event: PaymentEvent): Payment {
-  switch (event.type) {
-    case 'PaymentTaken':
-      return { status: 'taken', amount: event.data.amount, reference: event.data.providerReference };
-    case 'PaymentDeclined':
-      return state.status === 'barred'
-        ? { status: 'refunded', amount: { ...event.data.amount, amount: 0 } }
-        : { status: 'declined', amount: event.data.amount };
-    case 'PaymentRefunded': {
-      if (state.status === 'absent') return { status: 'barred' };
-      const { amount, providerReference } = event.data;
-      return { status: 'refunded', amount, ...(providerReference !== undefined && { reference: providerReference }) };
-    }
-    case 'RefundFailed':
-      return state;
-    default:
-      return withReturn(state, event);
-  }
-}
-
-function withReturn(state: Payment, { type, data }: EventOf<'PaymentReturned' | 'PaymentReturnRefused'>): Payment {
-  if (state.status !== 'taken') return state;
-  return {
-    ...state,
-    returns: { ...state.returns, [data.refundId]: type === 'PaymentReturned' ? data.amount.amount : 0 },
-  };
+function withReturn(state: Payment, refundId: string, amount: number): Payment {
+  return state.status === 'taken' ? { ...state, returns: { ...state.returns, [refundId]: amount } } : state;
 }

@@ -1,6 +1,6 @@
 import { decodeEvent, decodeEventName } from '@tradewind/contracts/codec.ts';
-import type { Review } from '@tradewind/declaration/recovery.ts';
-import { CodedError } from '@tradewind/messages/errors.ts';
+import type { Review } from 'tradewind';
+import { CodedError } from 'tradewind/messages/errors.ts';
 import { paymentKey, type ProviderAdapter } from './port.ts';
 
 /** The provider is asked about this many payments at most. */

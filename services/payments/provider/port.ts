@@ -1,13 +1,12 @@
-import { errorCatalogue } from '@tradewind/messages/errors.ts';
-import { orderId } from '@tradewind/contracts/ids.ts';
-import { money, textLine, z, type Money } from 'tradewind';
+import type { Money } from 'tradewind';
+import { errorCatalogue } from 'tradewind/messages/errors.ts';
 
 /** The port to the payment provider, which moves the money and keeps its own durable records by idempotency key. */
-export interface PaymentProvider {
+export interface ProviderAdapter {
   /**
    * Takes the money once for each key; later calls get the first answer.
    * @throws CodedError `provider-unavailable` (canRetry; nothing was done) · `provider-timeout` (canRetry;
-   *   the effect is unknown: look it up)
+   *   the effect is unknown: call again)
    */
   charge(charge: Charge): Promise<ChargeOutcome>;
 
@@ -29,15 +28,9 @@ export interface PaymentProvider {
    */
   refundPart(refund: PartRefund): Promise<PartRefundOutcome>;
 
-  /** Delivers the provider's callbacks to `listener`, each at least once. @returns a function that unsubscribes */
-  onCallback(listener: (callback: ProviderCallback) => Promise<void>): () => void;
-}
-
-/** The adapter that the payments service needs for a provider. An external provider sends its callbacks over HTTP. */
-export interface ProviderAdapter extends Omit<PaymentProvider, 'onCallback'> {
   /**
    * Reads the charge outcome from a request to `POST /payments/provider-callbacks`. Anybody can send such a request, so
-   * trust only what the provider confirms, or has signed in the body.
+   * trust only what the provider confirms, or has signed.
    * @returns undefined if it reports no outcome of a charge of this shop.
    */
   readCallback?(request: { body: Buffer; headers: Record<string, string> }): Promise<ProviderCallback | undefined>;
@@ -73,17 +66,14 @@ export type LookupOutcome =
 
 export type RefundOutcome = { status: 'refunded'; reference: string; amount: Money } | { status: 'nothing-taken' };
 
-/** The schema of the callback that the provider sends when a charge has an outcome. */
-export const callbackSchema = z.strictObject({
-  id: textLine(100).meta({ description: 'The same for every report of the same outcome.' }),
-  orderId,
-  amount: money,
-  outcome: z.discriminatedUnion('status', [
-    z.strictObject({ status: z.literal('taken'), reference: textLine(100) }),
-    z.strictObject({ status: z.literal('declined') }),
-  ]),
-});
-export type ProviderCallback = z.infer<typeof callbackSchema>;
+/** What the provider reports when a charge has an outcome. */
+export interface ProviderCallback {
+  /** The same for every report of the same outcome. */
+  id: string;
+  orderId: string;
+  amount: Money;
+  outcome: { status: 'taken'; reference: string } | { status: 'declined' };
+}
 
 /** Returns the idempotency key of an order's payment: an order is charged once. */
 export function paymentKey(order: string): string {

@@ -11,7 +11,7 @@ import type { Announcement } from '@tradewind/running-system/connection-info.ts'
 import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { exchanges, commandQueues } from '@tradewind/contracts/topology.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
-import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
+import { openPostgresChargeStore } from '@tradewind/payments/simulated-provider/postgres/charge-store.ts';
 import { withClient } from '../../../test/harness/database.ts';
 import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 import { runTradewind as onFolder, type CommandResult } from '../../../test/harness/run-tradewind.ts';

@@ -4,7 +4,7 @@ import { orders as ordersContract } from '@tradewind/contracts/orders.ts';
 import { payments } from '@tradewind/contracts/payments.ts';
 import { audit } from '@tradewind/ledger/audit.ts';
 import type { Counts } from '@tradewind/ledger/tables.ts';
-import { provider } from '@tradewind/payments/service.ts';
+import { simulatedProvider } from '@tradewind/payments/simulated-provider/port.ts';
 import { acknowledgedExist, noteResponse } from './invariants/acknowledged.ts';
 import { cancelled } from './invariants/cancelled.ts';
 import { confirmed } from './invariants/confirmed.ts';
@@ -33,7 +33,7 @@ export const orderAudit = audit({
     const waiting = new WaitingNotifications(context);
     const given = context.table<true>();
     // The ledger can read the records of the simulated provider only.
-    const hasBook = context.system.services.some(({ ports }) => ports.includes(provider));
+    const hasBook = context.system.services.some(({ ports }) => ports.includes(simulatedProvider));
     let sums: Counts = {};
     return {
       on: {

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
+import { openPostgresChargeStore } from '@tradewind/payments/simulated-provider/postgres/charge-store.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
 import { withClient } from '../../../test/harness/database.ts';
 import { expectOwnWritesShown } from '../../../test/harness/own-writes.ts';

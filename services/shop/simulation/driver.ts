@@ -3,10 +3,10 @@ import { DurableReadModel } from '@tradewind/order-history/read-model/memory/gen
 import { memoryReadModel } from '@tradewind/order-history/read-model/memory/read-model.ts';
 import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';
 import { readModel } from '@tradewind/order-history/service.ts';
-import { createMemoryChargeStore } from '@tradewind/payments/provider/memory/charge-store.ts';
+import { createMemoryChargeStore } from '@tradewind/payments/simulated-provider/memory/charge-store.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
-import { createSimulatedProvider } from '@tradewind/payments/provider/simulated.ts';
-import { provider as providerPort } from '@tradewind/payments/service.ts';
+import { createSimulatedProvider } from '@tradewind/payments/simulated-provider/simulated.ts';
+import { simulatedProvider as providerPort } from '@tradewind/payments/simulated-provider/port.ts';
 import type { Clients } from '@tradewind/simulation/client/clients.ts';
 import type { Driver } from '@tradewind/simulation/driver.ts';
 import type { DriverRun } from '@tradewind/simulation/runtime/driver-run.ts';

@@ -7,7 +7,7 @@ import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { openPostgresNotifications } from '@tradewind/notifications/model/postgres/model.ts';
 import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
-import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
+import { openPostgresChargeStore } from '@tradewind/payments/simulated-provider/postgres/charge-store.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import { connectTo, testDatabase } from '../../../../test/harness/database.ts';
 import { storeNames, type SampleRun } from './sample-run.ts';

@@ -6,7 +6,7 @@ import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { NotificationModel } from '@tradewind/notifications/model/port.ts';
 import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';
-import type { ChargeStore } from '@tradewind/payments/provider/charge-store.ts';
+import type { ChargeStore } from '@tradewind/payments/simulated-provider/charge-store.ts';
 import { SAMPLE_TIME, storeNames, type SampleRun, type StoreName } from './sample-run.ts';
 
 /** Writes a run's events, levels, responses and outbox rows to a store. */

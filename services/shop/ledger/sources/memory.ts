@@ -5,8 +5,8 @@ import { notificationModel } from '@tradewind/notifications/service.ts';
 import { DurableReadModel } from '@tradewind/order-history/read-model/memory/generations.ts';
 import { memoryReadModel } from '@tradewind/order-history/read-model/memory/read-model.ts';
 import { readModel } from '@tradewind/order-history/service.ts';
-import { createMemoryChargeStore } from '@tradewind/payments/provider/memory/charge-store.ts';
-import { provider } from '@tradewind/payments/service.ts';
+import { createMemoryChargeStore } from '@tradewind/payments/simulated-provider/memory/charge-store.ts';
+import { simulatedProvider } from '@tradewind/payments/simulated-provider/port.ts';
 import type { ShopReaders } from './readers.ts';
 
 const PAGE = 1_000;
@@ -14,7 +14,7 @@ const PAGE = 1_000;
 /** Creates the memory adapters of the shop's own ports, on the state that the services' processes share. */
 export function memoryAdapters(memory: SystemMemory) {
   return {
-    book: memory.keptBy('payments', provider, createMemoryChargeStore),
+    book: memory.keptBy('payments', simulatedProvider, createMemoryChargeStore),
     history: memoryReadModel(memory.keptBy('order-history', readModel, () => new DurableReadModel())),
     notices: memoryNotifications(memory.keptBy('notifications', notificationModel, () => new DurableNotifications())),
   };

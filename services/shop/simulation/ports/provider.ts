@@ -1,4 +1,5 @@
-import { providerErrors, type PaymentProvider } from '@tradewind/payments/provider/port.ts';
+import { providerErrors } from '@tradewind/payments/provider/port.ts';
+import type { CallingProvider } from '@tradewind/payments/simulated-provider/simulated.ts';
 import { createPortCaller, deliver } from '@tradewind/simulation/runtime/port-call.ts';
 import { portOperations } from '@tradewind/simulation/runtime/port-operation.ts';
 import type { SimulatedProcess } from '@tradewind/simulation/runtime/process.ts';
@@ -6,25 +7,26 @@ import { faultyMethods } from '@tradewind/simulation/ports/faulty-methods.ts';
 
 const { callback: callbackOperation, ...operations } = portOperations(
   'port:provider',
-  { reading: ['lookup'], changing: ['charge', 'refund', 'refundPart', 'callback'] },
+  { reading: ['lookup', 'readCallback'], changing: ['charge', 'refund', 'refundPart', 'callback'] },
   { refused: () => providerErrors.error('provider-unavailable'), lost: () => providerErrors.error('provider-timeout') },
 );
 
 /** Wraps a process's payment provider, so that faults can hit its calls and its callbacks. */
-export function faultyProvider(provider: PaymentProvider, process: SimulatedProcess): PaymentProvider {
+export function faultyProvider(provider: CallingProvider, process: SimulatedProcess): CallingProvider {
   return {
     ...faultyMethods(createPortCaller(process), provider, operations, {
       charge: ({ orderId, paymentMethod }) => `${orderId} ${paymentMethod}`,
       lookup: (key) => key,
+      readCallback: ({ body }) => body.toString(),
       refund: (key) => key,
       refundPart: ({ key }) => key,
     }),
     onCallback(listener) {
-      const stop = provider.onCallback((callback) =>
+      const stop = provider.onCallback((body) =>
         deliver(process, {
           operation: callbackOperation,
-          work: () => listener(callback),
-          about: () => `${callback.orderId} ${callback.outcome.status}`,
+          work: () => listener(body),
+          about: () => body,
           onLostAnswer: () => Promise.reject(callbackOperation.unknownOutcomeError()),
         }),
       );

@@ -1,11 +1,9 @@
-import type { WatchConnections } from '@tradewind/chassis/connections.ts';
-import { isPermanent } from '@tradewind/chassis/postgres/errors.ts';
-import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
-import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import type pg from 'pg';
+import { Batcher } from 'tradewind/chassis/batcher.ts';
+import { migrate as runMigrations } from 'tradewind/chassis/postgres/migrate.ts';
+import { PostgresPool, type PostgresPoolOptions } from 'tradewind/chassis/postgres/pool.ts';
 import type { ChargeStore, ChargeRecord, NewChargeRecord, PartRefundRecord } from '../charge-store.ts';
-import { providerErrors } from '../port.ts';
-import { migrate } from './migrate.ts';
+import { providerErrors } from '../../provider/port.ts';
 
 interface ChargeRow {
   key: string;
@@ -24,6 +22,8 @@ interface ChargeRow {
 /** The most charges that share a statement, and the least time between two such statements. */
 const MAX_BATCH = 200;
 const BATCH_EVERY_MS = 10;
+/** Matches the SQLSTATE of a value or a row that the server refuses. */
+const REFUSED_VALUE = /^(22|23|54)...$/;
 
 /**
  * Inserts charges in the order of their keys, so that two processes do not deadlock. If two charges have the same key,
@@ -61,6 +61,11 @@ const ADD_PART_REFUND = {
     on conflict do nothing returning key`,
 };
 
+/** Migrates the tables of the provider's records. */
+export function migrate(url: string): Promise<void> {
+  return runMigrations({ url, folder: new URL('./migrations', import.meta.url), table: 'book_migrations' });
+}
+
 /**
  * Opens the simulated provider's records in a database of their own, and migrates their table.
  * @throws what the migration throws.
@@ -69,14 +74,10 @@ export async function openPostgresChargeStore({
   url,
   connections = 2,
   watch,
-}: {
-  url: string;
-  connections?: number;
-  watch?: WatchConnections;
-}): Promise<ChargeStore> {
+}: Pick<PostgresPoolOptions<unknown>, 'url' | 'watch'> & { connections?: number }): Promise<ChargeStore> {
   await migrate(url);
   return new PostgresChargeStore(
-    new StandardPool({
+    new PostgresPool({
       url,
       connections,
       settings: { synchronous_commit: 'on' },
@@ -88,7 +89,7 @@ export async function openPostgresChargeStore({
 }
 
 class PostgresChargeStore implements ChargeStore {
-  readonly #pool: StandardPool;
+  readonly #pool: PostgresPool;
   readonly #charges = new Batcher<NewChargeRecord, ChargeRecord | undefined>({
     send: (charges) => this.#enter(charges),
     weigh: () => 1,
@@ -96,7 +97,7 @@ class PostgresChargeStore implements ChargeStore {
     everyMs: BATCH_EVERY_MS,
   });
 
-  constructor(pool: StandardPool) {
+  constructor(pool: PostgresPool) {
     this.#pool = pool;
   }
 
@@ -104,7 +105,7 @@ class PostgresChargeStore implements ChargeStore {
   async record(charge: NewChargeRecord): Promise<ChargeRecord> {
     const { key } = charge;
     const entered = await this.#charges.add(charge).catch(async (error: Error) => {
-      if (!isPermanent(error.cause)) throw error;
+      if (!REFUSED_VALUE.test(String((error.cause as pg.DatabaseError | undefined)?.code))) throw error;
       return (await this.#enter([charge]))[0];
     });
     const entry = entered ?? (await this.find(key));

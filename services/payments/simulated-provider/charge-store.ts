@@ -1,5 +1,5 @@
 import type { Money } from 'tradewind';
-import type { PartRefundOutcome } from './port.ts';
+import type { PartRefundOutcome } from '../provider/port.ts';
 
 /** The simulated provider's own durable records, by idempotency key. The ledger reads them. */
 export interface ChargeStore {

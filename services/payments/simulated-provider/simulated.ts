@@ -1,9 +1,7 @@
-import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { Random } from '@tradewind/chassis/random.ts';
+import type { PartContext } from 'tradewind';
 import { behaviourOf } from './behaviour.ts';
 import type { ChargeStore } from './charge-store.ts';
-import { findRefusal, toChargeOutcome, toLookupOutcome } from './outcomes.ts';
-import { CallbackSender } from './callback-sender.ts';
+import { findRefusal, toCallback, toChargeOutcome, toLookupOutcome } from './outcomes.ts';
 import {
   providerErrors,
   type Charge,
@@ -11,9 +9,10 @@ import {
   type LookupOutcome,
   type PartRefund,
   type PartRefundOutcome,
-  type PaymentProvider,
+  type ProviderAdapter,
+  type ProviderCallback,
   type RefundOutcome,
-} from './port.ts';
+} from '../provider/port.ts';
 
 export interface SimulatedProviderSettings {
   /** Each call takes a random time up to this. */
@@ -26,18 +25,29 @@ export interface SimulatedProviderSettings {
   unavailableCalls: number;
 }
 
-export interface SimulatedProvider extends PaymentProvider {
+type CallbackListener = (body: string) => Promise<void>;
+
+/** A provider that hands its callbacks to a function in the same process. */
+export interface CallingProvider extends Required<ProviderAdapter> {
+  /** Gives `listener` the body of each callback, and again if it fails. @returns a function that unsubscribes */
+  onCallback(listener: CallbackListener): () => void;
+}
+
+export interface SimulatedProvider extends CallingProvider {
   /** Allows a refund that the provider had refused, as its staff would. */
   allowRefund(key: string): Promise<void>;
   /** Ends all waiting calls and callbacks. The records stay open. */
   close(): void;
 }
 
-interface Parts {
+interface Parts extends Pick<PartContext['runtime'], 'clock' | 'random'> {
   book: ChargeStore;
-  clock: Clock;
-  random: Random;
 }
+
+/** The waits after the failed deliveries of a callback. */
+const CALLBACK_RETRIES_MS = [250, 500, 1_000, 2_000, 4_000, 0];
+/** A callback's body is the key of its charge. */
+const CALLBACK_BODY = /^payment-[\w.-]{1,64}$/;
 
 /**
  * Creates a payment provider whose behaviour follows from the payment method (see `behaviour.ts`). Several instances
@@ -60,14 +70,13 @@ class SimulatedPaymentProvider implements SimulatedProvider {
   readonly #parts: Parts;
   readonly #settings: SimulatedProviderSettings;
   readonly #closing = new AbortController();
-  readonly #reports: CallbackSender;
+  readonly #listeners = new Set<CallbackListener>();
   /** Charges refused so far, by key. */
   readonly #turnedAway = new Map<string, number>();
 
   constructor(parts: Parts, settings: SimulatedProviderSettings) {
     this.#parts = parts;
     this.#settings = settings;
-    this.#reports = new CallbackSender({ ...parts, spreadMs: settings.latencyMs }, this.#closing.signal);
   }
 
   async charge(charge: Charge): Promise<ChargeOutcome> {
@@ -77,9 +86,13 @@ class SimulatedPaymentProvider implements SimulatedProvider {
     if (behaviour === 'unavailable') this.#turnAway(charge.key);
     if (behaviour === 'slow') await this.#sleep(this.#settings.slowMs);
     const status = behaviour === 'declined' ? 'declined' : 'taken';
-    const entry = await book.record({ ...charge, status, reference: random.id(), at: clock.now() });
+    const reference = random.id();
+    const entry = await book.record({ ...charge, status, reference, at: clock.now() });
+    // A repeated key gets its first answer at once.
+    if (entry.reference !== reference) return toChargeOutcome(entry);
     if (behaviour === 'late') await this.#sleep(this.#settings.lateMs);
-    if (behaviour === 'late' || behaviour === 'twice') this.#reports.send(entry, behaviour === 'twice' ? 2 : 1);
+    if (behaviour === 'late' || behaviour === 'twice') this.#callBack(entry.key);
+    if (behaviour === 'twice') this.#callBack(entry.key);
     return toChargeOutcome(entry);
   }
 
@@ -121,8 +134,15 @@ class SimulatedPaymentProvider implements SimulatedProvider {
     }
   }
 
-  onCallback(listener: Parameters<PaymentProvider['onCallback']>[0]): () => void {
-    return this.#reports.listen(listener);
+  async readCallback({ body }: { body: Buffer }): Promise<ProviderCallback | undefined> {
+    const key = body.toString();
+    const entry = CALLBACK_BODY.test(key) ? await this.#parts.book.find(key) : undefined;
+    return entry && toCallback(entry);
+  }
+
+  onCallback(listener: CallbackListener): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   allowRefund(key: string): Promise<void> {
@@ -131,6 +151,22 @@ class SimulatedPaymentProvider implements SimulatedProvider {
 
   close(): void {
     this.#closing.abort();
+  }
+
+  /** Sends a callback to every listener, in the background. */
+  #callBack(key: string): void {
+    const deliver = async (listener: CallbackListener) => {
+      await this.#latency();
+      for (const waitMs of CALLBACK_RETRIES_MS) {
+        if (this.#closing.signal.aborted || !this.#listeners.has(listener)) return;
+        try {
+          return await listener(key);
+        } catch {
+          await this.#sleep(waitMs);
+        }
+      }
+    };
+    for (const listener of this.#listeners) void deliver(listener);
   }
 
   #turnAway(key: string): void {

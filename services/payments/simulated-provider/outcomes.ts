@@ -1,6 +1,6 @@
 import { behaviourOf } from './behaviour.ts';
 import type { ChargeRecord, PartRefundRecord } from './charge-store.ts';
-import type { ChargeOutcome, LookupOutcome, PartRefund } from './port.ts';
+import type { ChargeOutcome, LookupOutcome, PartRefund, ProviderCallback } from '../provider/port.ts';
 
 const DECLINED = { status: 'declined', reason: 'card-declined' } as const;
 
@@ -29,6 +29,13 @@ export function toLookupOutcome(entry: ChargeRecord | undefined): LookupOutcome 
     case 'closed':
       return { status: 'closed' };
   }
+}
+
+/** Returns what the provider's callback says of a charge with this record; undefined if nothing was charged or declined. */
+export function toCallback(entry: ChargeRecord): ProviderCallback | undefined {
+  const { key, orderId, amount } = entry;
+  const outcome = toChargeOutcome(entry);
+  return outcome.status === 'closed' ? undefined : { id: `${key}:${outcome.status}`, orderId, amount, outcome };
 }
 
 /** Returns why the provider refuses to refund a part of a charge, if it does. */
