@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
 
@@ -35,6 +36,14 @@ const unseenAny = {
   selector: 'CallExpression[callee.name="Object"]',
   message: '`Object(x)` is `any`: use `asRecord(x)`',
 };
+
+const publicModules = JSON.parse(
+  readFileSync(new URL('platform/library/public-modules.json', import.meta.url), 'utf8'),
+);
+const publicNames = Object.keys(publicModules).filter((name) => name.startsWith('tradewind'));
+
+/** Matches each import of the toolkit that a user's service could not have. The shop's contracts are the shop's own. */
+const innerModule = `^(?!(${publicNames.map(RegExp.escape).join('|')})$|@tradewind/contracts/)(@tradewind/|tradewind/)`;
 
 const world = 'goes through a port (Clock, Random, Http, …): only adapters and main.ts may do I/O';
 
@@ -147,6 +156,23 @@ export default tseslint.config(
         { selector: 'NewExpression[callee.name="Date"][arguments.length=0]', message: world },
         ...neverWritten,
         unseenAny,
+      ],
+    },
+  },
+  {
+    files: ['services/{customers,inventory,notifications,orders,payments}/**/*.ts'],
+    ignores: ['**/*.test.ts', '**/conformance/**'],
+    rules: {
+      '@typescript-eslint/no-restricted-imports': [
+        'error',
+        {
+          patterns: [
+            {
+              regex: innerModule,
+              message: 'The shop imports what users can: see platform/library/public-modules.json.',
+            },
+          ],
+        },
       ],
     },
   },

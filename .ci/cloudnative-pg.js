@@ -54,7 +54,7 @@ const template = [
     '--show-only=templates/system.yaml',
     '--set=global.postgres.cloudNativePG=true',
   ],
-  ...['--values=platform/values-production.yaml', `--values=${process.cwd()}/k8s/values/sealed-names.yaml`],
+  '--values=platform/values-production.yaml',
 ];
 const resources = VALUES.flatMap((values) => parseAllDocuments(run('helm', ...template, '--set', values)))
   .map((document) => document.toJS())

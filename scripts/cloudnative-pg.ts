@@ -24,11 +24,7 @@ const FILES: Record<string, string> = {
 function render(): Resource[] {
   const cwd = mkdtempSync(path.join(tmpdir(), 'tradewind-charts-'));
   const helm = (...args: string[]) => execFileSync('helm', args, { cwd, encoding: 'utf8', maxBuffer: 64_000_000 });
-  const values = [
-    '--values=platform/values-production.yaml',
-    `--values=${ROOT}/k8s/values/sealed-names.yaml`,
-    '--set=global.postgres.cloudNativePG=true',
-  ];
+  const values = ['--values=platform/values-production.yaml', '--set=global.postgres.cloudNativePG=true'];
   try {
     cpSync(path.join(ROOT, 'charts'), cwd, { recursive: true });
     helm('dependency', 'build', '--skip-refresh', 'platform');

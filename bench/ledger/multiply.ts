@@ -32,15 +32,15 @@ const AFTER_STORE = 'update relay_position set position = (select max(position) 
 /** The tables to copy in each of the shop's databases, and the SQL to run afterwards so that nothing seems to lag. */
 const DATABASES: Record<string, { tables: Copied[]; after?: string }> = {
   ...Object.fromEntries(
-    ['orders', 'customers', 'inventory', 'payments'].map((name) => [name, { tables: STORE, after: AFTER_STORE }]),
+    ['orders', 'customers', 'inventory', 'payments', 'notifications'].map((name) => [
+      name,
+      { tables: STORE, after: AFTER_STORE },
+    ]),
   ),
   provider: {
     tables: [
       { table: 'entries', renamed: { key: 'text', order_id: 'text' }, changed: { at: 'to_timestamp(at_ms / 1000)' } },
     ],
-  },
-  notifications: {
-    tables: [{ table: 'notifications', renamed: { order_id: 'text', customer_id: 'text' }, changed: { at: 'at_ms' } }],
   },
   order_history: {
     tables: [

@@ -1,4 +1,3 @@
-import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { describeWith } from '../../test/harness/describe-with.ts';
 import { alertsOf, readRules, WITH_BACKUPS } from '../test/alert-rules.ts';
@@ -9,12 +8,10 @@ import { ONE_DATABASE, renderManifests, runHelm } from '../test/helm.ts';
 import { findManifest, type Manifest } from '../test/manifest.ts';
 import { testAlerts } from '../test/promtool.ts';
 
-const SEALED = `--values=${path.resolve(import.meta.dirname, '../../k8s/values/sealed-names.yaml')}`;
 const renderShop = () =>
   renderManifests(
     [],
     WITH_BACKUPS,
-    SEALED,
     '--set=global.postgres.ownClusters={order-history},postgres.backups.generations.database=3',
     '--set-json=postgres.backups.baseBackups={"database.1":"20300101T020000","database.2":"20300131T020000"}',
   );
@@ -24,7 +21,7 @@ const namesOf = (manifests: Manifest[], kind: string) =>
 describeWith('helm', () => {
   test.each([
     ['services', renderShop, ['database', 'database-order-history', 'personal-keys']],
-    ['serve', () => renderManifests([ONE_DATABASE], WITH_BACKUPS), ['database']],
+    ['serve', () => renderManifests([ONE_DATABASE], WITH_BACKUPS), ['database', 'personal-keys']],
   ])('as %s, each pod can reach its databases and log in', (_, render, clusters) => {
     const manifests = render();
     expect(namesOf(manifests, 'Cluster')).toEqual(clusters);
@@ -36,7 +33,7 @@ describeWith('helm', () => {
   test('only the holders and the readers of personal keys reach their cluster, whose backups end sooner', () => {
     const manifests = renderShop();
     const policy = JSON.stringify(findManifest(manifests, 'NetworkPolicy', 'personal-keys-for-tradewind').spec);
-    expect(policy.match(/(?<=name":")\w+/g)).toEqual(['console', 'customers', 'ledger']);
+    expect(policy.match(/(?<=name":")\w+/g)).toEqual(['console', 'customers', 'ledger', 'operator', 'recover']);
     expect(
       ['database', 'personal-keys'].map((name) => findManifest(manifests, 'ObjectStore', name).spec),
     ).toMatchObject([{ retentionPolicy: '14d' }, { retentionPolicy: '5d' }]);
@@ -105,7 +102,7 @@ describeWith('helm', () => {
 
   describeWith('promtool', () => {
     test('alerts fire for a lost standby, an archive that fails or hangs, and a backup that has failed or is old', () => {
-      const own = alertsOf(readRules(WITH_BACKUPS)).filter(({ labels }) => labels['cnpg_io_cluster']);
+      const own = alertsOf(readRules(WITH_BACKUPS)).filter(({ labels }) => labels['cnpg_io_cluster'] === 'database');
       const of = '{namespace="tradewind", cnpg_io_cluster="database"}';
       const series = {
         [`cnpg_pg_replication_streaming_replicas${of}`]: '2x30 1x15 2x500',

@@ -69,6 +69,7 @@ describeWith('helm', () => {
       'customers',
       'inventory',
       'ledger',
+      'notifications',
       'operator',
       'order-history',
       'orders',

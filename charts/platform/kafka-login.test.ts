@@ -93,10 +93,9 @@ describeWith('helm', () => {
       });
       expect(logins).toEqual({
         ...Object.fromEntries(
-          ['customers', 'inventory', 'payments', 'order-history', 'ledger', 'operator', 'recover'].map((each) => [
-            each,
-            from(each),
-          ]),
+          ['customers', 'inventory', 'payments', 'notifications', 'order-history', 'ledger', 'operator', 'recover'].map(
+            (each) => [each, from(each)],
+          ),
         ),
         orders: from('orders-certificate'),
         console: from('ledger'),

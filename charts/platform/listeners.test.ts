@@ -89,7 +89,7 @@ describeWith('helm', () => {
 
   test('each topic gets the partitions of the values', () => {
     const topics = render().filter(({ kind }) => kind === 'KafkaTopic');
-    expect(topics.map(({ spec }) => spec)).toEqual(Array(4).fill(expect.objectContaining({ partitions: 12 })));
+    expect(topics.map(({ spec }) => spec)).toEqual(Array(5).fill(expect.objectContaining({ partitions: 12 })));
   });
 
   test.each([

@@ -32,13 +32,14 @@ describeWith('helm', () => {
 
   test('k8s/cloudnative-pg has the role, the password and the database of every connection string', () => {
     const manifests = renderManifests([], '--values', path.join(root, 'k8s/values/cloudnative-pg.yaml'));
-    expect(findRefusedLogins([...manifests, ...['cluster.yaml', 'databases.yaml'].flatMap(readManifests)])).toEqual([]);
+    const refused = findRefusedLogins([...manifests, ...['cluster.yaml', 'databases.yaml'].flatMap(readManifests)]);
+    // The values give each pod another URL for the keys, whose cluster the next tests check.
+    expect(refused.filter((url) => !url.includes('/personal_keys?'))).toEqual([]);
   });
 
-  test('the database of personal keys exists only where names are sealed, and only customers may read a key', () => {
+  test('only customers may read a key in the database of personal keys', () => {
     const sqlOf = (manifests: Manifest[]) => findManifest(manifests, 'ConfigMap', 'postgres').data?.['databases.sql'];
-    expect(sqlOf(renderManifests())).not.toContain('personal_keys');
-    const manifests = renderManifests([], '--values', path.join(root, 'k8s/values/sealed-names.yaml'));
+    const manifests = renderManifests();
     expect(sqlOf(manifests)?.match(/^grant .*personal_keys.*/gm)).toEqual([
       'grant connect on database personal_keys to ledger;',
       'grant personal_keys to customers;',
@@ -49,13 +50,10 @@ describeWith('helm', () => {
   });
 
   test("the pods that may reach CloudNativePG's cluster of keys are those that it admits", () => {
-    const files = ['cloudnative-pg', 'sealed-names-cloudnative-pg'].map((name) =>
-      path.join(root, `k8s/values/${name}.yaml`),
-    );
-    const reaching = renderManifests([], ...files.flatMap((file) => ['--values', file]))
+    const reaching = renderManifests([], '--values', path.join(root, 'k8s/values/cloudnative-pg.yaml'))
       .filter(({ kind, spec }) => kind === 'NetworkPolicy' && JSON.stringify(spec).includes('personal-keys'))
       .map(({ metadata }) => metadata.name);
-    expect(reaching.toSorted()).toEqual(['console', 'customers', 'ledger']);
+    expect(reaching.toSorted()).toEqual(['console', 'customers', 'ledger', 'operator', 'recover']);
     expect(
       JSON.stringify(readManifests('personal-keys/cluster.yaml')).match(/(?<=io\/name":")(?!prometheus)\w+/g),
     ).toEqual(reaching.toSorted());

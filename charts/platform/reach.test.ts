@@ -155,7 +155,7 @@ describeWith('helm', () => {
       expect(script).toContain(`${made}\nrevoke connect, temporary on database ${database} from public;`);
     }
     expect([...script.matchAll(/'create role (\S+)' where not exists/g)].map(([, role]) => role).sort()).toEqual(
-      [...new Set(databasesOf(shop).map(({ owner }) => owner)), 'ledger'].map(postgresRole).sort(),
+      [...new Set(databasesOf(shop).map(({ owner }) => owner)), 'ledger', 'personal_keys'].map(postgresRole).sort(),
     );
     expect(script).toContain('alter role ledger set default_transaction_read_only = on;');
   });
@@ -181,7 +181,9 @@ describeWith('helm', () => {
     // On compose, a recovery uses the administrator.
     expect(sorted(rights.filter(({ user }) => user !== 'recover'))).toEqual(sorted(kafkaAclsOf(shop)));
     const made = manifests.filter(({ kind }) => kind === 'KafkaTopic');
-    expect(made.map(({ metadata }) => metadata.name).sort()).toEqual(Object.values(topics).sort());
+    expect(made.map(({ metadata }) => metadata.name).sort()).toEqual(
+      [...Object.values(topics), 'tradewind.notifications'].sort(),
+    );
     for (const { spec } of made)
       expect(spec).toMatchObject({
         partitions: PARTITIONS,

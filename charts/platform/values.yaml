@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (7434dc62). Put your changes into a file of values.
+# Written by `tradewind generate` (c581749a). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -29,7 +29,7 @@ orders:
 # -- Customers and their credit.
 # @default -- its dependencies
 customers:
-  databases: { DATABASE_URL: customers }
+  databases: { DATABASE_URL: customers, PERSONAL_KEYS_URL: personal_keys }
   migration: { enabled: true }
   kafka: true
   rabbitmq: true
@@ -58,6 +58,7 @@ payments:
 notifications:
   databases: { DATABASE_URL: notifications }
   migration: { enabled: true }
+  kafka: true
   rabbitmq: true
   callers: [gateway]
 
@@ -85,6 +86,7 @@ console:
     NOTIFICATIONS_DATABASE_URL: notifications
     ORDER_HISTORY_DATABASE_URL: order_history
     ORDERS_DATABASE_URL: orders
+    PERSONAL_KEYS_URL: personal_keys
   kafka: true
   rabbitmq: true
   scratch: true
@@ -118,6 +120,7 @@ ledger:
     NOTIFICATIONS_DATABASE_URL: notifications
     ORDER_HISTORY_DATABASE_URL: order_history
     ORDERS_DATABASE_URL: orders
+    PERSONAL_KEYS_URL: personal_keys
   kafka: true
   rabbitmq: true
   scratch: true
@@ -142,6 +145,7 @@ operator:
     NOTIFICATIONS_DATABASE_URL: notifications
     ORDER_HISTORY_DATABASE_URL: order_history
     ORDERS_DATABASE_URL: orders
+    PERSONAL_KEYS_URL: personal_keys
   kafka: true
   rabbitmq: true
   scratch: true
@@ -173,6 +177,7 @@ recover:
     NOTIFICATIONS_DATABASE_URL: notifications
     ORDER_HISTORY_DATABASE_URL: order_history
     ORDERS_DATABASE_URL: orders
+    PERSONAL_KEYS_URL: personal_keys
   kafka: true
   rabbitmq: true
   secrets:
@@ -188,6 +193,7 @@ recover:
     ORDER_HISTORY_DATABASE_URL: { secret: order-history-credentials, key: DATABASE_URL }
     ORDERS_DATABASE_URL: { secret: orders-credentials, key: DATABASE_URL }
     ORDERS_RABBITMQ_URL: { secret: orders-credentials, key: RABBITMQ_URL }
+    PERSONAL_KEYS_URL: { secret: customers-credentials, key: PERSONAL_KEYS_URL }
   settings: { TOPOLOGY: environment, RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671 }
   resources: { limits: { memory: 1Gi } }
 
@@ -210,7 +216,7 @@ oneDatabase:
     DATABASE_URL: { secret: database, key: DATABASE_URL }
     DATABASE_DIRECT_URL: { secret: database, key: DATABASE_DIRECT_URL, optional: true }
     PERSONAL_KEYS_URL: { secret: database, key: PERSONAL_KEYS_URL, optional: true }
-  serveDatabases: { DATABASE_URL: serve }
+  serveDatabases: { DATABASE_URL: serve, PERSONAL_KEYS_URL: personal_keys }
   network: { egress: [ { ports: [ { port: 5432, protocol: TCP } ] } ] }
   scratch: true
   resources: { requests: { cpu: 250m, memory: 256Mi }, limits: { memory: 1Gi } }
@@ -228,7 +234,7 @@ oneDatabaseLedger:
     DATABASE_URL: { secret: database, key: DATABASE_URL }
     DATABASE_DIRECT_URL: { secret: database, key: DATABASE_DIRECT_URL, optional: true }
     PERSONAL_KEYS_URL: { secret: database, key: PERSONAL_KEYS_URL, optional: true }
-  serveDatabases: { DATABASE_URL: serve }
+  serveDatabases: { DATABASE_URL: serve, PERSONAL_KEYS_URL: personal_keys }
   network: { egress: [ { ports: [ { port: 5432, protocol: TCP } ] } ] }
   scratch: true
   resources: { requests: { cpu: 250m, memory: 256Mi }, limits: { memory: 1Gi } }

@@ -46,6 +46,7 @@ async function upgrade(release: Release, settings: NodeJS.ProcessEnv = {}): Prom
     await expectSameHistory(shop, written, release);
     await expectSagasToEnd(shop);
     await shop.customer.poll('/notifications', isAbout('retried'));
+    await expectSameNotifications(shop, written);
     await resolveDeadLetters(shop, written);
     await resolveParkedRecords(shop, written);
     expect(await shop.waitForSaga((await shop.place()).body.orderId)).toMatchObject({ status: 'confirmed' });
@@ -78,8 +79,10 @@ async function writeData(version: Version, settings: NodeJS.ProcessEnv) {
     const allowRetry = await refuseNotification(running, 'retried');
     await shop.waitForSaga((await shop.place(withId('retried'))).body.orderId);
     const trail = (await shop.customer.get<{ items: { actor: string }[] }>(`/orders/${settled.orderId}/events`)).body;
+    const told = (await shop.customer.get<Notifications>('/notifications')).body.items;
     await killWithSagasInFlight(shop, running, allowRetry);
-    return { folder: running.folder, acknowledged: shop.acknowledged, answer, settled, trail, parked, deadLetters };
+    const { folder } = running;
+    return { folder, acknowledged: shop.acknowledged, answer, settled, trail, told, parked, deadLetters };
   } finally {
     await running.stop();
   }
@@ -158,6 +161,14 @@ async function expectSameHistory(shop: Shop, { answer, settled, trail }: Written
     NAMES_NO_CALLER.includes(version) ? actor.replace(/^customer:.*/, 'unknown') : actor;
   const items = trail.items.map((item) => ({ ...item, actor: correct(item.actor) }));
   expect((await shop.customer.get(`/orders/${settled.orderId}/events`)).body).toMatchObject({ ...trail, items });
+}
+
+/** Asserts that the stored notifications are shown as they were, and the name that was stored in clear too. */
+async function expectSameNotifications({ customer }: Shop, { told, settled }: Written): Promise<void> {
+  await customer.poll('/notifications', isAbout(settled.orderId));
+  expect(told).not.toEqual([]);
+  expect((await customer.get<Notifications>('/notifications')).body.items).toEqual(expect.arrayContaining(told));
+  expect((await customer.get(`/customers/${Shop.customerId}`)).body).toMatchObject({ name: expect.any(String) });
 }
 
 async function expectSagasToEnd(shop: Shop): Promise<void> {

@@ -8,6 +8,7 @@ import {
 } from '@tradewind/compose/fleet/environment.ts';
 import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
+import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { Version } from '../../test/bed/versions.ts';
 import { compileCache } from '../../test/harness/compile-cache.ts';
@@ -112,6 +113,7 @@ function sharedSettings(slots: Slot[], { folder, jwks, servers }: MixedFleetOpti
     secret: randomBytes(32).toString('base64url'),
     logLevel: 'warn',
     system: shop,
+    env: { PERSONAL_KEYS_URL: localKeysUrl(folder, {}) },
   };
 }
 

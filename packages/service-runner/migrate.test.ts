@@ -35,7 +35,7 @@ test.each([
   ['orders', ['public.events', 'public.event_store_migrations', 'parking.records']],
   ['customers', ['public.events']],
   ['inventory', ['public.events']],
-  ['notifications', ['public.notifications_migrations']],
+  ['notifications', ['public.events', 'public.notifications_migrations']],
   ['order-history', ['live.orders', 'parking.records']],
 ])('three processes at once migrate the databases of %s once', async (service, wanted) => {
   const { url: DATABASE_URL, drop } = await testDatabase();

@@ -2,6 +2,7 @@ import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { commandDefinitions, eventDefinitions } from '@tradewind/contracts/catalogue.ts';
+import { notifications } from '@tradewind/contracts/notifications.ts';
 
 interface Link {
   text: string;
@@ -80,7 +81,7 @@ test('a name that links to source code is declared there', () => {
 });
 
 test('the page about one order names events and commands of the catalogue', () => {
-  const messages = { ...eventDefinitions, ...commandDefinitions };
+  const messages = { ...eventDefinitions, ...commandDefinitions, ...notifications.events };
   const withoutLinks = proseOf('services/shop/docs/one-order.md').replace(/\[[^\]]*\]\([^)]*\)/g, '');
   const named = codeSpansIn(withoutLinks).filter((code) => /^([A-Z][a-z]+){2,}$/.test(code));
   expect(named.length).toBeGreaterThan(20);

@@ -7,7 +7,7 @@ import { personal } from '@tradewind/messages/personal.ts';
 const credit = z.strictObject({ orderId, customerId, amount: money });
 const forOrder = z.strictObject({ customerId, orderId, amount: money });
 
-const name = personal(z.string().min(1).max(200), { subject: 'customerId', setting: 'SEAL_NAMES' });
+const name = personal(z.string().min(1).max(200), { subject: 'customerId' });
 
 const forRefund = forOrder.extend({ refundId });
 

@@ -34,6 +34,20 @@ export const notifications = contract('notifications', {
       routingKey,
     },
   },
+  events: {
+    CustomerNotified: {
+      schema: z.strictObject({
+        orderId,
+        customerId,
+        kind: z.enum(['order-confirmed', 'order-cancelled', 'order-refunded']),
+        refundId: refundId.optional(),
+        subject: z.string(),
+        text: z.string(),
+        at: z.iso.datetime(),
+      }),
+      summary: 'The customer was told this. After a recovery, an order or a refund may have a second such event.',
+    },
+  },
 });
 
 /** The queue in which the notifications about orders wait. */

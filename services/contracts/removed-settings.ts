@@ -8,6 +8,7 @@ export const removedSettings = settings(
     LARGE_AMOUNTS: { harmless: 'true', cure: 'Every amount may have up to 10^15 minor units' },
     ORDER_LOCATION: { harmless: 'plain', cure: "Let clients take `minVersion` from the answer's `version` or `ETag`" },
     CUSTOMER_ORDER_IDS: { harmless: 'uuid', cure: 'Let customers send a random UUID as `orderId`, or none' },
+    SEAL_NAMES: { harmless: 'true', cure: 'The name of each new customer is sealed: let listeners do without it' },
     QUANTITY_EVENTS: { harmless: 'false', cure: 'Let listeners read the lines of the events `tradewind.stock.*`' },
   }),
 );

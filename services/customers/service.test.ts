@@ -271,10 +271,15 @@ test('a key or a precondition that the first releases ignored is still ignored',
   expect(await ada()).toMatchObject({ creditLimit: eur(300) });
 });
 
-test('the answer to a registration after a rejected order is stored whole, as earlier releases read it', async () => {
+test('the answer to a registration after a rejected order is stored sealed, and is given again', async () => {
   await platform.send(credit('ReserveCredit', 'one', 30));
   await platform.waitUntilSettled();
-  await register(100);
+  const body = { customerId: 'ada', name: 'Ada Xylander', creditLimit: eur(100) };
+  const send = () => platform.request('POST', '/customers', { key: 'k1', body });
+  expect([await send(), await send()]).toMatchObject([
+    { status: 201, body },
+    { status: 201, body },
+  ]);
   const stored = await platform.ports.store.findResponse('operator:olga registerCustomer', 'k1');
-  expect(stored).toMatchObject({ status: 201, body: { customerId: 'ada' } });
+  expect(JSON.stringify([stored, await platform.envelopes()])).not.toContain('Xylander');
 });

@@ -1,25 +1,15 @@
-import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
-import { count } from '@tradewind/chassis/config.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { part, port, service, settings, type Port } from 'tradewind';
-import { notificationRoutes } from './http/notification-routes.ts';
-import { problems } from './http/problems.ts';
-import { consumeNotifications, queues } from './messaging/handlers.ts';
-import { DurableNotifications, memoryNotifications } from './model/memory/model.ts';
-import { migrate } from './model/postgres/migrate.ts';
-import { openPostgresNotifications } from './model/postgres/model.ts';
-import { rebuildLost } from './rebuild-lost.ts';
+import { counter, port, service, type DeclaredService, type Port, type PortDefinition } from 'tradewind';
+import { list } from './inbox.ts';
+import { lostNotifications } from './recovery.ts';
 import type { Sender } from './sender.ts';
+import { storedRowsImport } from './stored-rows/import.ts';
+import { notifyingWorkers } from './workers.ts';
 
-export const notificationModel = port('notification-model', {
-  database: 'service',
-  migrate,
-  open: ({ url, watch }) => openPostgresNotifications({ url, watch }),
-  simulate: ({ durable }) => memoryNotifications(durable(() => new DurableNotifications())),
+const told = counter('tradewind_notifications_total', notifications.CustomerNotified, {
+  help: 'Notifications that were stored, by kind.',
+  by: 'kind',
 });
-
-const consumerSettings = settings({ PREFETCH: count.default(50).describe('Messages handled at the same time') });
 
 /**
  * The service that notifies customers when an order is confirmed, cancelled or refunded. By default it only stores the
@@ -27,23 +17,16 @@ const consumerSettings = settings({ PREFETCH: count.default(50).describe('Messag
  */
 export default notificationsService();
 
-export function notificationsService(sender?: Port<Sender>): DeclaredService {
-  const outcomes = part({
-    uses: [notificationModel, consumerSettings, ...(sender ? [sender] : [])],
-    queues,
-    create({ tasks, runtime, use }) {
-      const model = use(notificationModel);
-      const parts = { tasks, model, sender: sender && use(sender), ...runtime };
-      return {
-        routes: notificationRoutes(model),
-        problems,
-        start: () => consumeNotifications(parts, use(consumerSettings).PREFETCH),
-        unreadyReasons: () => storeUnreadyReasons(model),
-        recovery: {
-          review: async (review) => (review.isOpen(notificationModel) ? rebuildLost(model, review) : undefined),
-        },
-      };
-    },
-  });
-  return service(notifications, [outcomes]);
+/** Builds the notifications service with a sender of your own. In the simulation and in tests, nothing is sent. */
+export function notificationsThrough({
+  uses = [],
+  open,
+}: Pick<PortDefinition<Sender>, 'uses' | 'open'>): DeclaredService {
+  return notificationsService(
+    port<Sender>('sender', { uses, open, simulate: () => ({ send: () => Promise.resolve() }) }),
+  );
+}
+
+function notificationsService(sender?: Port<Sender>): DeclaredService {
+  return service(notifications, [...notifyingWorkers(sender), list, told, lostNotifications, storedRowsImport]);
 }

@@ -8,8 +8,6 @@ import { message } from '@tradewind/log/conformance/harness.ts';
 import { recordAt } from '@tradewind/log/parking/conformance/lot.conformance.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
-import { notification } from '@tradewind/notifications/conformance/notification-model.conformance.ts';
-import { openPostgresNotifications } from '@tradewind/notifications/model/postgres/model.ts';
 import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
 import { task } from '@tradewind/tasks/conformance/harness.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
@@ -36,7 +34,7 @@ let writers: Writer[];
 
 beforeAll(async () => {
   server = await startPostgres(quiet);
-  await server.createDatabases(['store', 'brokers', 'notifications', 'history']);
+  await server.createDatabases(['store', 'brokers', 'history']);
   const common = { clock: systemClock, random: systemRandom, wakeup: localWakeup(), url: server.url('brokers') };
   const store = await openPostgresEventStore({ ...common, url: server.url('store'), topic: 't', name: 'test' });
   const log = await openPostgresLog(common);
@@ -48,7 +46,6 @@ beforeAll(async () => {
     bindings: [{ exchange: 'e', queue: 'q', pattern: '' }],
   });
   const lot = await openPostgresParkingLot({ url: server.url('store') });
-  const notifications = await openPostgresNotifications({ url: server.url('notifications') });
   const history = await openPostgresReadModel({ url: server.url('history') });
   writers = [
     {
@@ -69,12 +66,6 @@ beforeAll(async () => {
           at: 1,
         }),
       close: () => lot.close(),
-    },
-    {
-      name: 'notifications',
-      write: (n) => notifications.keep(notification(`o-${n}`)),
-      ping: () => notifications.ping(),
-      close: () => notifications.close(),
     },
     { name: 'order history', write: () => history.ping(), ping: () => history.ping(), close: () => history.close() },
   ];

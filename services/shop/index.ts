@@ -4,7 +4,7 @@ import type { SystemDefinition } from '@tradewind/declaration/system.ts';
 import shop from './system.ts';
 
 export type { Sender } from '@tradewind/notifications/sender.ts';
-export { notificationsThrough } from '@tradewind/notifications/own-sender.ts';
+export { notificationsThrough } from '@tradewind/notifications/service.ts';
 export { providerErrors, type ProviderAdapter } from '@tradewind/payments/provider/port.ts';
 export { paymentsThrough } from '@tradewind/payments/service.ts';
 

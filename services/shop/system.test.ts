@@ -52,21 +52,30 @@ const addedRoutes: PublicRoute[] = [
       service: 'orders',
     })),
   ),
-  ...['customers', 'inventory', 'orders', 'payments'].flatMap((service): PublicRoute[] => [
+  ...['customers', 'inventory', 'notifications', 'orders', 'payments'].flatMap((service): PublicRoute[] => [
     { method: 'GET', path: `/dead-letters/${service}/command`, service },
     { method: 'GET', path: `/dead-letters/${service}/archive`, service },
     { method: 'POST', path: `/dead-letters/${service}/archive`, service },
   ]),
-  ...['customers.customer', 'orders.order', 'orders.refunds'].map((name): PublicRoute => ({
+  ...['customers.customer', 'orders.order', 'orders.refunds', 'payments.payment'].map((name): PublicRoute => ({
     method: 'GET',
     path: `/aggregates/${name}/{id}`,
     service: name.split('.')[0]!,
   })),
-  ...['inventory', 'payments'].flatMap((service): PublicRoute[] => [
+  ...['inventory', 'notifications', 'payments'].flatMap((service): PublicRoute[] => [
     { method: 'GET', path: `/worker-states/${service}`, service },
     { method: 'POST', path: `/worker-states/${service}/pause`, service },
     { method: 'POST', path: `/worker-states/${service}/resume`, service },
   ]),
+  { method: 'GET', path: '/payments/{orderId}', service: 'payments' },
+  {
+    method: 'POST',
+    path: '/payments/provider-callbacks',
+    service: 'payments',
+    tokenOptional: true,
+    headers: [],
+    webhook: 'payment-provider',
+  },
   { method: 'PATCH', path: '/products/{productId}', service: 'inventory', idempotent: true },
   { method: 'POST', path: '/products/{productId}/write-offs', service: 'inventory', idempotent: true },
   { method: 'GET', path: '/personal-data/orders/events', service: 'orders', priority: -1 },
@@ -87,6 +96,7 @@ const releasedRights: Record<string, ServiceAccess> = {
   payments: { ...participant('payments'), databases: { DATABASE_URL: 'payments', PROVIDER_DATABASE_URL: 'provider' } },
   notifications: {
     databases: { DATABASE_URL: 'notifications' },
+    log: { writes: ['tradewind.notifications'], reads: [], groups: ['notifications.'] },
     tasks: { queues: 'notifications.', binds: ['tradewind.notifications'], publishes: [] },
     calls: [],
   },
@@ -116,7 +126,8 @@ test('the released services have the released public routes, and besides them on
   const byOperation = (routes: PublicRoute[]) =>
     Object.fromEntries(routes.map(({ ownShape: _, ...each }) => [`${each.method} ${each.path}`, each]));
   const routes = manifest.routes.filter(({ service, path }) => service in releasedRights && path !== `/log/${service}`);
-  expect(byOperation(routes)).toEqual(byOperation([...releasedRoutes, ...addedRoutes]));
+  const own = routes.filter(({ path }) => !/^\/(views|parked)\/notifications\./.test(path));
+  expect(byOperation(own)).toEqual(byOperation([...releasedRoutes, ...addedRoutes]));
 });
 
 test('the released services have the released rights, and beyond them read only the topics of added services', () => {
@@ -144,6 +155,7 @@ test('the queues and the groups that park keep their released names', () => {
     ]),
   );
   expect(services.flatMap(({ groups }) => groups)).toEqual([
+    { name: 'notifications.view.inbox.v1', parks: true },
     { name: 'order-history', parks: true },
     { name: 'orders.saga', parks: true },
     { name: 'orders.refund', parks: true },

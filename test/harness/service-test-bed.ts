@@ -21,6 +21,7 @@ import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { memoryKeyStore } from '@tradewind/privacy/keys/memory/store.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { pino } from 'pino';
@@ -79,6 +80,7 @@ export class ServiceTestBed {
   metrics = new Registry();
   readonly #declared: DeclaredService;
   readonly #durable = new Map<Port, unknown>();
+  readonly #keys = memoryKeyStore();
   readonly #topic: string;
   readonly #services: Service[] = [];
   readonly #handlers: Handler[] = [];
@@ -121,6 +123,7 @@ export class ServiceTestBed {
       ...this.ports,
       store: store(this.ports.store),
       http,
+      keys: declared.personal && this.#keys,
       adapters: new Map([...simulated, ...adapters]),
     };
     const service = createService(declared, ports, runtime, values);

@@ -18,11 +18,10 @@ export const messageBugs: Mutant[] = [
     description: 'notifications acknowledges a task before it has stored the result',
     patches: [
       {
-        file: 'services/notifications/messaging/handlers.ts',
-        find: `const first = await model.keep({ orderId, customerId, ...content, at: clock.now() });
-    told.inc({ kind, news: first ? 'yes' : 'no' });`,
-        replace: `model.keep({ orderId, customerId, ...content, at: clock.now() })
-      .then((first) => told.inc({ kind, news: first ? 'yes' : 'no' }), () => undefined);`,
+        file: 'packages/engine/commands/handle-command.ts',
+        find: 'if (!executor.actsOutside) return handle();',
+        replace: `if (queue.startsWith('notifications.')) return void handle().catch(() => undefined);
+  if (!executor.actsOutside) return handle();`,
       },
     ],
   },

@@ -16,7 +16,6 @@ import { contract } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { personal } from '@tradewind/messages/personal.ts';
-import { notificationModel } from '@tradewind/notifications/service.ts';
 import { simulatedProvider } from '@tradewind/payments/simulated-provider/port.ts';
 import { recoverDatabases } from '@tradewind/recovery/databases.ts';
 import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
@@ -173,7 +172,7 @@ let bed: RestoreTestBed;
 afterEach(() => bed.stop());
 
 describe('the shop', () => {
-  const STORES = ['orders', 'customers', 'inventory', 'payments'];
+  const STORES = ['orders', 'customers', 'inventory', 'payments', 'notifications'];
   const read = async (route: string) => (await bed.call(`GET ${route}`)).body;
   const product = (id: string) => bed.memory.of('inventory').store.levels.get(`product-${id}`);
 
@@ -209,7 +208,8 @@ describe('the shop', () => {
     const report = await bed.recover();
     expect(state()).toEqual(whole);
     expect(report).toMatchObject({ needed: true, sagas: [], losses: [], rebuilt: [] });
-    const databases = report.databases.map((each) => ({ ...each, state: 'behind' }));
+    // Each recovered outcome puts its notification into the outbox again, where only a real recovery finds it answered.
+    const databases = report.databases.map((each) => ({ ...each, state: 'behind', droppedCommands: 0 }));
     expect(foreseen).toEqual({ ...report, dryRun: true, databases });
 
     expect((await receive()).body.code).toBe('request-already-done');
@@ -330,7 +330,8 @@ describe('the shop', () => {
     await putBack();
     bed.memory.of('customers').store.inbox.clear();
     const { databases } = await bed.recover();
-    expect(databases.find(({ service: name }) => name === 'orders')?.droppedCommands).toBe(1);
+    // The second command is the notification of the order's recovered outcome.
+    expect(databases.find(({ service: name }) => name === 'orders')?.droppedCommands).toBe(2);
     expect(await bed.settle()).toEqual({});
   });
 
@@ -387,12 +388,15 @@ describe('the shop', () => {
 
   test("lost notifications are stored again, and payments that the provider's book lacks are named", async () => {
     await open();
-    await bed.stop();
-    bed.memory.of('notifications').ports.delete(notificationModel);
+    const restore = bed.save('notifications');
+    bed.withholds = ({ source }) => source === '/tradewind/notifications';
+    await bed.place('untold', { mug: 1 });
+    await bed.clock.sleep(10_000);
+    await restore();
     bed.memory.of('payments').ports.delete(simulatedProvider);
     const report = await bed.recover();
     expect(report.rebuilt).toEqual([{ service: 'notifications', what: 'notifications', count: 1 }]);
-    expect(losses(report)).toEqual(['outside payment-first']);
+    expect(losses(report)).toEqual(['outside payment-first', 'outside payment-untold']);
     expect(Object.keys(await bed.settle())).toEqual(['provider-book-agrees']);
   });
 

@@ -26,6 +26,7 @@ test.each([
   ["the shop's gateway", ['services/gateway/main.ts'], 'TRADEWIND_DEFAULTS=0.7'],
   ["the shop's start", ['services/shop/start.ts'], 'ORDER_LOCATION=versioned'],
   ["the migration of the shop's customers", ['services/customers/migrate/main.ts'], 'CORRECTIONS=false'],
+  ["the migration of the shop's customers", ['services/customers/migrate/main.ts'], 'SEAL_NAMES=false'],
   ["the migration of the shop's inventory", ['services/inventory/migrate/main.ts'], 'QUANTITY_EVENTS=true'],
 ])('%s ends with one line and code 2, and stores nothing', async (_, args, setting) => {
   const [name = '', value] = setting.split('=');

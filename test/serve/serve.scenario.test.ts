@@ -14,6 +14,8 @@ jest.setTimeout(90_000);
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const COMMAND = path.join(ROOT, 'platform/cli/tradewind');
 
+const KEYS = { PERSONAL_KEYS_IN_DATABASE: 'true' };
+
 let database: Awaited<ReturnType<typeof testDatabase>>;
 let env: Record<string, string>;
 let serving: Launched;
@@ -33,7 +35,7 @@ beforeAll(async () => {
   database = await testDatabase();
   const [port, adminPort] = await findFreePorts(2);
   [origin, admin] = [`http://127.0.0.1:${port}`, `http://127.0.0.1:${adminPort}`];
-  env = { DATABASE_URL: database.url, HOST: '127.0.0.1', PORT: String(port), ADMIN_PORT: String(adminPort) };
+  env = { DATABASE_URL: database.url, HOST: '127.0.0.1', PORT: String(port), ADMIN_PORT: String(adminPort), ...KEYS };
   expect(await succeed('serve services/shop --migrate-only')).toBe('The tables of tradewind-shop are up to date.');
   const settings = { PATH: process.env.PATH, ...env, CONSOLE: 'on', DRAIN_MS: '1500' };
   serving = new Launched(COMMAND, ['serve', 'services/shop'], { cwd: ROOT, env: settings });
@@ -111,13 +113,16 @@ test('start names the variables of serve that it does not use', async () => {
   const { err } = await runTradewind('', ['start', 'none.ts'], {
     env: { ...env, TOKENS_ISSUER: 'https://login.example' },
   });
-  expect(err).toMatch(/^tradewind: start does not use ADMIN_PORT, DATABASE_URL, HOST, TOKENS_ISSUER: /);
+  expect(err).toMatch(
+    /^tradewind: start does not use ADMIN_PORT, DATABASE_URL, HOST, PERSONAL_KEYS_IN_DATABASE, TOKENS_ISSUER: /,
+  );
 });
 
 test('a database that does not answer ends serve with 1, so that a host starts it again', async () => {
   const [closed] = await findFreePorts(1);
   const settings = {
     DATABASE_URL: `postgres://app:secret@127.0.0.1:${closed}/app`,
+    ...KEYS,
     START_WITHIN_MS: '0',
     LOG_LEVEL: 'silent',
   };

@@ -24,7 +24,7 @@ import type { Workload } from './workload.ts';
 const SERVICE = 'inventory';
 /** The changed line is the text of a 404, which a client can see. */
 const LINE = {
-  file: 'services/inventory/http/product-queries.ts',
+  file: 'services/inventory/http/product-body.ts',
   text: 'There is no product',
   path: '/products/none',
 };

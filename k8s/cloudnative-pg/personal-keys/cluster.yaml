@@ -81,6 +81,12 @@ spec:
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: ledger
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: operator
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: recover
       ports:
         - port: 5432
           protocol: TCP

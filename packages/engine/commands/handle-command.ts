@@ -19,7 +19,7 @@ import { NO_RECEIPT, type StoredReceipt } from './receipt-store.ts';
 import { decideCommand, decideCompensation, type ReceiptDecision, type RecordedAnswer } from './receipt.ts';
 import { isAnsweredSince, recordRepeat } from './repeats.ts';
 import type { Suspects } from './suspects.ts';
-import { conflictIfHandled, isTakenByHandler, traceStep } from './takeover.ts';
+import { conflictIfHandled, isInInbox, isTakenByHandler, traceStep } from './takeover.ts';
 
 // This file is the way of a command from its queue to its answer, from top to bottom:
 // 1. receive, 2. look for a receipt, 3. load, 4. decide, 5. commit, 6. answer.
@@ -101,7 +101,7 @@ async function withReceipt(
     const assumed = mayBeNew ? (delivered.begun ?? NO_RECEIPT) : undefined;
     const result = await retryOnConflict(context.runtime, (again) => {
       const attempted =
-        assumed && !again ? attempt(service, delivered, assumed, false) : readAndAttempt(service, delivered, again);
+        assumed && !again ? attemptAsNew(service, delivered, assumed) : readAndAttempt(service, delivered, again);
       return delivered.inbox ? attempted.catch(conflictIfHandled) : attempted;
     });
     return result === 'already-handled' ? undefined : result;
@@ -114,13 +114,19 @@ async function withReceipt(
   }
 }
 
-/**
- * A worker with limits reads the receipt first, so that a repeated command does not wait for them. One that replaces a handler
- * must read the inbox before its call.
- */
+/** A worker that replaces a handler reads the inbox before its call, since only the commit after the call would meet the row. */
+function attemptAsNew(service: Service, delivered: Delivered, assumed: StoredReceipt) {
+  const { inbox, executor } = delivered;
+  if (!inbox || !executor.actsOutside) return attempt(service, delivered, assumed, false);
+  return isInInbox(service, inbox).then((isHandled) =>
+    isHandled ? readAndAttempt(service, delivered, false) : attempt(service, delivered, assumed, false),
+  );
+}
+
+/** A worker with limits reads the receipt first, so that a repeated command does not wait for them. */
 function isLikelyNew(delivered: Delivered): boolean {
-  const { compensation, limit, inbox, executor } = delivered;
-  return !compensation && !limit && !(inbox && executor.actsOutside) && !mayHaveLostReceipt(delivered);
+  const { compensation, limit } = delivered;
+  return !compensation && !limit && !mayHaveLostReceipt(delivered);
 }
 
 /** Reads the receipt, and what a hand-written handler has left in its place: see takeover.ts. */

@@ -22,7 +22,7 @@ export class ReceiptRecovery {
   impliedBy(event: Envelope & UndidAttribute, { commandId, commandType, undoes }: EventCause): Implied {
     if (commandId === undefined) return {};
     const inbox = this.#inboxRowsOf([commandId, event.undid ?? []].flat());
-    const writer = this.#findReporter(event.subject, commandType) ?? this.#findWriter(event.subject);
+    const writer = this.#findWriter(event.subject, commandType);
     if (!writer) return { inbox };
     const undone = undoes && this.#parts.executors.has(undoes.type) ? undoes.id : event.undid;
     const compensation = undone === undefined ? undefined : { id: commandId, unless: [] };
@@ -67,13 +67,15 @@ export class ReceiptRecovery {
   }
 
   /** Returns the part that writes a stream, or an empty object for the runtime's answers. */
-  #findWriter(stream: string): { handling?: Handling } | undefined {
+  #findWriter(stream: string, commandType: string | undefined): { handling?: Handling } | undefined {
     const owns = ({ kind, storedAs: name }: Part) =>
       (kind === 'aggregate' && stream.startsWith(`${name}-`)) ||
       (['worker', 'webhook', 'source'].includes(kind) && stream.startsWith(`${name}:`));
     return stream.startsWith('answers:')
       ? {}
-      : (this.#parts.context.parts.find(owns) ?? this.#findFormerWorker(stream));
+      : (this.#findReporter(stream, commandType) ??
+          this.#parts.context.parts.find(owns) ??
+          this.#findFormerWorker(stream));
   }
 
   /** A worker's streams are named after its command, which a later release may have given to an aggregate. */

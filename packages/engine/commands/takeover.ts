@@ -63,7 +63,7 @@ function showsOutcome({ answer, begun, confined }: Receipt): boolean {
   return answer !== undefined || (begun !== undefined && !confined);
 }
 
-async function isInInbox({ context }: DispatchContext, { consumer, messageId }: InboxRow): Promise<boolean> {
+export async function isInInbox({ context }: DispatchContext, { consumer, messageId }: InboxRow): Promise<boolean> {
   return (await context.store.findHandled?.(consumer, [messageId]))?.length === 1;
 }
 

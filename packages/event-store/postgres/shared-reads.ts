@@ -1,9 +1,9 @@
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import { storeErrors, type EventStore, type StreamRead } from '../port.ts';
 import type { Database } from './database.ts';
-import { findLevels, loadStreams } from './read.ts';
+import { findHandled, findLevels, loadStreams } from './read.ts';
 
-/** Streams or levels that one statement reads, at most. A single call may ask for more. */
+/** Streams, and levels or inbox rows, that one statement reads, at most. A single call may ask for more. */
 const MAX_STREAMS = 50;
 const MAX_LEVELS = 1_000;
 
@@ -11,8 +11,19 @@ const MAX_LEVELS = 1_000;
  * Batches concurrent reads into one round trip. A read never joins a statement that is in flight already, so it sees
  * all commits made before the call.
  */
-export function shareReads(database: Database): Pick<EventStore, 'load' | 'findLevels'> {
+export function shareReads(database: Database): Pick<EventStore, 'load' | 'findLevels' | 'findHandled'> {
+  const inboxes = new Map<string, (messageIds: string[]) => Promise<string[]>>();
+  const shareInbox = (consumer: string) =>
+    share(MAX_LEVELS, async (calls: string[][]) => {
+      const found = new Set(await findHandled(database, consumer, calls.flat()));
+      return calls.map((messageIds) => [...new Set(messageIds)].filter((id) => found.has(id)));
+    });
   return {
+    findHandled(consumer, messageIds) {
+      const find = inboxes.get(consumer) ?? shareInbox(consumer);
+      inboxes.set(consumer, find);
+      return find(messageIds);
+    },
     load: share(MAX_STREAMS, async (calls: StreamRead[][]) => {
       const loaded = await loadStreams(database, calls.flat());
       return calls.map((wanted) => loaded.splice(0, wanted.length));

@@ -24,7 +24,7 @@ import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { hasPendingWork, pendingWorkOfStore, timerDueSoonChannel, timersChannel } from './pending-work.ts';
 import { pruneTable } from './prune.ts';
-import { findEventIds, findHandled, findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
+import { findEventIds, findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { postgresRemoval } from './removal.ts';
 import { PostgresResponses } from './responses.ts';
 import { shareReads } from './shared-reads.ts';
@@ -166,7 +166,6 @@ function createStore(
     ...shareReads(database),
     findResponse: (scope, key) => responses.find(scope, key),
     findEventIds: (places) => findEventIds(database, places),
-    findHandled: (consumer, messageIds) => findHandled(database, consumer, messageIds),
     takeBack: (batch) => takeBack(database, batch, clock.now()),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),

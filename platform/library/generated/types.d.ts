@@ -1446,6 +1446,8 @@ declare module 'tradewind/internal/declaration/commands/execution.ts' {
     /** A worker's own writes, which commit with its answer. */
     transaction?: OpenTransaction | undefined;
     committed?(): void;
+    /** For a worker that has returned a command: lets the aggregate decide it on the stored state, without another call. */
+    decideAgain?(): Promise<Execution>;
   }
   /** A decision of an aggregate, with the state that it was made on. */
   export interface AggregateExecution extends Execution {
@@ -2218,6 +2220,7 @@ declare module 'tradewind/internal/declaration/parts/worker.ts' {
   import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
   import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
   import { type Limits } from 'tradewind/internal/declaration/workers/limits.ts';
+  import { type WorkerQueue } from 'tradewind/internal/declaration/workers/queue.ts';
   import { type Retries } from 'tradewind/internal/declaration/workers/retries.ts';
   import { type Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
   export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
@@ -2234,8 +2237,10 @@ declare module 'tradewind/internal/declaration/parts/worker.ts' {
   }
   export type Worked = Decided<Named> | void;
   export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
-    /** Ports and settings that `run` gets from `use`. */
+    /** Ports, settings and other parts that `run` gets from `use`. */
     uses?: readonly Part[];
+    /** For a command with an `exchange` of its own: the worker's durable queue, and the patterns that bind it there. */
+    queue?: WorkerQueue;
     /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. Default 5 minutes. */
     deadline?: Duration;
     /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
@@ -2260,7 +2265,7 @@ declare module 'tradewind/internal/declaration/parts/worker.ts' {
     }): Worked;
     /**
      * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it, or `RetryAfter` to
-     * have it tried later. Any other error is retried.
+     * have it tried later. Any other error is retried. It returns events, or one command for an aggregate in `uses`.
      */
     run(command: DataOf<Command>, context: WorkContext & {
       db: NoInfer<Db>;
@@ -3601,6 +3606,8 @@ declare module 'tradewind/internal/declaration/webhooks/verification.ts' {
     body: Buffer;
     /** The headers that the webhook names, spelled as it names them. */
     headers: Record<Header, string>;
+    /** These and the usual headers that the request has, such as `content-type`, in lower case. */
+    allHeaders: Record<string, string>;
   }
   /** The functions that answer a provider who tests a webhook's address before it sends deliveries. */
   interface Challenge<Delivery> {
@@ -3658,11 +3665,16 @@ declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
     /** The route's summary in the OpenAPI document. */
     summary?: string;
   }
+  /** What a part gets from `use(webhook)`. */
+  export interface WebhookInlet {
+    /** Verifies and takes a delivery that has come without HTTP, as over a provider's socket. It throws where the route would refuse. */
+    deliver(body: string | Uint8Array, headers?: Record<string, string>): Promise<void>;
+  }
   /**
    * Declares a route for a provider's callbacks. A verified delivery becomes commands or events, once for its id.
    * @throws CodedError `declaration-invalid`
    */
-  export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends Decided<WebhookMessage<C, NoInfer<Key>>>, Key extends string = 'the field that the option key names', Item = Delivery>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result, Item>): Part<undefined, NamesIn<Result> & keyof C['events']>;
+  export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends Decided<WebhookMessage<C, NoInfer<Key>>>, Key extends string = 'the field that the option key names', Item = Delivery>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result, Item>): Part<WebhookInlet, NamesIn<Result> & keyof C['events']>;
 }
 
 declare module 'tradewind/internal/declaration/workers/limits.ts' {
@@ -3694,6 +3706,15 @@ declare module 'tradewind/internal/declaration/workers/limits.ts' {
     key: string;
   }) => () => void;
   export {};
+}
+
+declare module 'tradewind/internal/declaration/workers/queue.ts' {
+  export interface WorkerQueue {
+    /** It begins with the service's name and a dot. */
+    name: string;
+    /** The routing keys that the queue gets, such as `order.confirmed.*` on a topic exchange. */
+    patterns: readonly string[];
+  }
 }
 
 declare module 'tradewind/internal/declaration/workers/retries.ts' {
@@ -7940,20 +7961,12 @@ declare module 'tradewind/internal/sagas/steps.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/services/notifications/own-sender.ts' {
-  import type { PortDefinition } from 'tradewind/internal/declaration/part.ts';
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
-  import type { Sender } from 'tradewind/internal/services/notifications/sender.ts';
-  /** Builds the notifications service with a sender of your own. In the simulation and in tests, nothing is sent. */
-  export function notificationsThrough({ uses, open, }: Pick<PortDefinition<Sender>, 'uses' | 'open'>): DeclaredService;
-}
-
 declare module 'tradewind/internal/services/notifications/sender.ts' {
   /** The port that delivers notifications to customers, as by mail. */
   export interface Sender {
     /**
      * Sends a notification. It may be called again with the same `key`, so pass that on as an idempotency key. A call
-     * that throws is retried; after the last attempt, the message goes to the dead-letter queue.
+     * that throws is retried; after the last attempt, the message becomes a dead letter.
      */
     send(message: {
       key: string;
@@ -7965,14 +7978,21 @@ declare module 'tradewind/internal/services/notifications/sender.ts' {
   }
 }
 
+declare module 'tradewind/internal/services/notifications/service.ts' {
+  import { type DeclaredService, type PortDefinition } from 'tradewind';
+  import type { Sender } from 'tradewind/internal/services/notifications/sender.ts';
+  /** Builds the notifications service with a sender of your own. In the simulation and in tests, nothing is sent. */
+  export function notificationsThrough({ uses, open, }: Pick<PortDefinition<Sender>, 'uses' | 'open'>): DeclaredService;
+}
+
 declare module 'tradewind/internal/services/payments/provider/port.ts' {
-  import { z, type Money } from 'tradewind';
+  import type { Money } from 'tradewind';
   /** The port to the payment provider, which moves the money and keeps its own durable records by idempotency key. */
-  export interface PaymentProvider {
+  export interface ProviderAdapter {
     /**
      * Takes the money once for each key; later calls get the first answer.
      * @throws CodedError `provider-unavailable` (canRetry; nothing was done) · `provider-timeout` (canRetry;
-     *   the effect is unknown: look it up)
+     *   the effect is unknown: call again)
      */
     charge(charge: Charge): Promise<ChargeOutcome>;
     /**
@@ -7990,14 +8010,9 @@ declare module 'tradewind/internal/services/payments/provider/port.ts' {
      * @throws CodedError as `charge`
      */
     refundPart(refund: PartRefund): Promise<PartRefundOutcome>;
-    /** Delivers the provider's callbacks to `listener`, each at least once. @returns a function that unsubscribes */
-    onCallback(listener: (callback: ProviderCallback) => Promise<void>): () => void;
-  }
-  /** The adapter that the payments service needs for a provider. An external provider sends its callbacks over HTTP. */
-  export interface ProviderAdapter extends Omit<PaymentProvider, 'onCallback'> {
     /**
      * Reads the charge outcome from a request to `POST /payments/provider-callbacks`. Anybody can send such a request, so
-     * trust only what the provider confirms, or has signed in the body.
+     * trust only what the provider confirms, or has signed.
      * @returns undefined if it reports no outcome of a charge of this shop.
      */
     readCallback?(request: {
@@ -8054,31 +8069,32 @@ declare module 'tradewind/internal/services/payments/provider/port.ts' {
   } | {
     status: 'nothing-taken';
   };
-  /** The schema of the callback that the provider sends when a charge has an outcome. */
-  export const callbackSchema: z.ZodObject<{
-    id: z.ZodString;
-    orderId: z.ZodString;
-    amount: z.ZodObject<{
-      amount: z.ZodInt;
-      currency: z.ZodString;
-    }, z.core.$strict>;
-    outcome: z.ZodDiscriminatedUnion<[z.ZodObject<{
-      status: z.ZodLiteral<"taken">;
-      reference: z.ZodString;
-    }, z.core.$strict>, z.ZodObject<{
-      status: z.ZodLiteral<"declined">;
-    }, z.core.$strict>], "status">;
-  }, z.core.$strict>;
-  export type ProviderCallback = z.infer<typeof callbackSchema>;
+  /** What the provider reports when a charge has an outcome. */
+  export interface ProviderCallback {
+    /** The same for every report of the same outcome. */
+    id: string;
+    orderId: string;
+    amount: Money;
+    outcome: {
+      status: 'taken';
+      reference: string;
+    } | {
+      status: 'declined';
+    };
+  }
   export const providerErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"provider-unavailable" | "provider-timeout" | "refund-refused">;
 }
 
 declare module 'tradewind/internal/services/payments/service.ts' {
-  import type { PortDefinition } from 'tradewind/internal/declaration/part.ts';
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import { type DeclaredService, type PortDefinition } from 'tradewind';
   import type { ProviderAdapter } from 'tradewind/internal/services/payments/provider/port.ts';
-  /** Builds the payments service with a provider of your own. The simulation and tests still get the simulated one. */
-  export function paymentsThrough({ uses, open, }: Pick<PortDefinition<ProviderAdapter>, 'uses' | 'open'>): DeclaredService;
+  /**
+   * Builds the payments service with a provider of your own. The simulation and tests still get the simulated one.
+   * `callbackHeaders` names the provider's own headers that each callback has, such as that of a signature.
+   */
+  export function paymentsThrough({ uses, open, callbackHeaders, }: Pick<PortDefinition<ProviderAdapter>, 'uses' | 'open'> & {
+    callbackHeaders?: readonly string[];
+  }): DeclaredService;
 }
 
 declare module 'tradewind/internal/simulation/checks/breach.ts' {
@@ -10435,7 +10451,7 @@ declare module 'tradewind/process/run.ts' {
 declare module 'tradewind/shop' {
   import type { SystemDefinition } from 'tradewind/internal/declaration/system.ts';
   export type { Sender } from 'tradewind/internal/services/notifications/sender.ts';
-  export { notificationsThrough } from 'tradewind/internal/services/notifications/own-sender.ts';
+  export { notificationsThrough } from 'tradewind/internal/services/notifications/service.ts';
   export { providerErrors, type ProviderAdapter } from 'tradewind/internal/services/payments/provider/port.ts';
   export { paymentsThrough } from 'tradewind/internal/services/payments/service.ts';
   /**

@@ -1,17 +1,16 @@
-import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
+import { splitRefundId } from '@tradewind/contracts/ids.ts';
+import type { notifications } from '@tradewind/contracts/notifications.ts';
+import type { DataOf } from 'tradewind';
 
-export type NotifyCustomer = CommandOf<'NotifyCustomer'>['data'];
-export type NotifyRefund = CommandOf<'NotifyRefund'>['data'];
-/** The kind of a notification. Each refund of an order is a separate kind, by its number. */
-export type NotificationKind = NotifyCustomer['kind'] | `order-refunded~${number}`;
+/** What a customer was told, and when. */
+export type Notification = DataOf<typeof notifications.CustomerNotified>;
 
-/** A notification to a customer. An order has at most one of each kind. */
-export interface Notification {
-  orderId: string;
-  customerId: string;
-  kind: NotificationKind;
-  subject: string;
-  text: string;
-  /** When the notification was stored, in epoch milliseconds. */
-  at: number;
+/** Names a notification. An order has one of each outcome, and one for each of its refunds. */
+export function keyOf({ orderId, kind, refundId }: Pick<Notification, 'orderId' | 'kind' | 'refundId'>): string {
+  return refundId === undefined ? `${orderId}:${kind}` : `${orderId}:${kind}~${splitRefundId(refundId).number}`;
+}
+
+/** Returns the stream in which the worker for this kind of notification stores those of an order. */
+export function streamOf({ orderId, kind }: Pick<Notification, 'orderId' | 'kind'>): string {
+  return `${kind === 'order-refunded' ? 'notify-refund' : 'notify-customer'}:${orderId}`;
 }

@@ -3,7 +3,7 @@ import { arbitraryOf } from '@tradewind/evolution/schema/arbitrary.ts';
 import { commandDefinitions } from '@tradewind/contracts/catalogue.ts';
 import { cancelReason } from '@tradewind/contracts/saga-events.ts';
 import fc from 'fast-check';
-import { renderNotification } from './templates.ts';
+import { renderOutcome } from './templates.ts';
 
 const about = { orderId: 'o1', customerId: 'c1' };
 
@@ -12,22 +12,22 @@ test.each([
   ['JPY', 'JPY 1205'],
   ['KWD', 'KWD 1.205'],
 ])('a confirmed order in %s is told with its amount: %s', (currency, amount) => {
-  expect(renderNotification({ ...about, kind: 'order-confirmed', total: { amount: 1205, currency } })).toEqual({
+  expect(renderOutcome({ ...about, kind: 'order-confirmed', total: { amount: 1205, currency } })).toMatchObject({
     subject: 'Your order o1 is confirmed',
     text: `Thank you. Your order o1 over ${amount} is paid and confirmed.`,
   });
 });
 
 test('a confirmed order whose amount is not known is told without it', () => {
-  expect(renderNotification({ ...about, kind: 'order-confirmed' }).text).toBe(
+  expect(renderOutcome({ ...about, kind: 'order-confirmed' }).text).toBe(
     'Thank you. Your order o1 is paid and confirmed.',
   );
 });
 
 test.each(cancelReason.options)('a customer whose order was cancelled by %s reads why', (reason) => {
-  const plain = renderNotification({ ...about, kind: 'order-cancelled' });
-  const told = renderNotification({ ...about, kind: 'order-cancelled', reason }, { authtype: 'app_user' });
-  expect(plain).toEqual({
+  const plain = renderOutcome({ ...about, kind: 'order-cancelled' });
+  const told = renderOutcome({ ...about, kind: 'order-cancelled', reason });
+  expect(plain).toMatchObject({
     subject: 'Your order o1 was cancelled',
     text: 'Your order o1 was cancelled. Whatever was reserved or paid for it is given back.',
   });
@@ -36,20 +36,15 @@ test.each(cancelReason.options)('a customer whose order was cancelled by %s read
   expect(told.text).not.toContain(reason);
 });
 
-test('a customer is not told that they asked where a stored command does not say who did', () => {
-  const { text } = renderNotification({ ...about, kind: 'order-cancelled', reason: 'requested-by-customer' }, {});
-  expect(text).toMatch(/^Your order o1 was cancelled\./);
-});
-
 test('nothing of a free text that another service sent goes out', () => {
   fc.assert(
     fc.property(arbitraryOf(commandDefinitions.NotifyCustomer.schema), (data) => {
-      const { subject, text } = renderNotification(data);
+      const { subject, text } = renderOutcome(data);
       expect(subject + text).toMatch(/^[\x20-\x7e]+$/);
       expect(subject + text).not.toMatch(/undefined|\[object/);
     }),
   );
-  expect(renderNotification({ ...about, kind: 'order-cancelled', reason: 'toString' })).toEqual(
-    renderNotification({ ...about, kind: 'order-cancelled' }),
+  expect(renderOutcome({ ...about, kind: 'order-cancelled', reason: 'toString' })).toEqual(
+    renderOutcome({ ...about, kind: 'order-cancelled' }),
   );
 });

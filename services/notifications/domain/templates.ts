@@ -1,12 +1,11 @@
-import { splitRefundId } from '@tradewind/contracts/ids.ts';
-import { formatMoney } from '@tradewind/messages/format-money.ts';
-import type { Principal } from '@tradewind/messages/envelope.ts';
-import type { Notification, NotifyCustomer, NotifyRefund } from './notification.ts';
+import type { notifications } from '@tradewind/contracts/notifications.ts';
+import { formatMoney, type DataOf } from 'tradewind';
+import type { Notification } from './notification.ts';
 
-export interface NotificationText {
-  subject: string;
-  text: string;
-}
+type Outcome = DataOf<typeof notifications.NotifyCustomer>;
+type Refund = DataOf<typeof notifications.NotifyRefund>;
+/** A notification that has no time yet. */
+export type Letter = Omit<Notification, 'at'>;
 
 const cancelReasonTexts: Record<string, string> = {
   'requested-by-customer': ', as you asked',
@@ -16,7 +15,7 @@ const cancelReasonTexts: Record<string, string> = {
   'step-timed-out': ': we could not complete it in time',
 };
 
-const templates: Record<NotifyCustomer['kind'], (about: NotifyCustomer) => NotificationText> = {
+const templates: Record<Outcome['kind'], (about: Outcome) => Pick<Letter, 'subject' | 'text'>> = {
   'order-confirmed': ({ orderId, total }) => ({
     subject: `Your order ${orderId} is confirmed`,
     text: `Thank you. Your order ${orderId}${total ? ` over ${formatMoney(total)}` : ''} is paid and confirmed.`,
@@ -29,23 +28,18 @@ const templates: Record<NotifyCustomer['kind'], (about: NotifyCustomer) => Notif
   }),
 };
 
-/**
- * Renders the subject and text that the customer reads.
- * @param by the principal who caused the notification. A stored command may have the reason `requested-by-customer` even if
- * shop staff cancelled, so that reason is shown only if `by` is a customer.
- */
-export function renderNotification(about: NotifyCustomer, by: Partial<Principal> = {}): NotificationText {
-  const isDoubtful = about.reason === 'requested-by-customer' && by.authtype !== 'app_user';
-  return templates[about.kind](isDoubtful ? { ...about, reason: '' } : about);
+/** Writes what the customer reads of an order's outcome. */
+export function renderOutcome(about: Outcome): Letter {
+  const { orderId, customerId, kind } = about;
+  return { orderId, customerId, kind, ...templates[kind](about) };
 }
 
-export function renderRefund({
-  refundId,
-  orderId,
-  amount,
-}: NotifyRefund): NotificationText & Pick<Notification, 'kind'> {
+export function renderRefund({ refundId, orderId, customerId, amount }: Refund): Letter {
   return {
-    kind: `order-refunded~${splitRefundId(refundId).number}`,
+    orderId,
+    customerId,
+    kind: 'order-refunded',
+    refundId,
     subject: `A refund for your order ${orderId}`,
     text: `We have refunded ${formatMoney(amount)} of your order ${orderId}.`,
   };

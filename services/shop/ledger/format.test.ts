@@ -9,7 +9,7 @@ test('a result is a line an invariant, the orders, and the conclusion', async ()
   const lines = formatCheckResult(result).split('\n');
   expect(lines).toHaveLength(result.invariants.length + 3);
   expect(lines[0]).toBe(
-    '✓ streams-gap-free                           16 streams  the versions of each stream have no gap',
+    '✓ streams-gap-free                           19 streams  the versions of each stream have no gap',
   );
   expect(lines).toContain(
     "✓ sagas-end                                    3 orders  each saga ends once, with its order's outcome  in flight 1",

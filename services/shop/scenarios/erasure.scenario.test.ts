@@ -8,6 +8,11 @@ import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.
 import { createServerAccess } from '@tradewind/compose/servers/access.ts';
 import { openPasswords } from '@tradewind/compose/servers/accounts.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
+import { encodeEvent, newAttributes } from '@tradewind/contracts/codec.ts';
+import { customers } from '@tradewind/contracts/customers.ts';
+import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { startEmbedded } from '@tradewind/start/start.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
@@ -55,6 +60,22 @@ async function json(...args: string[]) {
 async function register(id: keyof typeof NAMES): Promise<void> {
   await json('customers', 'register', '--id', id, '--name', NAMES[id], '--credit-limit', '1000', '--key', id);
   await tradewind('orders', 'place', '--id', `of-${id}`, '--customer', id, '--line', 'lantern:1', '--watch');
+}
+
+/** Registers a customer as the releases did that sealed no name. */
+async function registerInClear(): Promise<void> {
+  const [customerId, url] = ['clear', readAnnouncement(data)!.databases['customers']!];
+  const store = await openPostgresEventStore({ url, topic: topics.customers, name: 'customers', clock });
+  const event = customers.CustomerRegistered({
+    customerId,
+    name: NAMES.clear,
+    creditLimit: { amount: 100_000, currency: 'EUR' },
+  });
+  const lineage = { correlationid: customerId, causationid: 'earlier' };
+  const attributes = newAttributes({ contract: customers, runtime: { clock, random } }, customerId, lineage);
+  const events = [encodeEvent(event, attributes)];
+  await store.append([{ stream: 'customer-clear', expected: 0, events }]).finally(() => store.close());
+  await tradewind('orders', 'place', '--id', 'of-clear', '--customer', customerId, '--line', 'lantern:1', '--watch');
 }
 
 const nameOf = async (id: string) => (await json('call', 'GET', `/customers/${id}`)).body.name;
@@ -155,7 +176,7 @@ function withCustomersClosed(statements: (customers: string) => string[]): Promi
 
 const onlyTheClearName = { clear: expect.arrayContaining(['databases', 'topics']) };
 
-test('without sealing there are no keys, and an erasure says where the name stays', async () => {
+test('a name that an earlier release has stored in clear is shown, and an erasure says where it stays', async () => {
   await start({});
   await json(
     'call',
@@ -166,18 +187,16 @@ test('without sealing there are no keys, and an erasure says where the name stay
     'price:={"amount":100,"currency":"EUR"}',
   );
   await json('call', 'POST', '/products/lantern/stock', 'quantity:=10');
-  await register('clear');
-  const { code, out } = await tradewind('personal-data', 'erase', 'clear', '--confirm', 'clear');
+  await registerInClear();
+  expect(await nameOf('clear')).toBe(NAMES.clear);
+  const { code, out } = await tradewind('personal-data', 'erase', 'clear', '--dry-run');
   expect([code, out]).toEqual([
     1,
-    expect.stringMatching(/^Nothing was erased[^]*tradewind\.customers +customer-clear #1 .* name is in clear/),
+    expect.stringMatching(/tradewind\.customers +customer-clear #1 .* name is in clear/),
   ]);
-  expect(existsSync(keysFolder)).toBe(false);
 });
 
 test('a customer is exported and erased, and the name is nowhere, while the search finds one that was not sealed', async () => {
-  await platform?.stop();
-  await start({ SEAL_NAMES: 'true' });
   await register('erased');
   await register('kept');
   await json('personal-data', 'backup-keys', path.join(root, 'older-keys'));
@@ -216,7 +235,7 @@ test('after a restore of older data and older keys, recover brings the erasure b
     keys: 2,
     erased: 0,
   });
-  await start({ SEAL_NAMES: 'true' });
+  await start({});
   expect(await json('recover')).toMatchObject({ needed: true });
 
   expect([await nameOf('erased'), await nameOf('kept')]).toEqual(['[erased]', NAMES.kept]);

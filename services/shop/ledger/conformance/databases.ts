@@ -5,13 +5,15 @@ import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts
 import { topics } from '@tradewind/contracts/topology.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
-import { openPostgresNotifications } from '@tradewind/notifications/model/postgres/model.ts';
+import { migrate as migrateStoredRows } from '@tradewind/notifications/stored-rows/postgres/rows.ts';
 import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/simulated-provider/postgres/charge-store.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
+import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts';
 import { connectTo, testDatabase } from '../../../../test/harness/database.ts';
+import { writeInbox } from './sample-notifications.ts';
 import { storeNames, type SampleRun } from './sample-run.ts';
-import { writeBook, writeHistory, writeLog, writeNotifications, writeStore } from './write-sample.ts';
+import { writeBook, writeHistory, writeLog, writeStore } from './write-sample.ts';
 
 export type Databases = Record<(typeof names)[number], string>;
 const names = [...storeNames, 'provider', 'order_history', 'notifications', 'brokers'] as const;
@@ -26,7 +28,7 @@ const tables: Record<keyof Databases, string[]> = {
   payments: store,
   provider: ['entries'],
   order_history: ['live.orders', 'live.positions'],
-  notifications: ['notifications'],
+  notifications: ['events'],
   brokers: ['log.entries'],
 };
 const saved = (table: string) => `saved_${table.replace('.', '_')}`;
@@ -112,7 +114,10 @@ async function history(run: SampleRun, url: string): Promise<void> {
 }
 
 async function notifications(run: SampleRun, url: string): Promise<void> {
-  const model = await openPostgresNotifications({ url });
-  await writeNotifications(run, model);
-  await model.close();
+  const name = 'notifications';
+  const store = await openPostgresEventStore({ url, topic: `tradewind.${name}`, name, clock: systemClock });
+  await migrateStoredRows(url);
+  const views = await openPostgresViewStore({ url });
+  await Promise.all([writeStore(run, name, store), writeInbox(run, views)]);
+  await Promise.all([store.close(), views.close(), (await openPostgresParkingLot({ url })).close()]);
 }

@@ -1,8 +1,14 @@
-import { notificationsQueue, topics } from '@tradewind/contracts/topology.ts';
+import { notificationsQueue } from '@tradewind/contracts/topology.ts';
+import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
-import type { LedgerSources, StoreRow, StoreSource } from '@tradewind/ledger/sources.ts';
+import type { LedgerSources, OwnSource, StoreRow, StoreSource } from '@tradewind/ledger/sources.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import { viewStore } from '@tradewind/views/store/declared-port.ts';
+import { DurableViews, memoryViewStore } from '@tradewind/views/store/memory/store.ts';
 import type { ShopReaders } from '../sources/readers.ts';
-import { SAMPLE_TIME, storeNames, type SampleRun, type StoreName } from './sample-run.ts';
+import { shopSources } from '../sources/shop-sources.ts';
+import { logIn, storeIn, writeInbox, writtenStores, type WrittenStore } from './sample-notifications.ts';
+import { SAMPLE_TIME, type SampleRun } from './sample-run.ts';
 
 /** Presents a sample run as the ledger's sources, without any adapter. */
 export function sampleSources(run: SampleRun): LedgerSources {
@@ -15,7 +21,7 @@ export function sampleSources(run: SampleRun): LedgerSources {
     notifications: { rows: () => list(run.notifications) },
   };
   return {
-    store: (name) => storeOf(run, name as StoreName),
+    store: (name) => storeOf(run, name as WrittenStore),
     log: {
       lag: () => Promise.resolve([]),
       ends: (topic) => Promise.resolve([{ partition: 0, first: 0, next: recordsOf(run, topic).length }]),
@@ -40,16 +46,23 @@ export function sampleSources(run: SampleRun): LedgerSources {
         ),
     },
     setAside: () => list([]),
-    open: <Reader>() => readers as Reader,
+    open: <Reader>(source: OwnSource<Reader>) =>
+      (source === shopSources ? readers : withViews(run).then((memory) => source.memory(memory))) as Reader,
   };
 }
 
-function storeOf(run: SampleRun, name: StoreName): StoreSource {
-  const heads = new Map(run.stores[name].events.map(({ subject, streamversion = 0 }) => [subject, streamversion]));
+async function withViews(run: SampleRun): Promise<SystemMemory> {
+  const memory = new SystemMemory();
+  await writeInbox(run, memoryViewStore(memory.keptBy('notifications', viewStore, () => new DurableViews())));
+  return memory;
+}
+
+function storeOf(run: SampleRun, name: WrittenStore): StoreSource {
+  const heads = new Map(storeIn(run, name).events.map(({ subject, streamversion = 0 }) => [subject, streamversion]));
   const streams = [...heads].map(([stream, version]) => ({ stream, version }));
   return {
     read(_, progress) {
-      const { events } = run.stores[name];
+      const { events } = storeIn(run, name);
       progress?.reached({ mark: events.length, ahead: [] });
       return list(rowsOf(run, name).slice(progress?.from?.mark));
     },
@@ -58,8 +71,8 @@ function storeOf(run: SampleRun, name: StoreName): StoreSource {
 }
 
 /** Lists a store's rows, the events first. */
-function rowsOf(run: SampleRun, name: StoreName): StoreRow[] {
-  const { events, unpublished, unsent, acknowledged } = run.stores[name];
+function rowsOf(run: SampleRun, name: WrittenStore): StoreRow[] {
+  const { events, unpublished, unsent, acknowledged } = storeIn(run, name);
   return [
     ...events.map((event) => ({ type: 'event' as const, envelope: event })),
     ...events
@@ -73,8 +86,8 @@ function rowsOf(run: SampleRun, name: StoreName): StoreRow[] {
 }
 
 function recordsOf(run: SampleRun, topic: string): LogRecord[] {
-  const name = storeNames.find((each) => topics[each] === topic) ?? 'orders';
-  return run.log[name].map((envelope, offset) => ({
+  const name = writtenStores.find((each) => topicOf(each) === topic) ?? 'orders';
+  return logIn(run, name).map((envelope, offset) => ({
     topic,
     partition: 0,
     offset,

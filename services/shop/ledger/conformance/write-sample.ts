@@ -2,16 +2,16 @@ import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { NewEvent, Envelope } from '@tradewind/messages/envelope.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
-import { PARTITIONS } from '@tradewind/messages/names.ts';
+import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import type { Log } from '@tradewind/log/port.ts';
-import type { NotificationModel } from '@tradewind/notifications/model/port.ts';
 import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';
 import type { ChargeStore } from '@tradewind/payments/simulated-provider/charge-store.ts';
-import { SAMPLE_TIME, storeNames, type SampleRun, type StoreName } from './sample-run.ts';
+import { SAMPLE_TIME, type SampleRun } from './sample-run.ts';
+import { logIn, storeIn, writtenStores, type WrittenStore } from './sample-notifications.ts';
 
 /** Writes a run's events, levels, responses and outbox rows to a store. */
-export async function writeStore(run: SampleRun, name: StoreName, store: EventStore & Outbox): Promise<void> {
-  const { events, acknowledged, unsent, unpublished } = run.stores[name];
+export async function writeStore(run: SampleRun, name: WrittenStore, store: EventStore & Outbox): Promise<void> {
+  const { events, acknowledged, unsent, unpublished } = storeIn(run, name);
   for (const event of events) {
     const { subject: stream, streamversion: version = 0, ...draft } = event;
     await store.append([{ stream, expected: version - 1, events: [draft as NewEvent] }]);
@@ -41,11 +41,11 @@ export async function writeStore(run: SampleRun, name: StoreName, store: EventSt
 
 /** Publishes the records of the run's log. */
 export async function writeLog(run: SampleRun, log: Log): Promise<void> {
-  await log.ensureTopics(Object.values(topics).map((name) => ({ name, partitions: PARTITIONS })));
-  for (const name of storeNames)
+  await log.ensureTopics(writtenStores.map((name) => ({ name: topicOf(name), partitions: PARTITIONS })));
+  for (const name of writtenStores)
     await log.publish(
-      topics[name],
-      run.log[name].map((envelope: Envelope) => ({ key: envelope.partitionkey, envelope })),
+      topicOf(name),
+      logIn(run, name).map((envelope: Envelope) => ({ key: envelope.partitionkey, envelope })),
     );
 }
 
@@ -76,9 +76,4 @@ export async function writeHistory(run: SampleRun, model: ReadModel): Promise<vo
       { orders: partition === 0 ? orders : [], audit: [], tally: {}, settlements: [], duplicates: 0 },
       { topic: topics.orders, partition, from: undefined, next: 1_000 },
     );
-}
-
-export async function writeNotifications(run: SampleRun, model: NotificationModel): Promise<void> {
-  for (const notification of run.notifications)
-    await model.keep({ ...notification, customerId: 'c-1', subject: 's', text: 't' });
 }

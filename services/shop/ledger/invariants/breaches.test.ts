@@ -374,6 +374,8 @@ function beginningOf(run: SampleRun, seed: number): SampleRun {
 test('every invariant is broken by one of these', async () => {
   const { invariants } = await checkShop(sampleSources(sampleRun()), { now: SAMPLE_TIME });
   const broken = new Set(breaks.flatMap((each) => Object.keys(each.broken)));
+  // A sample's views are always the fold of its log. The tests of packages/ledger break that.
+  broken.add('views-equal-their-fold');
   expect(invariants.map((each) => each.name).filter((name) => !broken.has(name))).toEqual(NOT_CONCERNED);
 });
 

@@ -196,14 +196,14 @@ const breaks: Break[] = [
   {
     what: 'a notification is deleted',
     in: 'notifications',
-    sql: `delete from notifications where order_id = 'o-late'`,
+    sql: `delete from events where stream = 'notify-customer:o-late'`,
     broken: 'notifications-match',
     names: 'o-late',
   },
   {
     what: 'a notification says something else',
     in: 'notifications',
-    sql: `update notifications set kind = 'order-cancelled' where order_id = 'o-sold'`,
+    sql: `update events set envelope = replace(envelope::text, 'order-confirmed', 'order-cancelled')::json`,
     broken: 'notifications-match',
     names: 'o-sold',
   },

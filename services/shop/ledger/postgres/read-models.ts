@@ -2,8 +2,6 @@ import { topics } from '@tradewind/contracts/topology.ts';
 import type {
   BookEntry,
   BookSource,
-  NotificationRow,
-  NotificationsSource,
   OrderHistoryRow,
   OrderHistorySource,
   PartRefundEntry,
@@ -77,19 +75,6 @@ export function postgresOrderHistory(url: string): OrderHistorySource {
         } of from.rows<OrderRow>(...narrow(ORDERS, selection, { since: 'placed_at >= $1', order: 'order_id' })))
           yield { orderId, status, version, total: { amount, currency }, placedAt };
       }),
-  };
-}
-
-const NOTIFICATIONS = 'select order_id as "orderId", kind, at::float8 as at from notifications where true';
-
-export function postgresNotifications(url: string): NotificationsSource {
-  return {
-    rows: (selection) =>
-      snapshot(url, (from) =>
-        from.rows<NotificationRow & Record<string, unknown>>(
-          ...narrow(NOTIFICATIONS, selection, { order: 'order_id, kind' }),
-        ),
-      ),
   };
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { notificationsQueue, topics } from '@tradewind/contracts/topology.ts';
+import { notificationsQueue } from '@tradewind/contracts/topology.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
@@ -14,22 +14,30 @@ import { encode } from '@tradewind/messages/codec.ts';
 import { contract, type EventType } from '@tradewind/messages/contract.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
+import { viewStore } from '@tradewind/views/store/declared-port.ts';
+import { DurableViews, memoryViewStore } from '@tradewind/views/store/memory/store.ts';
 import { z } from 'zod';
 import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
 import { checkShop, shop } from '../conformance/check-shop.ts';
-import { notification, sampleRun, SAMPLE_TIME, storeNames, type SampleRun } from '../conformance/sample-run.ts';
+import { writeInbox, writtenStores } from '../conformance/sample-notifications.ts';
+import { notification, sampleRun, SAMPLE_TIME, type SampleRun } from '../conformance/sample-run.ts';
 import { sampleSources } from '../conformance/sample-sources.ts';
-import { writeBook, writeHistory, writeLog, writeNotifications, writeStore } from '../conformance/write-sample.ts';
+import { writeBook, writeHistory, writeLog, writeStore } from '../conformance/write-sample.ts';
 import { memoryAdapters } from './memory.ts';
 
 /** Writes the run through memory adapters, and reads it back from what they keep. */
 async function throughPorts(run: SampleRun, memory = new SystemMemory()): Promise<LedgerSources> {
   const clock = new VirtualClock();
-  for (const name of storeNames)
-    await writeStore(run, name, memoryEventStore({ topic: topics[name], name, clock, durable: memory.of(name).store }));
+  for (const name of writtenStores)
+    await writeStore(
+      run,
+      name,
+      memoryEventStore({ topic: topicOf(name), name, clock, durable: memory.of(name).store }),
+    );
   await writeLog(run, memoryLog({ clock, durable: memory.log }));
-  const { book, history, notices } = memoryAdapters(memory);
-  await Promise.all([writeBook(run, book), writeHistory(run, history), writeNotifications(run, notices)]);
+  const { book, history } = memoryAdapters(memory);
+  const inbox = memoryViewStore(memory.keptBy('notifications', viewStore, () => new DurableViews()));
+  await Promise.all([writeBook(run, book), writeHistory(run, history), writeInbox(run, inbox)]);
   return memorySources(shop, memory, clock);
 }
 

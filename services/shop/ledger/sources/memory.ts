@@ -1,13 +1,13 @@
+import { notifications } from '@tradewind/contracts/notifications.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
 import type { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
-import { DurableNotifications, memoryNotifications } from '@tradewind/notifications/model/memory/model.ts';
-import { notificationModel } from '@tradewind/notifications/service.ts';
+import { keyOf, type Notification } from '@tradewind/notifications/domain/notification.ts';
 import { DurableReadModel } from '@tradewind/order-history/read-model/memory/generations.ts';
 import { memoryReadModel } from '@tradewind/order-history/read-model/memory/read-model.ts';
 import { readModel } from '@tradewind/order-history/service.ts';
 import { createMemoryChargeStore } from '@tradewind/payments/simulated-provider/memory/charge-store.ts';
 import { simulatedProvider } from '@tradewind/payments/simulated-provider/port.ts';
-import type { ShopReaders } from './readers.ts';
+import type { NotificationRow, ShopReaders } from './readers.ts';
 
 const PAGE = 1_000;
 
@@ -16,12 +16,11 @@ export function memoryAdapters(memory: SystemMemory) {
   return {
     book: memory.keptBy('payments', simulatedProvider, createMemoryChargeStore),
     history: memoryReadModel(memory.keptBy('order-history', readModel, () => new DurableReadModel())),
-    notices: memoryNotifications(memory.keptBy('notifications', notificationModel, () => new DurableNotifications())),
   };
 }
 
 export function memoryReaders(memory: SystemMemory): ShopReaders {
-  const { book, history, notices } = memoryAdapters(memory);
+  const { book, history } = memoryAdapters(memory);
   const entries = () =>
     pages(async (after: string | undefined) => {
       const rows = await book.list(after ?? '', PAGE);
@@ -42,14 +41,17 @@ export function memoryReaders(memory: SystemMemory): ShopReaders {
           return { rows, next };
         }),
     },
-    notifications: {
-      rows: () =>
-        pages(async (cursor: Parameters<typeof notices.list>[1]) => {
-          const { notifications: rows, next } = await notices.list({}, cursor, PAGE);
-          return { rows, next };
-        }),
-    },
+    notifications: { rows: () => readNotifications(memory) },
   };
+}
+
+async function* readNotifications(memory: SystemMemory): AsyncIterable<NotificationRow> {
+  const told = [...memory.of('notifications').store.streams.values()]
+    .flat()
+    .filter(({ type }) => type.startsWith(`${notifications.CustomerNotified.definition.type}.`))
+    .map(({ data }) => data as Notification);
+  for (const [key, { orderId, at }] of new Map(told.reverse().map((each) => [keyOf(each), each])))
+    yield { orderId, kind: key.slice(orderId.length + 1), at: Date.parse(at) };
 }
 
 async function* pages<Cursor, Row>(

@@ -1,5 +1,4 @@
 import type { Money } from '@tradewind/messages/money.ts';
-import type { NotificationKind } from '@tradewind/notifications/domain/notification.ts';
 
 /** Readers for the data that the shop keeps outside of its event stores. */
 export interface ShopReaders {
@@ -56,7 +55,8 @@ export interface NotificationsSource {
 }
 export interface NotificationRow {
   orderId: string;
-  kind: NotificationKind;
+  /** `order-confirmed`, `order-cancelled`, or `order-refunded~N` for the refund with that number. */
+  kind: string;
   /** When the notification was stored, in epoch milliseconds. */
   at: number;
 }

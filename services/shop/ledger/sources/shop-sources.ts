@@ -1,5 +1,6 @@
 import type { OwnSource } from '@tradewind/ledger/sources.ts';
-import { postgresBook, postgresNotifications, postgresOrderHistory } from '../postgres/read-models.ts';
+import { postgresNotifications } from '../postgres/notifications.ts';
+import { postgresBook, postgresOrderHistory } from '../postgres/read-models.ts';
 import { memoryReaders } from './memory.ts';
 import type { ShopReaders } from './readers.ts';
 

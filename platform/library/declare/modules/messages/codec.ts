@@ -1,0 +1,1 @@
+export { Decoder, encode } from '@tradewind/messages/codec.ts';
