@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (4d2ac8b3). Once you edit it, it is left alone.
+# Written by `tradewind generate` (df408e30). Once you edit it, it is left alone.
 # `skaffold dev` deploys the whole system to the cluster of `tradewind cluster up`, and follows each file that you save. It forwards the gateway,
 # and by its last hook Grafana and Prometheus. `skaffold dev -p SERVICE --cleanup=false` develops one service, in an installed release.
 apiVersion: skaffold/v4beta13
@@ -77,6 +77,11 @@ deploy:
               - sh
               - -c
               - npx --no-install tradewind cluster forward --context "$SKAFFOLD_KUBE_CONTEXT" --while $PPID
+        - host:
+            command:
+              - sh
+              - -c
+              - echo 'The console is at http://127.0.0.1:8080/console, or at the port that skaffold names below'
     releases:
       - name: tradewind
         chartPath: charts/platform

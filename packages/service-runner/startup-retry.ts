@@ -1,5 +1,6 @@
 import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { startupErrors } from './errors.ts';
@@ -28,6 +29,8 @@ export function createRetryWindow(
 
 const FIRST_DELAY_MS = 100;
 const MAX_DELAY_MS = 2_000;
+/** The same reason for waiting is logged once in this time. */
+const LOG_EVERY_MS = 30_000;
 
 /**
  * The errors of a server that runs, but does not have the service's user, rights, database, topics or exchanges yet. A
@@ -54,6 +57,7 @@ export async function retryUntilOpen<T>(
   open: () => Promise<T>,
   { clock, logger, until, signal, waitsOnRefusal = false }: StartupRetryWindow,
 ): Promise<T> {
+  const throttle = new LogThrottle(clock, LOG_EVERY_MS);
   for (let failures = 0; ; failures++) {
     const delay = backoffMs(failures, FIRST_DELAY_MS, MAX_DELAY_MS);
     try {
@@ -61,7 +65,7 @@ export async function retryUntilOpen<T>(
     } catch (error) {
       if (!isWorthWaiting(error, waitsOnRefusal)) throw error;
       if (signal.aborted || clock.elapsed() + delay > until) throw toFinalError(what, error);
-      logger.warn({ what, code: error.code, reason: error.message }, 'waiting');
+      if (throttle.count(error.message)) logger.warn({ what, code: error.code, reason: error.message }, 'waiting');
       await clock.sleep(delay, signal);
     }
   }

@@ -98,6 +98,6 @@ export async function flushOutput({ written }: Terminal): Promise<void> {
 }
 
 /** Prints a result, as JSON or as text. */
-export function writeResult({ out }: Terminal, json: true | undefined, value: unknown, text: () => string): void {
-  out(json ? JSON.stringify(value, null, 2) : text());
+export function writeResult({ out, env }: Terminal, json: true | undefined, value: unknown, text: () => string): void {
+  out(json ? JSON.stringify(value, null, env['JSON_ON_ONE_LINE'] ? 0 : 2) : text());
 }

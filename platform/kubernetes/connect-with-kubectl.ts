@@ -52,7 +52,8 @@ export async function checkLedgerInCluster(cluster: Cluster, ids: string[]): Pro
     ...errand,
     args: ['platform/cli/main.ts', ...args],
     onLine: (text) => lines.push(text),
-    env: { MARK_ERRORS: '#' },
+    // Only this process reads the result, but skaffold prints the Job's log too.
+    env: { MARK_ERRORS: '#', JSON_ON_ONE_LINE: 'true' },
   });
   const said = (error: boolean) => lines.filter((line) => line.startsWith('#') === error);
   if (![0, 1, 3].includes(code))

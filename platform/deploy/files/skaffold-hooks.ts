@@ -17,6 +17,8 @@ const SYNCED = [
 const TRADEWIND = 'npx --no-install tradewind';
 const CONTEXT = '--context "$SKAFFOLD_KUBE_CONTEXT"';
 
+const SAY_CONSOLE = `echo 'The console is at http://127.0.0.1:8080/console, or at the port that skaffold names below'`;
+
 const onHost = (line: string) => ({ host: { command: ['sh', '-c', line] } });
 const quote = (word: string) => (/^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 const systemFileOf = (project: Project) => quote(pathInProject(project, project.system.file));
@@ -53,11 +55,18 @@ export function syncOf(project: Project, namespace: string): Sync {
  * Returns the hooks around a deployment. Grafana is forwarded by a hook, since an entry of skaffold's `portForward` for
  * a Service that the cluster lacks would start kubectl twice a second, without end.
  */
-export function deployHooks(project: Project, namespace: string): Record<'before' | 'after', object[]> {
+export function deployHooks(
+  project: Project,
+  namespace: string,
+  hasConsole: boolean,
+): Record<'before' | 'after', object[]> {
   const values = project.development.moreValues.map((file) => ` --values ${quote(file)}`).join('');
   const prepare = `${TRADEWIND} cluster prepare ${systemFileOf(project)} ${CONTEXT} --namespace ${namespace}${values}`;
   return {
     before: [onHost(`${prepare} --output ${CLUSTER_VALUES}`)],
-    after: [onHost(`${TRADEWIND} cluster forward ${CONTEXT} --while $PPID`)],
+    after: [
+      onHost(`${TRADEWIND} cluster forward ${CONTEXT} --while $PPID`),
+      ...(hasConsole ? [onHost(SAY_CONSOLE)] : []),
+    ],
   };
 }

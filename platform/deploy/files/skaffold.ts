@@ -4,7 +4,7 @@ import { toYaml, type Values } from '../chart/yaml.ts';
 import type { SkaffoldArtifact, SkaffoldConfig, SkaffoldProfile } from '../options.ts';
 import { programWorkloadsOf } from '../programs.ts';
 import type { Project } from '../project.ts';
-import { readOwnValues, runsServices } from '../rollout/own-values.ts';
+import { readOwnValues, runsServices, type ValueReader } from '../rollout/own-values.ts';
 import { readTemplate } from '../toolkit.ts';
 import { imagesOf, serves, type Image, type Workload } from '../workloads.ts';
 import type { GeneratedFile } from './decide.ts';
@@ -57,7 +57,9 @@ function skaffoldConfig(project: Project, sync?: Sync): SkaffoldConfig {
   const programs = programWorkloadsOf(project);
   const workloads = [...developedWorkloadsOf(project), ...programs];
   const own = [...(values ? [values] : []), ...development.moreValues];
-  const hooks = isEnabled(project) && deployHooks(project, NAMESPACE);
+  const valueAt = readPresentValues(project, own);
+  const hasConsole = runsServices(valueAt) && valueAt('gateway', 'settings', 'CONSOLE_URL') !== '';
+  const hooks = isEnabled(project) && deployHooks(project, NAMESPACE, hasConsole);
   const flags = ['--timeout=10m', ...(hooks ? [`--values=${CLUSTER_VALUES}`] : [])];
   const release = {
     name,
@@ -94,7 +96,7 @@ function skaffoldConfig(project: Project, sync?: Sync): SkaffoldConfig {
     portForward: [
       {
         resourceType: 'service',
-        resourceName: entranceOf(project, own),
+        resourceName: runsServices(valueAt) ? 'gateway' : 'serve',
         namespace: NAMESPACE,
         port: 8080,
         localPort: 8080,
@@ -120,10 +122,8 @@ const RESOURCE_SELECTOR = {
   deny: [{ groupKind: 'Kafka.kafka.strimzi.io', labels: ['.*'] }],
 };
 
-/** Returns the name of the Service that takes clients' requests, with these files of values. */
-function entranceOf({ root }: Project, values: string[]): string {
-  const present = values.map((file) => path.resolve(root, file)).filter((file) => existsSync(file));
-  return runsServices(readOwnValues(present)) ? 'gateway' : 'serve';
+function readPresentValues({ root }: Project, files: string[]): ValueReader {
+  return readOwnValues(files.map((file) => path.resolve(root, file)).filter((file) => existsSync(file)));
 }
 
 /**

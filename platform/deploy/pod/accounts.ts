@@ -44,12 +44,15 @@ try {
 
 /** Repeats `work` while a server starts, or has not yet read its new certificate or its administrator's new password. */
 async function waitFor(server: string, work: () => Promise<void>): Promise<void> {
+  let said = '';
   for (const end = Date.now() + WITHIN_MS; ; await sleep(RETRY_MS)) {
     try {
       return await work();
     } catch (error) {
       if (error instanceof AccountsRefused || Date.now() > end) throw error;
-      process.stderr.write(`Waiting for ${server}: ${errorMessage((error as Error).cause ?? error)}\n`);
+      const line = `Waiting for ${server}: ${errorMessage((error as Error).cause ?? error)}\n`;
+      if (line !== said) process.stderr.write(line);
+      said = line;
     }
   }
 }

@@ -5569,7 +5569,7 @@ declare module 'tradewind/internal/platform/cli/terminal.ts' {
   /** Waits for the output. @throws UserError where it cannot be written, such as to a full disk. */
   export function flushOutput({ written }: Terminal): Promise<void>;
   /** Prints a result, as JSON or as text. */
-  export function writeResult({ out }: Terminal, json: true | undefined, value: unknown, text: () => string): void;
+  export function writeResult({ out, env }: Terminal, json: true | undefined, value: unknown, text: () => string): void;
 }
 
 declare module 'tradewind/internal/platform/cli/whole-number.ts' {
