@@ -1,8 +1,9 @@
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { personalFieldsOf } from '@tradewind/messages/personal.ts';
 import { z } from 'zod';
-import type { AnyDefinition } from './definition.ts';
+import type { AnyDefinition, Replaced } from './definition.ts';
 import { findFaultOfIndexes } from './indexes/check-indexes.ts';
+import { columnsOf, unwrapped } from './indexes/kinds.ts';
 import { RESERVED_FIELDS } from './reading/paging.ts';
 
 const MAX_VERSION = 1_000_000;
@@ -19,8 +20,16 @@ export function checkDefinition(name: string, definition: AnyDefinition): void {
     findFaultOfKey(definition) ??
     findFaultOfRow(definition) ??
     findFaultOfBy(definition) ??
-    findFaultOfIndexes(definition, RESERVED_FIELDS);
+    findFaultOfIndexes(definition, RESERVED_FIELDS) ??
+    findFaultOfDurations(definition) ??
+    findFaultOfReplaces(definition);
   if (fault) refuse(fault);
+}
+
+/** @throws CodedError `declaration-invalid` if a view replaces the read model of another service */
+export function checkReplacedGroup(name: string, service: string, replaces: Replaced | undefined): void {
+  if (replaces && !`${replaces.group}.`.startsWith(`${service}.`))
+    refuseDeclaration(`the view ${name} replaces the group ${replaces.group}, which is no group of ${service}`);
 }
 
 /** Finds a fault in the options that views and projections have in common. */
@@ -68,4 +77,24 @@ function findFaultOfBy({ row, by = [] }: AnyDefinition): string | undefined {
   if (reserved) return `cannot have ${reserved} in "by", which is a parameter of every list: rename the field`;
   const repeated = findRepeated(by);
   return repeated === undefined ? undefined : `has ${repeated} twice in "by"`;
+}
+
+function findFaultOfDurations({ row, durations = {} }: AnyDefinition): string | undefined {
+  const isTime = (field: string) => Object.hasOwn(row.shape, field) && columnsOf(row, [field])[0]?.kind === 'instant';
+  for (const [name, { from, to, by }] of Object.entries(durations)) {
+    if (!/^[a-z]\w*$/i.test(name)) return `needs letters, digits and underscores as the name of the duration ${name}`;
+    if (!isTime(from) || !isTime(to)) return `needs fields of z.iso.datetime() as "from" and "to" of ${name}`;
+    if (by !== undefined && !(unwrapped(row.shape[by]) instanceof z.ZodEnum))
+      return `has ${name} by ${by}, which must be a z.enum of its row`;
+  }
+  return undefined;
+}
+
+function findFaultOfReplaces({ row, replaces }: AnyDefinition): string | undefined {
+  if (replaces === undefined) return undefined;
+  const fields = ['table', 'group', 'rows', 'streams', 'positions'] as const;
+  const missing = fields.find((field) => typeof replaces?.[field] !== 'string');
+  if (missing) return `needs a text as "${missing}" of its "replaces"`;
+  const isPersonal = personalFieldsOf('a view', row).length > 0;
+  return isPersonal ? 'has personal fields, which "replaces" would store in clear' : undefined;
 }

@@ -9,11 +9,13 @@ import { pascalCase } from '@tradewind/messages/names.ts';
 import { createTenantCheck } from './consumer/deleted-tenants.ts';
 import { parkingKey } from './consumer/fold-or-park.ts';
 import { groupOf, type View, type ViewReader } from './declared-view.ts';
+import { measureDurations } from './durations.ts';
 import { viewProblems } from './problems.ts';
 import { Arrivals } from './reading/arrivals.ts';
 import { changesOf, notingReads } from './reading/changes.ts';
 import { Reader } from './reading/reader.ts';
 import { operatorRowsRoute } from './reading/routes.ts';
+import { clearParked } from './rebuild/build.ts';
 import { Catalogues } from './rebuild/catalogues.ts';
 import { RebuildReconciler } from './rebuild/reconciler.ts';
 import { storedPositions } from './rebuild/stored-positions.ts';
@@ -31,6 +33,7 @@ export function createView(declared: View, context: PartContext): CreatedPart<Vi
   const group = groupOf(service, declared);
   // All versions of the view share their hints, since a process may read the rows of another version.
   const arrivals = new Arrivals(`${service}.${declared.storedAs}`, runtime.clock, context.wakeup ?? localWakeup());
+  const observeDurations = measureDurations(declared, runtime.metrics);
   const running: RunningView = {
     firstTenant: firstOf(context.tenants),
     checkTenants: createTenantCheck(context),
@@ -43,10 +46,12 @@ export function createView(declared: View, context: PartContext): CreatedPart<Vi
     runtime,
     catalogues: new Catalogues(store, declared),
     parking: new Parking({ lot, group, key: parkingKey, events: declared.fold.events, ...runtime }),
+    staleness: metrics.trackStaleness(name),
     turns: new KeyedQueue(),
     personal: declared.fold.personal.length > 0 ? context.personal : undefined,
-    onFolded(folded) {
+    onFolded(folded, findRecord) {
       metrics.folded(name, folded);
+      observeDurations(folded.rows, findRecord);
       arrivals.notify(folded.streams.map(({ key }) => key));
     },
   };
@@ -57,7 +62,7 @@ export function createView(declared: View, context: PartContext): CreatedPart<Vi
   const reader = new Reader(reading, {
     arrivals,
     patienceMs: context.use(viewSettings).VIEW_PATIENCE_MS,
-    onWaited: (outcome) => metrics.waited(name, outcome),
+    onWaited: (outcome, ms) => metrics.waited(name, outcome, ms),
   });
   return {
     value: reader,
@@ -71,6 +76,8 @@ export function createView(declared: View, context: PartContext): CreatedPart<Vi
     positions: storedPositions(running),
     async start() {
       await running.parking.join();
+      // The view has its own copies of these records by now.
+      if (declared.replaces) await clearParked(lot, declared.replaces.group);
       await reconciler.start();
       return [reconciler];
     },

@@ -2,8 +2,9 @@ import type { ReadWait } from '@tradewind/declaration/routes/pending-read.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import type { Readable } from '@tradewind/declaration/routes/route.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { z } from 'zod';
-import type { FieldValue, TotalsDefinition } from './definition.ts';
+import type { DurationDefinition, FieldValue, Replaced, TotalsDefinition } from './definition.ts';
 import type { Fold } from './fold/fold.ts';
 import type { Indexes } from './indexes/indexes.ts';
 import type { Column } from './indexes/kinds.ts';
@@ -38,7 +39,14 @@ export interface View<Row = AnyRow, By extends string = string, Q extends Querie
   readonly totals: {
     readonly [Name in keyof Q['totals']]: ViewTotals<Total<Row, Q['totals'][Name]>, GroupField<Q['totals'][Name]>>;
   };
+  readonly durations: Record<string, DurationDefinition>;
+  readonly replaces: Replaced | undefined;
   readonly fold: Fold;
+  /**
+   * Returns what an event would make of a row, and stores nothing. An event without a handler leaves the row as it is.
+   * @throws CodedError `view-fold-failed` · `view-row-invalid` · `view-key-invalid` · `message-from-the-future`
+   */
+  evolve(row: Row | undefined, event: Envelope): Row | undefined;
 }
 
 /** A phantom field that is never set. The typed client tells by it whether a path names one row or a list. */
@@ -73,9 +81,9 @@ type GroupValues<Row, Fields> = string extends Fields
  * `view-rebuilding` and `view-unavailable` (all canRetry).
  */
 export interface ViewReader<Row = AnyRow, By extends string = string, Q extends Queries = Queries> {
-  get(key: string | number, options?: ReadOptions<By>): Promise<Row | undefined>;
+  get(key: string | number, options?: ReadOptions<By> & Until<Row | undefined>): Promise<Row | undefined>;
   /** Lists rows, by default in the order of their keys. @throws RangeError if no declared index serves the query */
-  list(options?: ListOptions<By, Row, Q>): Promise<Page<Row>>;
+  list(options?: ListOptions<By, Row, Q> & Until<Page<Row>>): Promise<Page<Row>>;
   /**
    * Lists the groups of one of the view's `totals`.
    * @throws RangeError if `where` skips one of their first fields · CodedError `sum-too-large` beyond 2^53
@@ -91,10 +99,15 @@ export interface ReadOptions<By extends string = string> {
   where?: { [Field in By]?: FieldValue | undefined };
   /** The token of a write that the result must include, for read-your-writes. */
   after?: string | undefined;
-  /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
+  /** Epoch milliseconds at which to stop waiting for `after` or `until`, if that is before the usual limit. */
   deadline?: number;
   /** Set if the gateway does the waiting for `after`. */
   wait?: ReadWait | undefined;
+}
+
+export interface Until<Result> {
+  /** Waits until the result passes this test, for as long as `after` would wait. */
+  until?(this: void, result: Result): boolean;
 }
 
 export interface PageOptions<By extends string = string> extends ReadOptions<By> {

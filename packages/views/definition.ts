@@ -11,6 +11,13 @@ export interface ViewedEvent extends EventFacts {
    * `unknown`.
    */
   by: string;
+  /** The event's number in its stream, from 1. */
+  version: number;
+  id: string;
+  /** The id of the message or request that caused the event. */
+  causationId: string;
+  /** The type with which the event was stored, such as `tradewind.rooms.held.v1`. */
+  wireType: string;
 }
 
 /** Gives the row after an event. `undefined` means that there is no such row, as an argument and as the result. */
@@ -41,6 +48,31 @@ export type TotalsOf<Row> = Record<
   string,
   TotalsDefinition<LookupField<Row>, FieldsOf<Row, number | null | undefined>>
 >;
+
+/** A histogram of the seconds between two times of a row. Each row counts when it first has both. */
+export interface DurationDefinition<Field = string> {
+  from: Field;
+  to: Field;
+  /** A field that is a `z.enum`, which becomes a label. */
+  by?: Field;
+  help?: string;
+  /** The upper bounds of the buckets, in seconds. Default: from 0.1 s to a day. */
+  buckets?: readonly number[];
+}
+
+/** A hand-written read model in the service's database. The three queries are SQL, and read one snapshot. */
+export interface Replaced {
+  /** One of its tables. In a database without that table, the view is built from the log. */
+  table: string;
+  /** Its consumer group, whose parked records the view takes over. */
+  group: string;
+  /** Selects the view's rows: `key`, and `row` as JSON. */
+  rows: string;
+  /** Selects the last event that those rows have of each stream: `service`, `stream` and `version`. */
+  streams: string;
+  /** Selects the next offset to read in each partition: `topic`, `partition` and `next`. */
+  positions: string;
+}
 
 /**
  * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
@@ -78,6 +110,10 @@ export interface ViewDefinition<
   search?: readonly Search[];
   /** Counts and sums by group, each under a name. They are kept up to date with the rows. */
   totals?: Totals;
+  /** Histograms for Prometheus, each under the name of its metric. */
+  durations?: NoInfer<Record<string, DurationDefinition<FieldsOf<z.output<Schema>, string | null | undefined>>>>;
+  /** The hand-written read model whose rows the view begins with, in the place of reading the log from its start. */
+  replaces?: Replaced;
   /** Whether SQL can read the rows, as `readable.NAME` with a column for each field that is not personal. */
   sql?: boolean;
   /**
@@ -102,6 +138,8 @@ export interface AnyDefinition extends Renamable {
   sort?: readonly string[];
   search?: readonly string[];
   totals?: Record<string, TotalsDefinition>;
+  durations?: Record<string, DurationDefinition>;
+  replaces?: Replaced;
   sql?: boolean;
   version?: number;
   revision?: number;

@@ -1,9 +1,14 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { shareRead } from '@tradewind/chassis/share-read.ts';
+import { TracedHistogram } from '@tradewind/chassis/traced-histogram.ts';
 import { Counter, Gauge, type Registry } from 'prom-client';
+import { Staleness } from './consumer/staleness.ts';
 import type { Folded } from './fold/changes.ts';
 import type { Generations } from './rebuild/generations.ts';
 import { progressOf } from './rebuild/state.ts';
+
+const DELAY_BUCKETS = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300];
+const WAIT_BUCKETS = [0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5];
 
 type Built = Pick<Generations, 'live' | 'rebuild'>;
 
@@ -12,6 +17,9 @@ export class ViewMetrics {
   readonly #clock: ServiceRuntime['clock'];
   readonly #events: Counter;
   readonly #waits: Counter;
+  readonly #waitSeconds: TracedHistogram<string>;
+  readonly #delaySeconds: TracedHistogram<string>;
+  readonly #stalenesses = new Map<string, Staleness>();
   readonly #generations = new Map<string, () => Promise<Built | undefined>>();
 
   constructor({ metrics, clock }: ServiceRuntime) {
@@ -28,6 +36,25 @@ export class ViewMetrics {
       labelNames: ['view', 'outcome'],
       registers: [metrics],
     });
+    this.#waitSeconds = new TracedHistogram(
+      {
+        name: 'view_wait_seconds',
+        help: 'How long reads have waited for a write, until it arrived or they gave up.',
+        labelNames: ['view'],
+        buckets: WAIT_BUCKETS,
+      },
+      metrics,
+    );
+    this.#delaySeconds = new TracedHistogram(
+      {
+        name: 'view_delay_seconds',
+        help: "Time from a record's append to the log until the view has it, for the oldest record of each batch.",
+        labelNames: ['view'],
+        buckets: DELAY_BUCKETS,
+      },
+      metrics,
+    );
+    registerStaleness(metrics, this.#stalenesses);
     this.#gauge(metrics, {
       name: 'view_built',
       help: 'Whether the version of a view that this process runs has a live generation: 1, or 0.',
@@ -49,6 +76,14 @@ export class ViewMetrics {
     this.#generations.set(view, shareRead(this.#clock, read));
     for (const outcome of ['applied', 'skipped', 'duplicate']) this.#events.inc({ view, outcome }, 0);
     for (const outcome of ['arrived', 'behind']) this.#waits.inc({ view, outcome }, 0);
+    this.#waitSeconds.zero({ view });
+  }
+
+  trackStaleness(view: string): Staleness {
+    this.#delaySeconds.zero({ view });
+    const staleness = new Staleness(this.#clock, this.#delaySeconds.labels({ view }));
+    this.#stalenesses.set(view, staleness);
+    return staleness;
   }
 
   folded(view: string, { count, applied, duplicates }: Pick<Folded, 'count' | 'applied' | 'duplicates'>): void {
@@ -57,8 +92,9 @@ export class ViewMetrics {
     this.#events.inc({ view, outcome: 'duplicate' }, duplicates);
   }
 
-  waited(view: string, outcome: 'arrived' | 'behind'): void {
+  waited(view: string, outcome: 'arrived' | 'behind', ms: number): void {
     this.#waits.inc({ view, outcome });
+    this.#waitSeconds.observe({ view }, ms / 1_000, undefined);
   }
 
   #gauge(registry: Registry, { of, ...texts }: { name: string; help: string; of: (is: Built) => number }): void {
@@ -73,4 +109,16 @@ export class ViewMetrics {
       },
     });
   }
+}
+
+function registerStaleness(registry: Registry, views: ReadonlyMap<string, Staleness>): void {
+  new Gauge({
+    name: 'view_staleness_seconds',
+    help: 'Age of the oldest record that this process has received for a view, and not yet folded.',
+    labelNames: ['view'],
+    registers: [registry],
+    collect() {
+      for (const [view, staleness] of views) this.set({ view }, staleness.seconds());
+    },
+  });
 }

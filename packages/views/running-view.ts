@@ -2,6 +2,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Expiries } from '@tradewind/declaration/retention/history.ts';
 import type { Parking } from '@tradewind/log/parking/parking.ts';
 import type { Log } from '@tradewind/log/port.ts';
+import type { Staleness } from './consumer/staleness.ts';
 import type { WriterParts } from './consumer/writer.ts';
 import type { View } from './declared-view.ts';
 import type { Catalogues } from './rebuild/catalogues.ts';
@@ -23,6 +24,7 @@ export interface RunningView extends WriterParts {
   expiries?: Expiries | undefined;
   /** The view's parking lot, with the name of its consumer group. */
   parking: Parking;
+  staleness: Staleness;
   runtime: ServiceRuntime;
 }
 

@@ -10,9 +10,12 @@ export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 /** What a route can name in `uses`: any part, or a query. */
 export type Usable = Part | { readonly kind: 'query'; readonly name: string };
 
-/** One status of a route: the schema of its body, `null` if it has none, or these with texts for OpenAPI. */
+/**
+ * One status of a route: the schema of its body, `null` if it has none, or these with texts for OpenAPI. With `text`, a
+ * media type such as `text/csv`, the body may also be a text of that type.
+ */
 export type AnswerSpec =
-  z.ZodType | null | { body?: z.ZodType; description?: string; headers?: Record<string, string> };
+  z.ZodType | null | { body?: z.ZodType; text?: string; description?: string; headers?: Record<string, string> };
 export type Answers = Record<number, AnswerSpec>;
 
 /** The status of a refusal, with texts for OpenAPI if it needs any. With `kept`, a repeat under the same key gets the refusal too. */
@@ -29,7 +32,11 @@ export type Reply<Given = Answers> = {
     /** The version of the aggregate that the body shows. It goes into the `ETag`, which `If-Match` can then name. */
     version?: number;
   } & (BodySchemaOf<Given[Status]> extends z.ZodType
-    ? { body: DeepReadonly<z.output<BodySchemaOf<Given[Status]>>> }
+    ? {
+        body:
+          | DeepReadonly<z.output<BodySchemaOf<Given[Status]>>>
+          | (Given[Status] extends { text: string } ? string : never);
+      }
     : { body?: undefined });
 }[keyof Given];
 

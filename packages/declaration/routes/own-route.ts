@@ -164,8 +164,14 @@ function findWrongStatus({ answers, refusals = {} }: OwnRoute): string | undefin
   if (statuses.length === 0) return 'needs "answers", such as { 200: schema } or { 204: null }';
   const odd = statuses.find((status) => !/^[2-4]\d\d$/.test(status) || status === '401');
   if (odd) return `cannot answer with ${odd}: "answers" takes 200 to 499, and 401 needs a Refusal`;
-  const wrong = Object.entries(refusals).find(([, each]) => !/^4\d\d$/.test(String(asRecord(each)['status'] ?? each)));
-  return wrong && `needs a status from 400 to 499 for its refusal ${wrong[0]}`;
+  const wrong = Object.entries(refusals).find(([, each]) => !isRefusalStatus(each));
+  return wrong && `needs a status from 400 to 499 for its refusal ${wrong[0]}, or 503 if it is not kept`;
+}
+
+/** The gateway passes on a 503 that has a service's own code. It asks the caller to come back, so it cannot be kept. */
+function isRefusalStatus(spec: unknown): boolean {
+  const { status = spec, kept } = asRecord(spec);
+  return /^4\d\d$/.test(String(status)) || (status === 503 && !kept);
 }
 
 /** With `owner`, each used part that has data either has that field, or is listed in `shared`. */

@@ -91,8 +91,9 @@ function withoutTokens(given: unknown): unknown {
 
 function responsesOf({ answers, write }: OwnRoute): Route['responses'] {
   const own = Object.entries(answers).map(([status, spec]): [string, ResponseSpec] => {
-    const { body: schema, description = 'The answer.', headers } = detailsOf(spec);
-    return [status, withoutAbsent({ description, schema, headers }) as ResponseSpec];
+    const { body: schema, text, description = 'The answer.', headers } = detailsOf(spec);
+    const contentTypes = text && [...(schema ? ['application/json'] : []), text];
+    return [status, withoutAbsent({ description, schema, contentTypes, headers }) as ResponseSpec];
   });
   const refused = { description: 'Refused; `code` says why.', contentTypes: ['application/problem+json'] };
   return Object.fromEntries(write ? [[409, refused], ...own] : own);

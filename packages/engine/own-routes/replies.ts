@@ -23,8 +23,18 @@ export function toResponse({ method, path, answers }: OwnRoute, reply: unknown):
   if (typeof status !== 'number' || !Object.hasOwn(answers, status))
     return refuse(`the status ${String(status)}, and its "answers" have ${Object.keys(answers).join(', ')}`);
   const headers = toHeaders({ ...(typeof version === 'number' && { etag: `"${version}"` }), ...asRecord(own) }, refuse);
-  const { body: schema } = detailsOf(answers[status] ?? null);
-  if (!schema) return { status, headers };
+  return { status, ...toContent(answers[status] ?? null, { body: given, headers }, refuse) };
+}
+
+function toContent(
+  spec: AnswerSpec,
+  { body: given, headers }: { body: unknown; headers: Record<string, string> },
+  refuse: (what: string) => never,
+): Omit<RouteResponse, 'status'> {
+  const { body: schema, text } = detailsOf(spec);
+  if (text && typeof given === 'string')
+    return { headers: { 'content-type': `${text}; charset=utf-8`, ...headers }, body: given };
+  if (!schema) return { headers };
   // The values come from states and rows, where the conversions of a shared schema have run already.
   const { data: body, error } = withoutConversions(schema).safeParse(given);
   if (error)
@@ -32,8 +42,8 @@ export function toResponse({ method, path, answers }: OwnRoute, reply: unknown):
       `a body that does not fit: ${error.issues.map((each) => `${each.path.join('.')}: ${each.message}`).join('; ')}`,
     );
   // The handler sends a text as it is, which is right only if the route names its type.
-  if (typeof body !== 'string' || 'content-type' in headers) return { status, headers, body };
-  return { status, headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) };
+  if (typeof body !== 'string' || 'content-type' in headers) return { headers, body };
+  return { headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) };
 }
 
 /** A header that Node.js cannot send is refused here, before the commit. `Location` often has a user's id, and is encoded. */

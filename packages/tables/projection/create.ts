@@ -87,7 +87,7 @@ function freshnessOf(
     clock: runtime.clock,
     firstTenant: firstOf(context.tenants),
     patienceMs: context.use(viewSettings).VIEW_PATIENCE_MS,
-    onWaited: (outcome: 'arrived' | 'behind') => context.use(viewMetrics).waited(name, outcome),
+    onWaited: (outcome: 'arrived' | 'behind', ms: number) => context.use(viewMetrics).waited(name, outcome, ms),
     versionOf: async (stream: string) => (await progress.versionsOf([stream])).get(stream) ?? 0,
   };
   return {

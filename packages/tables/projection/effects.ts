@@ -5,11 +5,11 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PersonalField } from '@tradewind/messages/personal.ts';
-import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import { erasureSchema, SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import { PersonalMessages, valuesOf } from '@tradewind/privacy/personal-messages.ts';
 import { isTenantSubject } from '@tradewind/privacy/tenant-erasure.ts';
+import { factsOf } from '@tradewind/views/fold/facts.ts';
 import { tableErrors } from '../errors.ts';
 import type { Projection } from './definition.ts';
 
@@ -63,14 +63,7 @@ export class Effects {
     const current = { ...envelope, type: wireType(definition), data: structuredClone(data) };
     const values = valuesOf((replace) => this.#personal.replace(current, replace));
     const tenant = envelope.tenant ?? firstOf(this.#tenants);
-    const facts = {
-      service,
-      type,
-      stream: envelope.subject,
-      time: envelope.time,
-      by: formatPrincipal(envelope),
-      tenant,
-    };
+    const facts = { ...factsOf({ service, type }, envelope), tenant };
     const call = (seen: unknown): Call => ({ tenant, run: (db) => found.handle(db as never, seen as never, facts) });
     if (mayRead) {
       const hide = (erased: ReadonlySet<string>) =>

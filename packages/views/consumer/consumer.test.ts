@@ -12,6 +12,7 @@ import { Catalogues } from '../rebuild/catalogues.ts';
 import { memoryViewStore } from '../store/memory/store.ts';
 import type { CommitResult } from '../store/port.ts';
 import { LiveConsumer } from './consumer.ts';
+import { Staleness } from './staleness.ts';
 import { parkingKey } from './fold-or-park.ts';
 
 /** Creates one stream of charge events, and consumers to which the test delivers them in any order. */
@@ -33,7 +34,15 @@ async function setUp(charges: number[], streams = ['a']) {
     const runtime = { clock, random: seededRandom(1), logger: pino({ level: 'silent' }), metrics: new Registry() };
     const parking = new Parking({ lot, group: 'group', key: parkingKey, ...runtime });
     const own = { runtime, parking, turns: new KeyedQueue(), onFolded: undefined };
-    const live = new LiveConsumer({ view, service: 'desk', store: watched, catalogues, log: bed.log, ...own });
+    const live = new LiveConsumer({
+      view,
+      service: 'desk',
+      store: watched,
+      catalogues,
+      log: bed.log,
+      staleness: new Staleness(clock, () => undefined),
+      ...own,
+    });
     return (from: number, to: number) => live.handle(records.slice(from, to));
   };
   const total = async () => (await store.read({ view: 'takings', version: 1 }, { key: 'all' }))?.[0]?.row;

@@ -14,7 +14,7 @@ const GATHER_MS = 50;
 
 /** Folds the log into the live generation as a member of the view's group, and redrives parked records on request. */
 export async function startConsumer(running: RunningView): Promise<Stoppable> {
-  const { view, log, parking, runtime } = running;
+  const { view, log, parking, staleness, runtime } = running;
   const { group } = parking;
   const consumer = new LiveConsumer(running);
   const describe = ({ topic }: LogRecord): MessagingOperation => ({
@@ -31,8 +31,12 @@ export async function startConsumer(running: RunningView): Promise<Stoppable> {
       gatherMs: GATHER_MS,
       loadPosition: async (topic, partition) => (await openLive(running)).positionOf({ topic, partition }),
     },
-    (records) => inBatchSpans(runtime.tracer ?? noTracer, records, describe, () => consumer.handle(records)),
+    (records) =>
+      staleness.track(records, () =>
+        inBatchSpans(runtime.tracer ?? noTracer, records, describe, () => consumer.handle(records)),
+      ),
   );
+  staleness.subscription = reading;
   const redriver = startRedriver({ parking, ...runtime, unread: 'skip', handle: (record) => redrive(running, record) });
   return {
     async stop() {

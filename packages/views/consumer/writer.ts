@@ -3,6 +3,7 @@ import { isHistory } from '@tradewind/declaration/retention/history.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { View } from '../declared-view.ts';
+import type { FindRecord } from '../durations.ts';
 import { viewErrors } from '../errors.ts';
 import { foldIntents, intentOf, keysOfIntent, type Folded, type Intent, type Known } from '../fold/changes.ts';
 import { allTermsOf } from '../indexes/entries.ts';
@@ -42,7 +43,7 @@ export interface WriterParts {
   /** Encrypts and decrypts the personal fields of rows, if they have any. */
   personal?: Pick<Personal, 'rows'> | undefined;
   /** Called after each commit of records. */
-  onFolded: ((folded: Folded) => void) | undefined;
+  onFolded: ((folded: Folded, findRecord: FindRecord) => void) | undefined;
 }
 
 /**
@@ -155,7 +156,7 @@ export class GenerationWriter {
     return isRight ? folded : undefined;
   }
 
-  async #commitFolded({ records, wanted }: Batch, before: Known, folded: Folded): Promise<boolean> {
+  async #commitFolded({ records, intents, wanted }: Batch, before: Known, folded: Folded): Promise<boolean> {
     const reached = records
       .slice(0, folded.count)
       .filter((record) => !isHistory(record))
@@ -163,7 +164,7 @@ export class GenerationWriter {
     if (this.#parts.checkTenants) await this.#parts.checkTenants(records);
     if (!(await this.#commit(reached, folded))) return false;
     this.#memory?.keep(wanted, before, folded);
-    this.#parts.onFolded?.(folded);
+    this.#parts.onFolded?.(folded, (key) => records.findLast((_, at) => intents[at]?.step?.key === key));
     return true;
   }
 

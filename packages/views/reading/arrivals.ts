@@ -28,13 +28,13 @@ export class Arrivals {
   }
 
   /**
-   * Asks `arrived` now and after each hint, until it returns true.
+   * Asks `arrived` now and after each hint of a channel, until it returns true.
    * @returns false if it has not within `ms`
    */
-  async waitFor(stream: string, ms: number, arrived: () => Promise<boolean>): Promise<boolean> {
+  async waitFor(channel: string, ms: number, arrived: () => Promise<boolean>): Promise<boolean> {
     const until = this.#clock.elapsed() + ms;
     const expectation = new Expectation(this.#wakeup);
-    expectation.listen([this.channelOf(stream)]);
+    expectation.listen([channel]);
     try {
       for (;;) {
         expectation.rearm();

@@ -8,7 +8,7 @@ import {
   type Write,
 } from '@tradewind/declaration/routes/write-token.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import type { ReadOptions } from '../declared-view.ts';
+import type { ReadOptions, Until } from '../declared-view.ts';
 import { viewErrors } from '../errors.ts';
 import { streamOf } from '../fold/changes.ts';
 import type { Arrivals } from './arrivals.ts';
@@ -17,7 +17,7 @@ import { planWait, ReadPending } from './pending.ts';
 export interface Waiting {
   arrivals: Arrivals;
   patienceMs: number;
-  onWaited(outcome: 'arrived' | 'behind'): void;
+  onWaited(outcome: 'arrived' | 'behind', ms: number): void;
 }
 
 interface ReadModel extends Waiting {
@@ -45,11 +45,30 @@ export async function awaitWrites(writes: Write[], { deadline, wait }: ReadOptio
   for (const write of shown.filter(({ service }) => topics.includes(topicOf(service)))) {
     const stream = streamOf(topicOf(write.service), write.stream, currentTenant());
     const hasArrived = async () => (await model.versionOf(stream)) >= write.version;
-    const arrived = await arrivals.waitFor(stream, Math.min(patienceMs, until - clock.now()), hasArrived);
-    if (!arrived && until < end) throw new ReadPending(arrivals.channelOf(stream), end - clock.now());
-    model.onWaited(arrived ? 'arrived' : 'behind');
+    const [channel, began] = [arrivals.channelOf(stream), clock.elapsed()];
+    const arrived = await arrivals.waitFor(channel, Math.min(patienceMs, until - clock.now()), hasArrived);
+    if (!arrived && until < end) throw new ReadPending(channel, end - clock.now());
+    model.onWaited(arrived ? 'arrived' : 'behind', clock.elapsed() - began);
     if (!arrived) throw viewErrors.error('view-behind');
   }
+}
+
+/**
+ * Reads again after each commit of the view, until the result passes a test.
+ * @throws CodedError `view-behind`
+ */
+export async function readUntil<Result>(
+  read: () => Promise<Result>,
+  { until, deadline }: Required<Until<Result>> & Pick<ReadOptions, 'deadline'>,
+  { arrivals, patienceMs, clock, ...model }: Waiting & { clock: Clock },
+): Promise<Result> {
+  const [began, { end }] = [clock.elapsed(), planWait({ deadline, wait: undefined }, patienceMs, clock.now())];
+  let result = await read();
+  const passes = async () => until((result = await read()));
+  const arrived = until(result) || (await arrivals.waitFor(arrivals.commits, end - clock.now(), passes));
+  model.onWaited(arrived ? 'arrived' : 'behind', clock.elapsed() - began);
+  if (!arrived) throw viewErrors.error('view-behind');
+  return result;
 }
 
 function refuseToken(): never {

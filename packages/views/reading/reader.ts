@@ -1,5 +1,14 @@
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
-import type { AnyRow, ListOptions, Page, PageOptions, ReadOptions, Total, ViewReader } from '../declared-view.ts';
+import type {
+  AnyRow,
+  ListOptions,
+  Page,
+  PageOptions,
+  ReadOptions,
+  Total,
+  Until,
+  ViewReader,
+} from '../declared-view.ts';
 import type { FieldValue, TotalsDefinition } from '../definition.ts';
 import { viewErrors } from '../errors.ts';
 import { isKey } from '../fold/fold.ts';
@@ -9,7 +18,7 @@ import { indexName, indexNamesOf, type Grouping } from '../indexes/indexes.ts';
 import type { RunningView } from '../running-view.ts';
 import type { RowQuery, Scope, StoredRow, StoredTotal, TermRange } from '../store/port.ts';
 import { groupCursor, keyCursor, scanCursor } from './cursors.ts';
-import { awaitWrites, readWrites, type Waiting } from './own-writes.ts';
+import { awaitWrites, readUntil, readWrites, type Waiting } from './own-writes.ts';
 import { DEFAULT_PAGE_SIZE } from './paging.ts';
 import { conditionsOf, planScan, planTotals, type ScanPlan } from './plan.ts';
 
@@ -44,15 +53,28 @@ export class Reader implements ViewReader {
     this.#own = { ...running.view, indexes: indexNamesOf(running.view.indexes) };
   }
 
-  async get(given: string | number, options: ReadOptions = {}): Promise<AnyRow | undefined> {
-    const key = String(given);
+  get(key: string | number, options: ReadOptions & Until<AnyRow | undefined> = {}): Promise<AnyRow | undefined> {
+    return this.#until(options, () => this.#get(String(key), options));
+  }
+
+  list(options: ListOptions & Until<Page<AnyRow>> = {}): Promise<Page<AnyRow>> {
+    return this.#until(options, () => this.#list(options));
+  }
+
+  #until<Result>(options: ReadOptions & Until<Result>, read: () => Promise<Result>): Promise<Result> {
+    const { until } = options;
+    if (!until) return read();
+    return readUntil(read, { ...options, until }, { ...this.#waiting, clock: this.#running.runtime.clock });
+  }
+
+  async #get(key: string, options: ReadOptions): Promise<AnyRow | undefined> {
     const source = await this.#sourceAfter(options);
     const [found] = isKey(key) ? await this.#read(source, { key }) : [];
     const row = found && parseRow(found);
     return row && matches(row, conditionsOf(options)) ? this.#fitted(row, source) : undefined;
   }
 
-  async list(options: ListOptions = {}): Promise<Page<AnyRow>> {
+  async #list(options: ListOptions): Promise<Page<AnyRow>> {
     const limit = limitOf(options);
     const plan = planScan(this.#running.view, options, options.search === undefined || (await this.#isSpelled()));
     if (plan) return this.#scan(plan, options);

@@ -38,6 +38,8 @@ export interface Generations {
   builder?: { holder: string; until: number; sealed: boolean } | undefined;
   /** When the first build was requested. No generation has read the log before that. */
   firstBuiltAt?: number | undefined;
+  /** When the rows of a replaced read model were last copied; 0 while the first copy is being made. */
+  copiedAt?: number | undefined;
   /** When a process of this version was last seen. */
   usedAt: number;
 }

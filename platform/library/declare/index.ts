@@ -33,6 +33,7 @@ export { on } from '@tradewind/declaration/reactions/on.ts';
 export { ask } from '@tradewind/declaration/questions/ask.ts';
 export { answer } from '@tradewind/declaration/questions/answer.ts';
 export type { QueryOf } from '@tradewind/views/declared-view.ts';
+export type { ViewedEvent } from '@tradewind/views/definition.ts';
 export { view } from '@tradewind/views/view.ts';
 export { tables } from '@tradewind/tables/tables.ts';
 export { projection } from '@tradewind/tables/projection/projection.ts';
@@ -40,6 +41,10 @@ export { query } from '@tradewind/tables/query/query.ts';
 export { post } from '@tradewind/declaration/routes/post.ts';
 export { get } from '@tradewind/declaration/routes/route.ts';
 export { route } from '@tradewind/declaration/routes/own-route.ts';
+export type {
+  Lookups as RouteContext,
+  OwnRequest as RouteRequest,
+} from '@tradewind/declaration/routes/own-route-types.ts';
 export { webhook } from '@tradewind/declaration/webhooks/webhook.ts';
 export { source } from '@tradewind/declaration/sources/source.ts';
 export { remote } from '@tradewind/declaration/programs/remote.ts';

@@ -184,6 +184,26 @@ test("a route's own parameter `after` is told from the tokens that the typed cli
   expect([await get('a,b'), await get('pad.1.bm90ZS1u,a'), await get('pad.1.bm90ZS1u')]).toEqual(['a,b', 'a', 'none']);
 });
 
+test('an answer may be JSON or a text of its declared type, and a refusal may ask to come back', async () => {
+  const report = t.route('GET', '/report', {
+    query: z.object({ as: z.enum(['json', 'csv', 'later']) }),
+    answers: { 200: { body: z.object({ sum: z.int() }), text: 'text/csv' } },
+    refusals: { 'report-pending': 503 },
+    read({ query }) {
+      if (query.as === 'later') throw new t.Refusal('report-pending', 'The report is being made.');
+      return { status: 200, body: query.as === 'csv' ? 'sum\n3\n' : { sum: 3 } };
+    },
+  });
+  await start([report]);
+  expect((await bed.send('GET /report?as=json')).body).toEqual({ sum: 3 });
+  expect((await bed.send('GET /report?as=csv')).headers).toMatchObject({ 'content-type': 'text/csv; charset=utf-8' });
+  expect(await bed.send('GET /report?as=later')).toMatchObject({
+    status: 503,
+    headers: { 'retry-after': '1' },
+    body: { code: 'report-pending' },
+  });
+});
+
 test.each([
   ['GET', { onwer: 'author' }, 'did you mean owner?'],
   ['GET', { allow: () => true }, 'can have no allow'],
@@ -194,6 +214,7 @@ test.each([
   ['GET', { params: z.object({ id: z.int() }) }, 'has id in its "params", which its path lacks'],
   ['GET', { answers: { 503: null } }, 'cannot answer with 503'],
   ['GET', { refusals: { gone: 200 } }, 'from 400 to 499 for its refusal gone'],
+  ['GET', { refusals: { later: { status: 503, kept: true } } }, 'or 503 if it is not kept'],
   ['POST', { write: () => undefined }, 'needs "write" and "answer" together'],
   ['POST', { key: 'required' }, 'has no "write"'],
   ['put', {}, 'must be one of GET'],
