@@ -60,7 +60,9 @@ test.each(shells)('%s completes commands, options, choices and values', (shell) 
     'acknowledgements',
     'withdraw',
   ]);
-  expect(complete(['projections', 'rebuild', ''])).toEqual(['order-history']);
+  expect(complete(['projections', 'rebuild', ''])).toEqual(
+    expect.arrayContaining(['order-history.orders', 'order-history.audit-trail']),
+  );
   expect(complete(['orders', 'import', 'x.csv', '--topo'])).toEqual(['--topology']);
   expect(complete(['completion', 'z'])).toEqual(['zsh']);
 });

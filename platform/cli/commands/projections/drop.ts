@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { withApi } from '../../api.ts';
 import { addCommand } from '../../command-help.ts';
-import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
+import { UserError, type CommandContext } from '../../terminal.ts';
 import type { Projection, Projections } from './projection.ts';
 import type { Rebuild } from './rebuild-state.ts';
 
@@ -13,14 +13,15 @@ export function discard(parent: Command, context: CommandContext, projections: P
     exits: { 0: 'the new generation is being dropped, or there was none' },
   })
     .addArgument(projections.argument())
-    .action((name: string, { json }: { json?: true }, command: Command) =>
-      withApi(command, context, async (api) => {
-        const { path } = withGenerations(await projections.find(api, name));
-        const state = await api.request<Rebuild>({ method: 'DELETE', path: `${path}/rebuild` });
-        writeResult(context, json, state, () =>
-          state.state === 'discarding' ? 'The new generation is being dropped.' : 'There is no new generation.',
-        );
-      }),
+    .action((given: string, { json }: { json?: true }, command: Command) =>
+      withApi(command, context, (api) =>
+        projections.runOn(api, { given, json }, async (projection) => {
+          const { path } = withGenerations(projection);
+          const value = await api.request<Rebuild>({ method: 'DELETE', path: `${path}/rebuild` });
+          const isDropped = value.state === 'discarding';
+          return { value, text: isDropped ? 'The new generation is being dropped.' : 'There is no new generation.' };
+        }),
+      ),
     );
 }
 
@@ -35,16 +36,14 @@ export function dropOld(parent: Command, context: CommandContext, projections: P
   })
     .addArgument(projections.argument())
     .action((given: string, { json }: { json?: true }, command: Command) =>
-      withApi(command, context, async (api) => {
-        const { name, path } = withGenerations(await projections.find(api, given));
-        await api.request({ method: 'DELETE', path: `${path}/retired` });
-        writeResult(
-          context,
-          json,
-          { projection: name, retired: false },
-          () => `The earlier generation of ${name} is gone: there is no way back to it.`,
-        );
-      }),
+      withApi(command, context, (api) =>
+        projections.runOn(api, { given, json }, async (projection) => {
+          const { name, path } = withGenerations(projection);
+          await api.request({ method: 'DELETE', path: `${path}/retired` });
+          const text = `The earlier generation of ${name} is gone: there is no way back to it.`;
+          return { value: { projection: name, retired: false }, text };
+        }),
+      ),
     );
 }
 

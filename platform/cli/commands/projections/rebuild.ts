@@ -5,13 +5,14 @@ import { withApi, type OperatorApi } from '../../api.ts';
 import { formatNumber } from '../../number-format.ts';
 import { addCommand, type CommandHelp } from '../../command-help.ts';
 import { colourStates } from '../../colour-states.ts';
-import { INTERRUPTED, UserError, writeResult, type CommandContext } from '../../terminal.ts';
-import type { Projection, Projections } from './projection.ts';
+import { INTERRUPTED, UserError, type CommandContext } from '../../terminal.ts';
+import type { Outcome, Projection, Projections } from './projection.ts';
 import { fetchRebuild, formatRebuild, isInProgress, type Rebuild } from './rebuild-state.ts';
 
 const POLL_INTERVAL_MS = 200;
 /** The progress rate is computed over this many of the latest polls. */
 const RATE_SAMPLES = 25;
+const NO_CANDIDATE = 'there is no new generation to switch to';
 
 interface Options {
   wait: boolean;
@@ -38,12 +39,11 @@ A projection into your own tables is emptied and filled in place instead, and it
     changes: true,
   })
     .option('--from-scratch', 'rebuild from the start of the log, instead of resuming an interrupted rebuild')
-    .action((name: string, options: Options, command: Command) =>
-      withApi(command, context, async (api) =>
-        runRebuild(api, context, await projections.find(api, name), {
-          ...options,
-          from: options.fromScratch ? 'scratch' : 'candidate',
-        }),
+    .action((given: string, options: Options, command: Command) =>
+      withApi(command, context, (api) =>
+        projections.runOn(api, { ...options, given }, (projection) =>
+          runRebuild(api, context, projection, { ...options, from: options.fromScratch ? 'scratch' : 'candidate' }),
+        ),
       ),
     );
 }
@@ -57,13 +57,19 @@ export function switchTo(parent: Command, context: CommandContext, projections: 
     examples: [`projections switch ${projections.example} --accept-differences`],
     exits,
     changes: true,
-  }).action((name: string, options: Options, command: Command) =>
+  }).action((given: string, options: Options, command: Command) =>
     withApi(command, context, async (api) => {
-      const projection = await projections.find(api, name);
-      const { generations, version } = await fetchRebuild(api, projection, { countsRows: false });
-      if (!generations.some((each) => each.name === 'candidate' && each.version === version))
-        throw new UserError('there is no new generation to switch to');
-      await runRebuild(api, context, projection, { ...options, from: 'candidate' });
+      let hasCandidate = false;
+      await projections.runOn(api, { ...options, given }, async (projection) => {
+        const state = await fetchRebuild(api, projection, { countsRows: false });
+        if (state.generations.some((each) => each.name === 'candidate' && each.version === state.version)) {
+          hasCandidate = true;
+          return runRebuild(api, context, projection, { ...options, from: 'candidate' });
+        }
+        if (!projection.name.startsWith(`${given}.`)) throw new UserError(NO_CANDIDATE);
+        return { value: state, text: 'There is no new generation.' };
+      });
+      if (!hasCandidate) throw new UserError(NO_CANDIDATE);
     }),
   );
 }
@@ -79,9 +85,11 @@ export function rollback(parent: Command, context: CommandContext, projections: 
     ],
     exits,
     changes: true,
-  }).action((name: string, options: Options, command: Command) =>
-    withApi(command, context, async (api) =>
-      runRebuild(api, context, await projections.find(api, name), { ...options, from: 'retired' }),
+  }).action((given: string, options: Options, command: Command) =>
+    withApi(command, context, (api) =>
+      projections.runOn(api, { ...options, given }, (projection) =>
+        runRebuild(api, context, projection, { ...options, from: 'retired' }),
+      ),
     ),
   );
 }
@@ -97,16 +105,17 @@ async function runRebuild(
   api: OperatorApi,
   context: CommandContext,
   projection: Projection,
-  { wait, json, acceptDifferences, from }: Options & { from: string },
-): Promise<void> {
+  { wait, acceptDifferences, from }: Options & { from: string },
+): Promise<Outcome> {
   const begun = await api.request<Rebuild>({
     method: 'POST',
     path: `${projection.path}/rebuild?from=${from}&acceptDifferences=${acceptDifferences === true}`,
   });
   const ended = wait ? await untilEnded(api, context, projection) : begun;
-  if (wait && isInProgress(ended)) context.exit(INTERRUPTED);
+  const isInterrupted = wait && isInProgress(ended);
+  if (isInterrupted) context.exit(INTERRUPTED);
   if (hasFailed(ended) || (wait && ended.state === 'discarded')) context.exit(1);
-  writeResult(context, json, ended, () => colourStates(context, formatRebuild(ended, projection)));
+  return { value: ended, text: colourStates(context, formatRebuild(ended, projection)), isInterrupted };
 }
 
 function hasFailed({ state, error }: Rebuild): boolean {
