@@ -160,7 +160,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['services/{customers,inventory,notifications,orders,payments}/**/*.ts'],
+    files: ['services/{customers,inventory,notifications,order-history,orders,payments}/**/*.ts'],
     ignores: ['**/*.test.ts', '**/conformance/**'],
     rules: {
       '@typescript-eslint/no-restricted-imports': [

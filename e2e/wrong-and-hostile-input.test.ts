@@ -6,7 +6,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import type { ServerConnections } from '@tradewind/compose/fleet/environment.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { exchanges, commandQueues, topics } from '@tradewind/contracts/topology.ts';
+import { exchanges, commandQueues, consumerGroups, topics } from '@tradewind/contracts/topology.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import type { Task } from '@tradewind/tasks/port.ts';
 import { waitUntil } from '../test/harness/wait-until.ts';
@@ -213,17 +213,20 @@ test('records that nobody can handle are parked by their key for each consumer, 
     const { status, body } = await client.send({ method: 'GET', path: `/parked/${group}` });
     return status === 200 ? (body as { records: Parked[] }).records : [];
   };
-  for (const group of ['orders.saga', 'order-history']) {
+  for (const group of Object.values(consumerGroups)) {
+    const isView = group !== consumerGroups.sagas;
     await waitUntil(`${group} parks them`, async () => (await parked(group)).length === bad.length, {
       withinMs: 90_000,
     });
-    expect(Object.fromEntries((await parked(group)).map(({ key, code }) => [key, code]))).toEqual({
+    expect(
+      Object.fromEntries((await parked(group)).map(({ key, code }) => [key.replace('orders/', ''), code])),
+    ).toEqual({
       'o-future': 'message-from-the-future',
-      'o-spoilt': 'message-invalid',
+      'o-spoilt': isView ? expect.stringMatching(/^view-/) : 'message-invalid',
     });
   }
   await flows();
-  for (const group of ['orders.saga', 'order-history'])
+  for (const group of Object.values(consumerGroups))
     for (const { id } of await parked(group)) {
       const reply = await client.send({
         method: 'POST',

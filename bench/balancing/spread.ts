@@ -60,7 +60,7 @@ export const spread: Benchmark = ({ short, say }) =>
  * Measures round robin with writes, since each reaches one replica, whereas the gateway hedges a slow read at another.
  */
 function roundRobin(options: StandingOptions, requests: number, headers: Record<string, string>): Promise<number> {
-  const write = () => ({ method: 'POST' as const, path: '/history/rebuild', headers });
+  const write = () => ({ method: 'POST' as const, path: '/views/order-history.orders/rebuild', headers });
   return withStanding([options], async ([side]) =>
     side ? furthestFromThird(await side.clients.sendInTurns(CLIENTS, requests, write)) : NaN,
   );

@@ -1,5 +1,9 @@
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
+import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import { createService } from '@tradewind/engine/create-service.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
@@ -7,24 +11,24 @@ import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { OrderEvents } from '@tradewind/order-history/conformance/order-events.ts';
-import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
-import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';
-import { catchUpWithLog } from '@tradewind/order-history/rebuild/catch-up.ts';
-import { rebuildable } from '@tradewind/order-history/rebuild/rebuild.ts';
-import { Attempt } from '@tradewind/views/rebuild/attempt.ts';
-import { requestRebuild } from '@tradewind/views/rebuild/state.ts';
+import orderHistory from '@tradewind/order-history/service.ts';
+import { viewStore } from '@tradewind/views/store/declared-port.ts';
+import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts';
+import { Registry } from 'prom-client';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import type { BenchmarkOptions } from '../benchmark.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 import { row, type BenchmarkRow } from '../result.ts';
 
 const AT_ONCE = 500;
+const [ORDERS, TRAIL] = ['orders', 'audit-trail'];
 
 export interface FoldDatabases {
   log: string;
   model: string;
 }
 
-/** Rebuilds order-history's read model from a durable log, as a deployment would. `server` is the pid of PostgreSQL. */
+/** Rebuilds the views of order-history from a durable log, as a deployment would. `server` is the pid of PostgreSQL. */
 export async function measureFolding(
   databases: FoldDatabases,
   server: number,
@@ -37,7 +41,6 @@ export async function measureFolding(
     random: systemRandom,
     wakeup: localWakeup(),
   });
-  const model = await openPostgresReadModel({ url: databases.model });
   await log.ensureTopics(Object.values(topics).map((name) => ({ name, partitions: PARTITIONS })));
   for (const [topic, envelopes] of createEvents(short ? 300 : 12_500))
     for (let at = 0; at < envelopes.length; at += AT_ONCE)
@@ -45,12 +48,12 @@ export async function measureFolding(
         topic,
         envelopes.slice(at, at + AT_ONCE).map((envelope) => ({ key: envelope.partitionkey, envelope })),
       );
-  await catchUpWithLog(model, log);
+  const history = await startHistory(databases.model, log);
   const rates: number[] = [];
   const cpu = { node: [] as number[], postgres: [] as number[] };
   for (let run = 0; run < runs; run += 1) {
     const before = { own: process.cpuUsage(), postgres: cpuOf(server), at: performance.now() };
-    const records = await rebuildModel(model, log);
+    const records = await history.rebuild();
     rates.push(records / ((performance.now() - before.at) / 1_000));
     const own = process.cpuUsage(before.own);
     const perMillion = 1e6 / records;
@@ -58,7 +61,7 @@ export async function measureFolding(
     cpu.postgres.push(((cpuOf(server) - before.postgres) / 1_000) * perMillion);
     say(`  folded ${records} events, ${Math.round(rates.at(-1) ?? 0)}/s`);
   }
-  await model.close();
+  await history.stop();
   await log.close();
   return [
     row({
@@ -73,17 +76,37 @@ export async function measureFolding(
   ];
 }
 
-/** Rebuilds the read model, compares it with the live one, and switches. @returns number of records */
-async function rebuildModel({ generations }: ReadModel, log: Log): Promise<number> {
-  const model = rebuildable(generations, log);
-  await model.change((is, there) => requestRebuild(is, { from: 'scratch' }, there, systemClock.now()));
-  const claim = await model.claim();
-  if (!claim) throw new Error('another process rebuilds it');
-  const ended = await claim
-    .build(new Attempt({ log, clock: systemClock, change: claim.change }))
-    .finally(claim.release);
-  if (ended.state !== 'done') throw new Error(`the rebuild ended as ${ended.state}`);
-  return ended.records;
+/** Starts order-history on PostgreSQL, and waits for the first build of its views. */
+async function startHistory(url: string, log: Log) {
+  const logger = systemLogger({ level: 'silent' });
+  const runtime = { clock: systemClock, random: systemRandom, logger, metrics: new Registry() };
+  const ports = new SystemMemory().portsOf(orderHistory, runtime);
+  const store = await openPostgresViewStore({ url });
+  const adapters = new Map([...(ports.adapters ?? []), [viewStore, store]]);
+  const service = createService(orderHistory, { ...ports, log, adapters }, runtime);
+  const handler = createServiceHandler(service, runtime);
+  const ask = async (method: string, view: string, query: string) => {
+    const path = `/views/order-history.${view}/rebuild?${query}`;
+    const { body } = await handler({ method, path, headers: { 'x-caller': 'operator:bench' }, body: Buffer.from('') });
+    return JSON.parse(body.toString()) as { state: string; records: number };
+  };
+  const awaitBuild = async (view: string) => {
+    const look = () => ask('GET', view, 'countUpTo=1');
+    await waitUntil(`the build of ${view}`, async () => (await look()).state !== 'running', { withinMs: 600_000 });
+    const { state, records } = await look();
+    if (state !== 'done') throw new Error(`the rebuild ended as ${state}`);
+    return records;
+  };
+  await service.start();
+  await Promise.all([ORDERS, TRAIL].map(awaitBuild));
+  return {
+    /** Rebuilds both views, compares them with the live ones, and switches. @returns the number of records in the log */
+    async rebuild(): Promise<number> {
+      for (const view of [ORDERS, TRAIL]) await ask('POST', view, 'from=scratch');
+      return Math.max(...(await Promise.all([ORDERS, TRAIL].map(awaitBuild))));
+    },
+    stop: () => service.stop().then(() => store.close()),
+  };
 }
 
 function cpuOf(pid: number): number {

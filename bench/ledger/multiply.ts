@@ -43,10 +43,8 @@ const DATABASES: Record<string, { tables: Copied[]; after?: string }> = {
     ],
   },
   order_history: {
-    tables: [
-      { table: 'live.orders', renamed: { order_id: 'text', customer_id: 'text' }, changed: { placed_at: 'at_ms' } },
-    ],
-    after: 'update live.positions set next = 1e12',
+    tables: [{ table: 'views.rows', renamed: { key: 'text', data: 'json' } }],
+    after: 'update views.positions set next = 1e12',
   },
   brokers: {
     tables: [

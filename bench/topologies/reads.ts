@@ -3,8 +3,9 @@ import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { fold } from '@tradewind/order-history/domain/fold.ts';
-import { decodeOrderEvents } from '@tradewind/order-history/domain/recorded-event.ts';
+import type { OrderRow } from '@tradewind/order-history/domain/order.ts';
+import { orderView } from '@tradewind/order-history/views/orders.ts';
+import { termOf } from '@tradewind/views/fold/terms.ts';
 import type { Client } from 'pg';
 import { withClient } from '../../test/harness/database.ts';
 import type { Benchmark } from '../benchmark.ts';
@@ -21,8 +22,8 @@ const SHORT = { orders: 80, questions: 5 };
 
 interface Order {
   orderId: string;
-  customerId: string | undefined;
-  status: string | undefined;
+  customerId?: string | undefined;
+  status?: string | undefined;
 }
 
 /** A way to answer the benchmark's two queries, one order and a customer's orders: from the view, or by replay. */
@@ -94,8 +95,7 @@ async function measureReads(trial: Trial) {
   return withClient(urlOf('order_history'), (history) =>
     withClient(urlOf('orders'), async (store) => {
       const readers = { view: fromView(history), replay: byReplay(store) };
-      const sample = `select ${COLUMNS} from live.orders order by md5(order_id) limit ${sizes.questions}`;
-      const asked = (await history.query<Order>(sample)).rows;
+      const asked = await selectRows(history, `true order by md5(key) limit ${sizes.questions}`);
       const turn = async () => ({
         order: await ask(readers, 'order', asked),
         ofCustomer: await ask(readers, 'ofCustomer', asked),
@@ -127,14 +127,18 @@ async function ask(readers: Record<'view' | 'replay', Reader>, question: keyof R
   return { view: summarize(times.view).median, replay: summarize(times.replay).median };
 }
 
-const COLUMNS = 'order_id as "orderId", customer_id as "customerId", status, lines, amount, placed_at, settled_at';
+const LIVE = `(select live from views.catalogues where view = '${orderView.storedAs}')`;
+
+async function selectRows(client: Client, condition: string, ...values: unknown[]): Promise<Order[]> {
+  const text = `select data from views.rows where generation = ${LIVE} and ${condition}`;
+  return (await client.query<{ data: Order }>(text, values)).rows.map(({ data }) => data);
+}
 
 function fromView(client: Client): Reader {
-  const select = async (column: string, value: string | undefined) =>
-    (await client.query<Order>(`select ${COLUMNS} from live.orders where ${column} = $1`, [value])).rows;
+  const indexed = `key = any (array(select key from views.terms where generation = ${LIVE} and term = $1))`;
   return {
-    order: ({ orderId }) => select('order_id', orderId),
-    ofCustomer: ({ customerId }) => select('customer_id', customerId),
+    order: ({ orderId }) => selectRows(client, 'key = $1', orderId),
+    ofCustomer: ({ customerId = '' }) => selectRows(client, indexed, termOf('customerId', customerId)),
   };
 }
 
@@ -144,12 +148,10 @@ function byReplay(client: Client): Reader {
       `select stream, version, envelope from events where stream ${operator} $1 order by stream, version`,
       [streams],
     );
-    const events = decodeOrderEvents(rows.map((each) => withStreamPosition(each.envelope, each.stream, each.version)));
-    return fold(events, new Map()).orders.map(({ orderId, order }) => ({
-      orderId,
-      customerId: order?.placed?.customerId,
-      status: order?.status,
-    }));
+    const orders = new Map<string, OrderRow | undefined>();
+    for (const { envelope, stream, version } of rows)
+      orders.set(stream, orderView.evolve(orders.get(stream), withStreamPosition(envelope, stream, version)));
+    return [...orders.values()].flatMap((order) => order ?? []);
   };
   return {
     order: ({ orderId }) => replay('=', streamName.order(orderId)),

@@ -43,7 +43,7 @@ export async function tryRights(platform: ComposePlatform): Promise<Attempts[]> 
     });
     const write: typeof read = async (...all) => ({ ...(await read(...all)), writes: true });
     return [
-      await read('read its view', [READER], (own) => query(own, 'select from live.orders limit 1')),
+      await read('read its view', [READER], (own) => query(own, 'select from views.rows limit 1')),
       await read('read a topic', names, (topic) => log.read(topic, 0, 0, 1)),
       await write('insert into a service’s events', stores, (store) => query(store, INSERT)),
       await write('publish to a topic', names, (topic) => log.publish(topic, [message('o', 1)])),

@@ -23,7 +23,7 @@ const inTime = `order_settlement_seconds_bucket{${ofPod('order-history')}, le="1
 const placed = `orders_placed_total{${ofPod('orders')}}`;
 const confirmed = `orders_confirmed_total{${ofPod('orders')}}`;
 const cancelled = `orders_cancelled_total{${ofPod('orders')}, reason="payment-declined"}`;
-const staleness = `tradewind_history_staleness_seconds{${ofPod('order-history')}}`;
+const staleness = `view_staleness_seconds{${ofPod('order-history')}}`;
 const personal = `sagas_in_progress{${ofPod('orders')}, step="refund-payment", waits_for="operator"}`;
 const oldest = `saga_oldest_step_seconds{${ofPod('orders')}, step="take-payment"}`;
 const compensation = `saga_oldest_step_seconds{${ofPod('orders')}, step="refund-payment"}`;

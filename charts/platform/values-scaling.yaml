@@ -13,7 +13,9 @@ resilience:
     order-history:
       health: { port: 9090, path: /health/live }
       maxReplicas: 4
-      signals: [{ kafkaLag: { group: order-history, targetDelay: 5s } }]
+      signals:
+        - kafkaLag: { group: order-history.view.orders.v1, targetDelay: 5s }
+        - kafkaLag: { group: order-history.view.audit-trail.v1, targetDelay: 5s }
 
 orders: { replicas: null }
 inventory: { replicas: null }

@@ -227,6 +227,8 @@ migration:
   enabled: false
   # -- Arguments of the image for the migration Job; default: `services/NAME/migrate/main.ts`.
   args: []
+  # -- How long the migration Job may run. Helm's `--timeout` must be longer.
+  deadlineSeconds: 300
 
 monitor:
   # -- Whether there is a ServiceMonitor, provided that `global.monitoring.enabled` is set. Without one, a breach fails the scheduled Job of a ledger.

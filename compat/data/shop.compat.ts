@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { consumerGroups } from '@tradewind/contracts/topology.ts';
 import { verifyLedger } from '@tradewind/shop/demo/crash/verify-ledger.ts';
 import { withBed } from '../../test/bed/bed.ts';
 import { today, versionOf, type Version } from '../../test/bed/versions.ts';
@@ -186,7 +187,17 @@ async function resolveDeadLetters(shop: Shop, { deadLetters }: Written): Promise
   await shop.customer.poll('/notifications', isTold);
 }
 
-async function resolveParkedRecords(shop: Shop, { parked }: Written): Promise<void> {
+/** The records of the group `order-history` are now those of each of its views, under the keys of a view. */
+function toTodaysGroups(parked: Written['parked']) {
+  return parked.flatMap(({ group, records }): { group: string; records: object[] }[] => {
+    if (group !== 'order-history') return [{ group, records }];
+    const copies = records.map(({ code }) => ({ id: expect.any(String), key: 'orders/parked', code }));
+    return [consumerGroups.history, consumerGroups.trail].map((view) => ({ group: view, records: copies }));
+  });
+}
+
+async function resolveParkedRecords(shop: Shop, written: Written): Promise<void> {
+  const parked = toTodaysGroups(written.parked);
   for (const { group, records } of parked) {
     // A new release tries the first record once more, which changes only what is known of its last attempt.
     const retried = {
@@ -194,16 +205,15 @@ async function resolveParkedRecords(shop: Shop, { parked }: Written): Promise<vo
       lastAt: expect.any(String),
       reason: expect.stringContaining('placed.v99'),
     };
-    expect((await shop.operator.get(`/parked/${group}`)).body).toMatchObject({
-      records: [{ ...records[0], ...retried }, ...records.slice(1)],
-    });
+    const listed = await waitForParked(shop, group, () => true);
+    expect(listed).toMatchObject([{ ...records[0], ...retried }, ...records.slice(1)]);
     const body = { reason: 'sent by hand' };
-    const dropped = await shop.operator.post(`/parked/${group}/${records[0]?.id}/drop`, { body });
+    const dropped = await shop.operator.post(`/parked/${group}/${listed[0]?.id}/drop`, { body });
     expect(dropped).toMatchObject({ status: 200, body: { state: 'dropped' } });
     await shop.json('parked', 'redrive', group, '--all');
   }
   if (parked.length > 0) expect(await shop.waitForSaga('parked')).toMatchObject({ status: 'confirmed' });
-  for (const group of GROUPS) await waitForParked(shop, group, ({ length }) => length === 0);
+  for (const group of Object.values(consumerGroups)) await waitForParked(shop, group, ({ length }) => length === 0);
 }
 
 /** Asserts on the stock as the API shows it, which a migration may have to compute. The ledger reads only events. */

@@ -5,6 +5,7 @@ import type { Shop } from '../data/clients/shop.ts';
 import type { Publication } from './publish-program.ts';
 import type { RunningVersion } from './running-version.ts';
 
+/** The groups that park the event in the releases. */
 export const GROUPS = ['order-history', 'orders.saga'];
 export const POISONED_QUEUE = 'payments.take-payment';
 

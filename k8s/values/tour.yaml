@@ -18,7 +18,7 @@ resilience:
       health: *health
     order-history:
       maxReplicas: 2
-      signals: [{ kafkaLag: { group: order-history, perReplica: 200 } }]
+      signals: [{ kafkaLag: { group: order-history.view.audit-trail.v1, perReplica: 200 } }]
 
 # With a scrape every 5 s, the dashboards show a failure soon. All services need it, since the dashboards use the longest interval.
 gateway: { monitor: &often { interval: 5s } }

@@ -36,7 +36,7 @@ test.each([
   ['customers', ['public.events']],
   ['inventory', ['public.events']],
   ['notifications', ['public.events', 'public.notifications_migrations']],
-  ['order-history', ['live.orders', 'parking.records']],
+  ['order-history', ['views.rows', 'parking.records']],
 ])('three processes at once migrate the databases of %s once', async (service, wanted) => {
   const { url: DATABASE_URL, drop } = await testDatabase();
   const ended = await Promise.all([1, 2, 3].map(() => play(`${service}/migrate/main.ts`, { DATABASE_URL })));

@@ -16,7 +16,6 @@ import { parkingErrors } from '@tradewind/log/parking/port.ts';
 import { logErrors } from '@tradewind/log/port.ts';
 import { declarationErrors } from '@tradewind/messages/declaration-error.ts';
 import { messageErrors, type ErrorCatalogue } from '@tradewind/messages/errors.ts';
-import { readModelErrors } from '@tradewind/order-history/read-model/errors.ts';
 import { providerErrors } from '@tradewind/payments/provider/port.ts';
 import { privacyErrors } from '@tradewind/privacy/errors.ts';
 import { policyErrors } from '@tradewind/resilience/errors.ts';
@@ -31,6 +30,12 @@ import customers from '../../examples/tickets/customers.ts';
 import office from '../../examples/tickets/office.ts';
 import { shop } from './shop.ts';
 
+/** Joins a service's problems, without those that the page lists for any route. */
+function withoutShared(all: (ProblemKinds | undefined)[]): ProblemKinds {
+  const entries = all.flatMap((each) => Object.entries(each ?? {}));
+  return Object.fromEntries(entries.filter(([code]) => !(code in generalProblems)));
+}
+
 /** The HTTP problems of each service, besides the general ones. */
 export const problems: Record<string, ProblemKinds> = {
   'Any route': generalProblems,
@@ -38,9 +43,9 @@ export const problems: Record<string, ProblemKinds> = {
   ...Object.fromEntries(
     shop.services
       .map(inspect)
-      .map(({ name, problems, routes }) => [
+      .map(({ name, problems, routes }): [string, ProblemKinds] => [
         name,
-        Object.assign({}, problems, ...routes.map((each) => each.ownProblems)),
+        withoutShared([problems, ...routes.map((each) => each.ownProblems)]),
       ])
       .filter(([, problems]) => Object.keys(problems).length > 0),
   ),
@@ -70,7 +75,6 @@ export const catalogues: ErrorCatalogue<string>[] = [
   tableErrors,
   privacyErrors,
   rebuildErrors,
-  readModelErrors,
   providerErrors,
   startupErrors,
   simulationErrors,

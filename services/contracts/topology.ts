@@ -10,8 +10,12 @@ export const topics = Object.fromEntries(
   Object.values(events).map(({ service }) => [service, topicOf(service)]),
 ) as Record<(typeof events)[EventName]['service'], string>;
 
-/** Consumer groups of the log: the sagas, and the read model of order-history. */
-export const consumerGroups = { sagas: 'orders.saga', history: 'order-history' } as const;
+/** Consumer groups of the log: the sagas, and the two views of order-history. */
+export const consumerGroups = {
+  sagas: 'orders.saga',
+  history: 'order-history.view.orders.v1',
+  trail: 'order-history.view.audit-trail.v1',
+} as const;
 
 export const exchanges = {
   commands: commandExchange.name,

@@ -1,4 +1,4 @@
-import { runDeclared } from '@tradewind/service-runner/run-declared.ts';
+import { runService } from 'tradewind/process/run.ts';
 import service from './service.ts';
 
-await runDeclared(service, process.env);
+await runService(service, process.env);

@@ -1,7 +1,6 @@
 import { extension } from '@tradewind/cli/index.ts';
 import { customers } from './commands/customers.ts';
 import { eventFilters } from './commands/event-filters.ts';
-import { orderHistory } from './commands/order-history.ts';
 import { orders } from './commands/orders/orders.ts';
 import { products } from './commands/products.ts';
 
@@ -22,5 +21,4 @@ export default extension({
     lines: ['line'],
   },
   eventFilters,
-  projections: [orderHistory],
 });

@@ -8,9 +8,9 @@ import { message } from '@tradewind/log/conformance/harness.ts';
 import { recordAt } from '@tradewind/log/parking/conformance/lot.conformance.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
-import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
 import { task } from '@tradewind/tasks/conformance/harness.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
+import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts';
 import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import pg from 'pg';
@@ -46,7 +46,7 @@ beforeAll(async () => {
     bindings: [{ exchange: 'e', queue: 'q', pattern: '' }],
   });
   const lot = await openPostgresParkingLot({ url: server.url('store') });
-  const history = await openPostgresReadModel({ url: server.url('history') });
+  const history = await openPostgresViewStore({ url: server.url('history') });
   writers = [
     {
       name: 'event store',
@@ -67,7 +67,7 @@ beforeAll(async () => {
         }),
       close: () => lot.close(),
     },
-    { name: 'order history', write: () => history.ping(), ping: () => history.ping(), close: () => history.close() },
+    { name: 'views', write: () => history.ping(), ping: () => history.ping(), close: () => history.close() },
   ];
 }, 60_000);
 
@@ -124,7 +124,8 @@ test('a standby is not ready, takes nothing, and does both once it is promoted',
       writer.name,
       new Set([true]),
     ]);
-    if (writer.ping) await expect(writer.ping()).rejects.toMatchObject({ code: 'store-unavailable' });
+    if (writer.ping)
+      await expect(writer.ping()).rejects.toMatchObject({ code: expect.stringMatching(/^(store|view)-unavailable$/) });
   }
   const admin = new pg.Client({ connectionString: server.url('postgres') });
   await admin.connect();

@@ -28,7 +28,7 @@ const readModel: Objective = {
   summary: 'Readers see old orders',
   measuresTime: true,
   measure({ namespace, withinSeconds }) {
-    const staleness = `max(tradewind_history_staleness_seconds{namespace="${namespace}"})`;
+    const staleness = `max(view_staleness_seconds{namespace="${namespace}"})`;
     return {
       events: `${staleness} >= bool 0`,
       errors: `avg_over_time((${staleness} > bool ${withinSeconds})[5m:15s])`,

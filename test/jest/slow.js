@@ -19,7 +19,6 @@ export const SLOW = [
   'platform/kubernetes/kubectl/',
   'platform/simulator/hotel-mistakes',
   'services/importer/history-file',
-  'services/order-history/rebuild/rebuild',
   'services/shop/commands/orders/preview-file',
   'services/shop/console-pod',
   'services/shop/database-failover',

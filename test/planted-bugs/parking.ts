@@ -45,9 +45,9 @@ export const parkingBugs: Mutant[] = [
     description: 'a rebuilt read model applies records that wait behind a parked one',
     patches: [
       {
-        file: 'services/order-history/messaging/record-filter.ts',
-        find: '(await lot.aside(group)).map(recordName)',
-        replace: '(await lot.aside(group)).slice(0, 1).map(recordName)',
+        file: 'packages/views/rebuild/build.ts',
+        find: '(await parking.lot.aside(parking.group)).map(recordName)',
+        replace: '(await parking.lot.aside(parking.group)).slice(0, 1).map(recordName)',
       },
     ],
   },

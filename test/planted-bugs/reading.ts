@@ -1,8 +1,7 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-const projector = 'services/order-history/messaging/projector.ts';
 const reads = 'services/order-history/http/read-order.ts';
-const memory = 'services/order-history/read-model/memory';
+const generation = 'packages/views/store/memory/generation.ts';
 
 /** Planted bugs in the read model, which must equal the fold of its log. */
 export const readingBugs: Mutant[] = [
@@ -11,10 +10,10 @@ export const readingBugs: Mutant[] = [
     description: 'the read model commits its position first, then its rows',
     patches: [
       {
-        file: projector,
-        find: 'await this.#projection.apply(changes, { topic, partition, from, next });',
-        replace: `await this.#projection.apply({ ...changes, orders: [], audit: [], tally: {} }, { topic, partition, from, next });
-    await this.#projection.apply(changes, { topic, partition, from: next, next });`,
+        file: 'packages/views/consumer/writer.ts',
+        find: 'if (!(await this.#commit(reached, folded))) return false;',
+        replace: `await this.#commit(reached, { rows: [], streams: [] });
+    if (!(await this.#commit([], folded))) return false;`,
       },
     ],
   },
@@ -23,9 +22,9 @@ export const readingBugs: Mutant[] = [
     description: 'the projection does not ignore events that it has already applied',
     patches: [
       {
-        file: 'services/order-history/domain/fold.ts',
-        find: 'if (before && event.version <= before.version) {',
-        replace: 'if (before && event.version < 0) {',
+        file: 'packages/views/fold/changes.ts',
+        find: 'if (version <= (streams.get(stream) ?? known.streams.get(stream) ?? 0))',
+        replace: 'if (version < 0)',
       },
     ],
   },
@@ -33,16 +32,8 @@ export const readingBugs: Mutant[] = [
     name: 'overtaken-consumer-applies',
     description: 'a consumer that was overtaken by another still writes its changes',
     patches: [
-      {
-        file: `${memory}/projection.ts`,
-        find: 'if (this.positions.get(key)?.next !== from)',
-        replace: 'if ((this.positions.get(key)?.next ?? 0) < (from ?? 0))',
-      },
-      {
-        file: `${memory}/projection.ts`,
-        find: 'kind === chunk.kind && first === chunk.first',
-        replace: 'kind === chunk.kind && first < 0',
-      },
+      { file: generation, find: '?.next ?? 0) !== each.from))', replace: '?.next ?? 0) < each.from))' },
+      { file: generation, find: "return holds ? 'committed' : 'conflict';", replace: "return 'committed';" },
     ],
   },
   {
@@ -50,20 +41,20 @@ export const readingBugs: Mutant[] = [
     description: 'a read that asks for a version gets the current view, however old',
     patches: [
       {
-        file: 'services/order-history/http/wait-for-version.ts',
-        find: 'if (order && order.version >= version) return order;',
-        replace: 'if (order) return order;',
+        file: reads,
+        find: 'isPlaced(row) && row.version >= version',
+        replace: 'isPlaced(row)',
       },
     ],
   },
   {
     name: 'open-view-taken-for-current',
     description: 'a read of an order that the view shows as open does not ask orders',
-    patches: [{ file: reads, find: "if (view && view.status !== 'placed')", replace: 'if (view)' }],
+    patches: [{ file: reads, find: "return view.status === 'placed' ?", replace: 'return !view ?' }],
   },
   {
     name: 'late-view-taken-for-unknown',
     description: 'an order is unknown while the view is far behind',
-    patches: [{ file: reads, find: 'order: current, ahead: newer', replace: 'order: view' }],
+    patches: [{ file: reads, find: "'folded', order, ahead", replace: "'folded', order: view" }],
   },
 ];

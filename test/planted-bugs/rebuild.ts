@@ -1,45 +1,21 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const rebuildState = 'packages/views/rebuild/state.ts';
-const generations = 'services/order-history/read-model/memory/generations.ts';
-const level = `await catchUp(live.listPositions());
-        if (live.applyCount === applyCount && haveSamePositions(candidate(), live)) return compareAndSwitch(durable, candidate(), judge);`;
+const generations = 'packages/views/rebuild/generations.ts';
 
 /** Planted bugs in rebuilding the read model beside the live one. */
 export const rebuildBugs: Mutant[] = [
   {
     name: 'rebuild-drops-live-events',
-    description:
-      'a rebuilt read model copies the positions of the live one instead of catching up, and its comparison is ignored',
+    description: 'a rebuilt read model copies the last positions of the live one instead of catching up',
     patches: [
       {
-        file: generations,
-        find: level,
-        replace:
-          'for (const [key, at] of durable.live.positions) candidate().positions.set(key, at);\n        return compareAndSwitch(durable, candidate(), judge);',
-      },
-      {
-        file: rebuildState,
-        find: 'if (comparison.equal || is.acceptDifferences)',
-        replace: 'if (comparison || is.acceptDifferences)',
-      },
-    ],
-  },
-  {
-    name: 'switch-position-unchecked',
-    description: 'the switch to a rebuilt read model does not compare positions',
-    patches: [{ file: generations, find: level, replace: 'return compareAndSwitch(durable, candidate(), judge);' }],
-  },
-  {
-    name: 'rebuild-goes-on-from-positions-without-rows',
-    description: 'a resumed rebuild keeps its positions, but not its rows',
-    patches: [
-      {
-        file: generations,
-        find: '  durable.candidate ??= new MemoryProjection();',
-        replace: `  const before = durable.candidate?.positions ?? [];
-  durable.candidate = new MemoryProjection();
-  for (const [key, at] of before) durable.candidate.positions.set(key, at);`,
+        file: 'packages/views/rebuild/build.ts',
+        find: `await this.#approach(followLive);
+    await this.#change((is) => ({ ...is, builder: is.builder && { ...is.builder, sealed: true } }));
+    await followLive();`,
+        replace: `await this.#change((is) => ({ ...is, builder: is.builder && { ...is.builder, sealed: true } }));
+    for (const position of await store.positions(live)) await writer.skipTo(position);`,
       },
     ],
   },
@@ -47,24 +23,13 @@ export const rebuildBugs: Mutant[] = [
     name: 'rebuild-begins-anew',
     description: 'an interrupted rebuild starts over',
     patches: [
-      {
-        file: generations,
-        find: '  durable.candidate ??= new MemoryProjection();',
-        replace: '  durable.candidate = new MemoryProjection();',
-      },
+      { file: generations, find: "if (from === 'candidate' && is.candidate !== undefined) return is;", replace: '' },
     ],
   },
   {
     name: 'rebuild-forgotten-by-the-next-process',
-    description: 'a new process does not resume a rebuild until an operator asks for one',
-    patches: [
-      { file: 'services/order-history/service.ts', find: '      rebuilding.start();\n', replace: '' },
-      {
-        file: 'packages/views/rebuild/worker.ts',
-        find: '      this.#wake.abort();\n      return stored;',
-        replace: '      this.start();\n      this.#wake.abort();\n      return stored;',
-      },
-    ],
+    description: 'no other process resumes the rebuild of one that has died',
+    patches: [{ file: generations, find: '(left > 0 && left <= 2 * LEASE_MS)', replace: 'is.builder' }],
   },
   {
     name: 'rebuild-ended-by-an-outage',

@@ -78,9 +78,9 @@ export const requestBugs: Mutant[] = [
     description: 'any customer can read an order',
     patches: [
       {
-        file: 'services/order-history/http/read-order.ts',
-        find: "caller.role === 'customer' && order?.customerId !== caller.customerId",
-        replace: "caller.role === 'customer' && order?.customerId === ''",
+        file: 'packages/views/reading/reader.ts',
+        find: 'row && matches(row, conditionsOf(options))',
+        replace: 'row',
       },
     ],
   },

@@ -9,8 +9,6 @@ const oldestSteps = Object.entries(steps).reduce(
   select('saga_oldest_step_seconds'),
 );
 
-const leaders = ['outbox_leader', 'tradewind_history_rebuild_leader'];
-
 const failoverWith = (oldestWork: Graph) =>
   dashboard({
     uid: 'tradewind-failover',
@@ -22,9 +20,9 @@ const failoverWith = (oldestWork: Graph) =>
         {
           title: 'Leaders',
           about:
-            'Jobs that one of the replicas does for all: a service has one to publish events, one to publish commands, and perhaps one for a rebuild. What one loses, another one gets.',
+            'Jobs that one of the replicas does for all: a service has one to publish events, and one to publish commands. What one loses, another one gets.',
           unit: 'short',
-          queries: { '{{process}}': `sum by (process) (${byProcess(select('', `__name__=~"${leaders.join('|')}"`))})` },
+          queries: { '{{process}}': `sum by (process) (${byProcess(select('outbox_leader'))})` },
         },
         {
           title: 'Takeovers',
@@ -76,7 +74,7 @@ export const failover = failoverWith({
   unit: 's',
   queries: {
     '{{service}}': `max by (service) (${oldestSteps})`,
-    'order-history': `max(${select('tradewind_history_staleness_seconds')})`,
+    'order-history': `max(${select('view_staleness_seconds')})`,
   },
 });
 

@@ -46,8 +46,8 @@ export const orders = dashboard({
         about: 'How old an event is when readers see it, and the oldest that they cannot see yet.',
         unit: 's',
         queries: {
-          'oldest missing': `max(${select('tradewind_history_staleness_seconds')})`,
-          '95 of 100': quantile(0.95, [], 'tradewind_history_delay_seconds'),
+          'oldest missing': `max(${select('view_staleness_seconds')})`,
+          '95 of 100': quantile(0.95, [], 'view_delay_seconds'),
         },
       },
     ],

@@ -17,39 +17,43 @@ export const readModels = dashboard({
         about:
           'Age of the oldest event that order-history has read and readers cannot see yet. It climbs while it cannot write.',
         unit: 's',
-        queries: { 'oldest missing': `max(${select('tradewind_history_staleness_seconds')})` },
+        queries: { 'oldest missing': `max(${select('view_staleness_seconds')})` },
       },
       {
         title: 'Delay',
         about: 'Time from the log until readers see an event: median and 95th percentile of the batches.',
         unit: 's',
         queries: {
-          half: quantileOrZero(0.5, 'tradewind_history_delay_seconds'),
-          '95 of 100': quantileOrZero(0.95, 'tradewind_history_delay_seconds'),
+          half: quantileOrZero(0.5, 'view_delay_seconds'),
+          '95 of 100': quantileOrZero(0.95, 'view_delay_seconds'),
         },
       },
       {
         title: 'Behind the log',
-        about: 'Events that are not in the read model yet, by topic.',
+        about: 'Events that are not in the read model yet, by view and topic.',
         unit: 'short',
-        queries: { '{{topic}}': shared(['topic'], 'log_consumer_lag', 'group="order-history"') },
+        queries: {
+          '{{group}} {{topic}}': shared(['group', 'topic'], 'log_consumer_lag', 'group=~"order-history[.].+"'),
+        },
       },
     ],
     Readers: [
       {
         title: 'Wait for an own write',
-        about: 'How long reads with `minVersion` wait for the version that they ask for: median and 95th percentile.',
+        about:
+          'How long reads wait for a write, such as the version that `minVersion` names: median and 95th percentile.',
         unit: 's',
         queries: {
-          half: quantileOrZero(0.5, 'tradewind_history_read_wait_seconds'),
-          '95 of 100': quantileOrZero(0.95, 'tradewind_history_read_wait_seconds'),
+          half: quantileOrZero(0.5, 'view_wait_seconds'),
+          '95 of 100': quantileOrZero(0.95, 'view_wait_seconds'),
         },
       },
       {
-        title: 'Reads with a version',
-        about: 'Reads a second that showed the version, and those that were told to retry (`read-model-behind`).',
+        title: 'Reads that wait',
+        about:
+          'Reads a second whose write arrived, and those that gave up. With `minVersion`, those get `read-model-behind`.',
         unit: 'reqps',
-        queries: { '{{outcome}}': `sum by (outcome) (${rate('tradewind_history_read_wait_seconds_count')})` },
+        queries: { '{{outcome}}': `sum by (outcome) (${rate('view_waits_total')})` },
       },
       {
         title: 'Reads without a version',
@@ -63,11 +67,10 @@ export const readModels = dashboard({
       {
         title: 'Events',
         about:
-          'Events a second that were folded into the read model, and duplicates. Duplicates come after a crash or a move of partitions.',
+          'Events a second that each view has applied, skipped since it has no handler, or known as duplicates. Duplicates come after a crash or a move of partitions.',
         unit: 'ops',
         queries: {
-          folded: `sum(${rate('tradewind_history_events_folded_total')})`,
-          duplicates: `sum(${rate('tradewind_history_duplicates_total')})`,
+          '{{view}} {{outcome}}': `sum by (view, outcome) (${rate('view_events_total')})`,
         },
       },
       parkedRecords,
@@ -77,14 +80,14 @@ export const readModels = dashboard({
         title: 'In progress',
         about: '1 while a rebuild runs, also while its process is gone and another one has yet to go on with it.',
         unit: 'short',
-        queries: { rebuild: `max(${select('tradewind_history_rebuild_running')})` },
+        queries: { rebuild: `max(${select('view_rebuild_running')})` },
       },
       {
         title: 'Progress',
         about:
           'Part of the log that the new generation has. A line that stands still: `tradewind projections list` tells why.',
         unit: 'percentunit',
-        queries: { folded: `max(${select('tradewind_history_rebuild_progress')})` },
+        queries: { folded: `max(${select('view_rebuild_progress')})` },
       },
     ],
   },

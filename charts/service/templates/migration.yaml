@@ -14,7 +14,7 @@ metadata:
     argocd.argoproj.io/hook-delete-policy: BeforeHookCreation,HookSucceeded
 spec:
   backoffLimit: 4
-  activeDeadlineSeconds: 300
+  activeDeadlineSeconds: {{ int .Values.migration.deadlineSeconds }}
   template:
     metadata:
       labels: {{- include "service.podLabels" . | replace "component: service" "component: migration" | nindent 8 }}

@@ -2656,9 +2656,13 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     readonly kind: 'query';
     readonly name: string;
   };
-  /** One status of a route: the schema of its body, `null` if it has none, or these with texts for OpenAPI. */
+  /**
+   * One status of a route: the schema of its body, `null` if it has none, or these with texts for OpenAPI. With `text`, a
+   * media type such as `text/csv`, the body may also be a text of that type.
+   */
   export type AnswerSpec = z.ZodType | null | {
     body?: z.ZodType;
+    text?: string;
     description?: string;
     headers?: Record<string, string>;
   };
@@ -2682,7 +2686,9 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
       /** The version of the aggregate that the body shows. It goes into the `ETag`, which `If-Match` can then name. */
       version?: number;
     } & (BodySchemaOf<Given[Status]> extends import('tradewind/internal/schema.ts').Schema ? {
-      body: DeepReadonly<z.output<BodySchemaOf<Given[Status]>>>;
+      body: DeepReadonly<z.output<BodySchemaOf<Given[Status]>>> | (Given[Status] extends {
+        text: string;
+      } ? string : never);
     } : {
       body?: undefined;
     });
@@ -6011,6 +6017,7 @@ declare module 'tradewind/internal/platform/library/declare/index.ts' {
   export { ask } from 'tradewind/internal/declaration/questions/ask.ts';
   export { answer } from 'tradewind/internal/declaration/questions/answer.ts';
   export type { QueryOf } from 'tradewind/internal/views/declared-view.ts';
+  export type { ViewedEvent } from 'tradewind/internal/views/definition.ts';
   export { view } from 'tradewind/internal/views/view.ts';
   export { tables } from 'tradewind/internal/tables/tables.ts';
   export { projection } from 'tradewind/internal/tables/projection/projection.ts';
@@ -6018,6 +6025,7 @@ declare module 'tradewind/internal/platform/library/declare/index.ts' {
   export { post } from 'tradewind/internal/declaration/routes/post.ts';
   export { get } from 'tradewind/internal/declaration/routes/route.ts';
   export { route } from 'tradewind/internal/declaration/routes/own-route.ts';
+  export type { Lookups as RouteContext, OwnRequest as RouteRequest } from 'tradewind/internal/declaration/routes/own-route-types.ts';
   export { webhook } from 'tradewind/internal/declaration/webhooks/webhook.ts';
   export { source } from 'tradewind/internal/declaration/sources/source.ts';
   export { remote } from 'tradewind/internal/declaration/programs/remote.ts';
@@ -9696,8 +9704,9 @@ declare module 'tradewind/internal/views/declared-view.ts' {
   import type { ReadWait } from 'tradewind/internal/declaration/routes/pending-read.ts';
   import type { Part } from 'tradewind/internal/declaration/part.ts';
   import type { Readable } from 'tradewind/internal/declaration/routes/route.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { z } from 'zod';
-  import type { FieldValue, TotalsDefinition } from 'tradewind/internal/views/definition.ts';
+  import type { DurationDefinition, FieldValue, Replaced, TotalsDefinition } from 'tradewind/internal/views/definition.ts';
   import type { Fold } from 'tradewind/internal/views/fold/fold.ts';
   import type { Indexes } from 'tradewind/internal/views/indexes/indexes.ts';
   import type { Column } from 'tradewind/internal/views/indexes/kinds.ts';
@@ -9728,7 +9737,14 @@ declare module 'tradewind/internal/views/declared-view.ts' {
     readonly totals: {
       readonly [Name in keyof Q['totals']]: ViewTotals<Total<Row, Q['totals'][Name]>, GroupField<Q['totals'][Name]>>;
     };
+    readonly durations: Record<string, DurationDefinition>;
+    readonly replaces: Replaced | undefined;
     readonly fold: Fold;
+    /**
+     * Returns what an event would make of a row, and stores nothing. An event without a handler leaves the row as it is.
+     * @throws CodedError `view-fold-failed` · `view-row-invalid` · `view-key-invalid` · `message-from-the-future`
+     */
+    evolve(row: Row | undefined, event: Envelope): Row | undefined;
   }
   /** A phantom field that is never set. The typed client tells by it whether a path names one row or a list. */
   export interface ViewTypes<Row, By, Key> {
@@ -9763,9 +9779,9 @@ declare module 'tradewind/internal/views/declared-view.ts' {
    * `view-rebuilding` and `view-unavailable` (all canRetry).
    */
   export interface ViewReader<Row = AnyRow, By extends string = string, Q extends Queries = Queries> {
-    get(key: string | number, options?: ReadOptions<By>): Promise<Row | undefined>;
+    get(key: string | number, options?: ReadOptions<By> & Until<Row | undefined>): Promise<Row | undefined>;
     /** Lists rows, by default in the order of their keys. @throws RangeError if no declared index serves the query */
-    list(options?: ListOptions<By, Row, Q>): Promise<Page<Row>>;
+    list(options?: ListOptions<By, Row, Q> & Until<Page<Row>>): Promise<Page<Row>>;
     /**
      * Lists the groups of one of the view's `totals`.
      * @throws RangeError if `where` skips one of their first fields · CodedError `sum-too-large` beyond 2^53
@@ -9779,10 +9795,14 @@ declare module 'tradewind/internal/views/declared-view.ts' {
     };
     /** The token of a write that the result must include, for read-your-writes. */
     after?: string | undefined;
-    /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
+    /** Epoch milliseconds at which to stop waiting for `after` or `until`, if that is before the usual limit. */
     deadline?: number;
     /** Set if the gateway does the waiting for `after`. */
     wait?: ReadWait | undefined;
+  }
+  export interface Until<Result> {
+    /** Waits until the result passes this test, for as long as `after` would wait. */
+    until?(this: void, result: Result): boolean;
   }
   export interface PageOptions<By extends string = string> extends ReadOptions<By> {
     /** The `nextCursor` of the previous page. */
@@ -9833,6 +9853,13 @@ declare module 'tradewind/internal/views/definition.ts' {
      * `unknown`.
      */
     by: string;
+    /** The event's number in its stream, from 1. */
+    version: number;
+    id: string;
+    /** The id of the message or request that caused the event. */
+    causationId: string;
+    /** The type with which the event was stored, such as `tradewind.rooms.held.v1`. */
+    wireType: string;
   }
   /** Gives the row after an event. `undefined` means that there is no such row, as an argument and as the result. */
   export type RowHandler<Row, Data> = (row: Row | undefined, data: Data, event: ViewedEvent) => Row | undefined;
@@ -9853,6 +9880,29 @@ declare module 'tradewind/internal/views/definition.ts' {
   }
   /** The `totals` that a view with this row can declare. */
   export type TotalsOf<Row> = Record<string, TotalsDefinition<LookupField<Row>, FieldsOf<Row, number | null | undefined>>>;
+  /** A histogram of the seconds between two times of a row. Each row counts when it first has both. */
+  export interface DurationDefinition<Field = string> {
+    from: Field;
+    to: Field;
+    /** A field that is a `z.enum`, which becomes a label. */
+    by?: Field;
+    help?: string;
+    /** The upper bounds of the buckets, in seconds. Default: from 0.1 s to a day. */
+    buckets?: readonly number[];
+  }
+  /** A hand-written read model in the service's database. The three queries are SQL, and read one snapshot. */
+  export interface Replaced {
+    /** One of its tables. In a database without that table, the view is built from the log. */
+    table: string;
+    /** Its consumer group, whose parked records the view takes over. */
+    group: string;
+    /** Selects the view's rows: `key`, and `row` as JSON. */
+    rows: string;
+    /** Selects the last event that those rows have of each stream: `service`, `stream` and `version`. */
+    streams: string;
+    /** Selects the next offset to read in each partition: `topic`, `partition` and `next`. */
+    positions: string;
+  }
   /**
    * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
    * event is skipped.
@@ -9878,6 +9928,10 @@ declare module 'tradewind/internal/views/definition.ts' {
     search?: readonly Search[];
     /** Counts and sums by group, each under a name. They are kept up to date with the rows. */
     totals?: Totals;
+    /** Histograms for Prometheus, each under the name of its metric. */
+    durations?: NoInfer<Record<string, DurationDefinition<FieldsOf<z.output<Schema>, string | null | undefined>>>>;
+    /** The hand-written read model whose rows the view begins with, in the place of reading the log from its start. */
+    replaces?: Replaced;
     /** Whether SQL can read the rows, as `readable.NAME` with a column for each field that is not personal. */
     sql?: boolean;
     /**
@@ -9903,6 +9957,8 @@ declare module 'tradewind/internal/views/definition.ts' {
     sort?: readonly string[];
     search?: readonly string[];
     totals?: Record<string, TotalsDefinition>;
+    durations?: Record<string, DurationDefinition>;
+    replaces?: Replaced;
     sql?: boolean;
     version?: number;
     revision?: number;

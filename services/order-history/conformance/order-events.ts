@@ -3,7 +3,6 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
-import type { LogRecord } from '@tradewind/log/port.ts';
 
 export type OrderOutcome = 'placed' | 'confirmed' | 'cancelled' | 'declined' | 'parked';
 export interface PublishedEvent {
@@ -68,7 +67,7 @@ export class OrderEvents {
     const draft = encodeEvent(event, {
       id,
       source: topic.replace('tradewind.', '/tradewind/'),
-      partitionkey: orderId ?? subject,
+      partitionkey: subject.slice(subject.indexOf('-') + 1),
       correlationid: orderId ?? subject,
       causationid: this.published.at(-1)?.envelope.id ?? 'request-1',
       now: START_TIME + this.published.length,
@@ -181,21 +180,4 @@ export class OrderEvents {
   #payment(orderId: string, event: DomainEvent): void {
     this.publish(topics.payments, streamName.payment(orderId), event);
   }
-}
-
-/** Events as records of one partition, from offset `first` on. */
-export function toLogRecords(topic: string, envelopes: Envelope[], { partition = 0, first = 0 } = {}): LogRecord[] {
-  return envelopes.map((envelope, n) => ({
-    topic,
-    partition,
-    offset: first + n,
-    key: envelope.partitionkey,
-    envelope,
-    at: Date.parse(envelope.time),
-  }));
-}
-
-/** Returns the envelopes of one topic. */
-export function envelopesOfTopic(topic: string, published: PublishedEvent[]): Envelope[] {
-  return published.filter((each) => each.topic === topic).map(({ envelope }) => envelope);
 }

@@ -1,6 +1,17 @@
-import type { EventOf, SagaEvent } from '@tradewind/contracts/catalogue.ts';
+import type { EventOf } from '@tradewind/contracts/catalogue.ts';
 import { sagaStep } from '@tradewind/contracts/saga-events.ts';
-import type { SagaState } from './order-view.ts';
+
+/** State of an order's saga. The first three are the steps it waits for; `completing` follows the payment. */
+export const sagaStates = [
+  'reserving-credit',
+  'reserving-stock',
+  'taking-payment',
+  'completing',
+  'compensating',
+  'compensation-failed',
+  'ended',
+] as const;
+export type SagaState = (typeof sagaStates)[number];
 
 type Step = EventOf<'SagaStepDone'>['data']['step'];
 
@@ -16,31 +27,11 @@ export const sagaSteps: Record<Step, { state: SagaState; text: string }> = {
   'release-credit': { state: 'compensating', text: 'releasing the credit' },
 };
 
-/** Returns the state of a saga after another event. A late answer does not move a compensating saga forward. */
-export function evolveSagaState(before: SagaState | undefined, event: SagaEvent): SagaState {
-  switch (event.type) {
-    case 'SagaStarted':
-      return 'reserving-credit';
-    case 'SagaStepDone':
-      return stepDone(before ?? 'reserving-credit', event.data.step);
-    case 'SagaStepResent':
-      return before ?? sagaSteps[event.data.step].state;
-    case 'SagaCompensating':
-      return 'compensating';
-    case 'SagaParked':
-      return 'compensation-failed';
-    case 'SagaResumed':
-      return sagaSteps[event.data.step].state;
-    case 'SagaEnded':
-      return 'ended';
-  }
-}
-
 /**
- * Returns a saga's state after a completed step. A failed compensation may be reported as done after all, and the saga
- * then goes on.
+ * Returns a saga's state after a completed step. A late answer does not move a compensating saga forward. A failed
+ * compensation may be reported as done after all, and the saga then goes on.
  */
-function stepDone(before: SagaState, step: Step): SagaState {
+export function stepDone(before: SagaState | undefined = 'reserving-credit', step: Step): SagaState {
   if (before === 'compensation-failed') return sagaSteps[step].state === 'compensating' ? 'compensating' : before;
   return before === 'compensating' || before === 'ended' ? before : (stateAfter(step) ?? before);
 }

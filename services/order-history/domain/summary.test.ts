@@ -1,16 +1,20 @@
 import { expect, test } from '@jest/globals';
 import { arbitraryOf } from '@tradewind/evolution/schema/arbitrary.ts';
-import { eventDefinitions, type DomainEvent, type EventName } from '@tradewind/contracts/catalogue.ts';
+import { eventDefinitions, type EventName } from '@tradewind/contracts/catalogue.ts';
 import fc from 'fast-check';
-import { streamKindByEvent } from './order-stream.ts';
-import { summarizeEvent } from './summary.ts';
+import { summarize, toldEvents, type ToldData } from './summary.ts';
 
-const concerning = (Object.keys(eventDefinitions) as EventName[]).filter((name) => streamKindByEvent[name] !== 'none');
+const concerning = Object.keys(toldEvents(true)) as EventName[];
+
+test("each event that names an order is told, except those of a product's own stream", () => {
+  const naming = Object.entries(eventDefinitions).filter(([, { schema }]) => 'orderId' in schema.shape);
+  expect(concerning.toSorted()).toEqual(naming.flatMap(([name]) => (name.startsWith('Quantity') ? [] : name)).sort());
+});
 
 test.each(concerning)('%s has words of its own, whatever is in it, that any store can hold', (name) => {
   fc.assert(
     fc.property(arbitraryOf(eventDefinitions[name].schema), (data) => {
-      const text = summarizeEvent({ type: name, data } as DomainEvent);
+      const text = summarize(name, data as ToldData);
       expect(text).not.toBe(name);
       expect(text).not.toMatch(/undefined|\[object|\0/);
       expect(text.isWellFormed()).toBe(true);
@@ -27,9 +31,9 @@ test.each([
   const money = { amount: 1205, currency };
   expect(
     [
-      summarizeEvent({ type: 'OrderConfirmed', data: { orderId: 'o1', customerId: 'c1', total: money } }),
-      summarizeEvent({ type: 'CreditUsed', data: { orderId: 'o1', customerId: 'c1', amount: money } }),
-      summarizeEvent({ type: 'PaymentRefunded', data: { orderId: 'o1', amount: money } }),
+      summarize('OrderConfirmed', { orderId: 'o1', customerId: 'c1', total: money }),
+      summarize('CreditUsed', { orderId: 'o1', customerId: 'c1', amount: money }),
+      summarize('PaymentRefunded', { orderId: 'o1', amount: money }),
     ].map((text) => text.includes(amount)),
   ).toEqual([true, true, true]);
 });

@@ -1,6 +1,5 @@
-import type { DomainEvent, EventName, EventOf } from '@tradewind/contracts/catalogue.ts';
-import { formatMoney } from '@tradewind/messages/format-money.ts';
-import type { Money } from 'tradewind';
+import type { EventName, EventOf } from '@tradewind/contracts/catalogue.ts';
+import { formatMoney, type Money } from 'tradewind';
 import { sagaSteps } from './saga-state.ts';
 
 type Summaries = { [Name in EventName]?: (data: EventOf<Name>['data']) => string };
@@ -33,20 +32,19 @@ const REASON_TEXTS = {
  */
 const isZero = (amount: Money): boolean => amount.amount === 0;
 
-const summaries: Summaries = {
+const summaries = {
   OrderPlaced: ({ lines, total }) =>
     `Order placed: ${count(units(lines), 'unit')} of ${count(lines.length, 'product')}, ${formatMoney(total)}`,
   OrderConfirmed: ({ total }) => `Order confirmed at ${formatMoney(total)}`,
-  OrderCancelled: ({ reason, detail }) =>
-    `Order cancelled: ${REASON_TEXTS[reason]}${detail ? ` (${toStorableText(detail)})` : ''}`,
+  OrderCancelled: ({ reason, detail }) => `Order cancelled: ${REASON_TEXTS[reason]}${detail ? ` (${detail})` : ''}`,
   SagaStarted: () => 'Saga started with reserving credit',
   SagaStepDone: ({ step }) => `Saga: ${sagaSteps[step].text} is done`,
   SagaStepResent: ({ step, attempt }) =>
     `Saga: no answer in time, ${sagaSteps[step].text} asked for again (attempt ${attempt})`,
   SagaCompensating: ({ reason, steps }) =>
     `Saga compensates, since ${REASON_TEXTS[reason]}: ${steps.map((step) => sagaSteps[step].text).join(', then ') || 'nothing to give back'}`,
-  SagaParked: ({ step, detail }) => `Saga parked, ${sagaSteps[step].text} failed for good: ${toStorableText(detail)}`,
-  SagaResumed: ({ step, by }) => `Saga resumed by ${toStorableText(by)} with ${sagaSteps[step].text}`,
+  SagaParked: ({ step, detail }) => `Saga parked, ${sagaSteps[step].text} failed for good: ${detail}`,
+  SagaResumed: ({ step, by }) => `Saga resumed by ${by} with ${sagaSteps[step].text}`,
   SagaEnded: ({ outcome }) => `Saga ended, order ${outcome}`,
   CreditReserved: ({ amount }) => `Credit of ${formatMoney(amount)} reserved`,
   CreditRejected: ({ amount, reason }) => `Credit of ${formatMoney(amount)} rejected: ${REASON_TEXTS[reason]}`,
@@ -62,36 +60,41 @@ const summaries: Summaries = {
       ? `Stock released: ${count(units(lines), 'unit')}`
       : 'No stock to release; a late reservation is barred',
   StockSold: ({ lines }) => `Stock sold: ${count(units(lines), 'unit')}`,
-  PaymentTaken: ({ amount, providerReference }) =>
-    `Payment of ${formatMoney(amount)} taken (${toStorableText(providerReference)})`,
+  PaymentTaken: ({ amount, providerReference }) => `Payment of ${formatMoney(amount)} taken (${providerReference})`,
   PaymentDeclined: ({ amount, reason }) => `Payment of ${formatMoney(amount)} declined: ${REASON_TEXTS[reason]}`,
   PaymentRefunded: ({ amount }) =>
     isZero(amount) ? 'No payment to refund; a late charge is barred' : `Payment of ${formatMoney(amount)} refunded`,
-  RefundFailed: ({ detail }) => `Refund failed for good: ${toStorableText(detail)}`,
+  RefundFailed: ({ detail }) => `Refund failed for good: ${detail}`,
   RefundRequested: ({ refundId, lines, amount, reason }) =>
-    `Refund ${refundId} requested: ${count(units(lines), 'unit')}, ${formatMoney(amount)}${reason ? ` (${toStorableText(reason)})` : ''}`,
+    `Refund ${refundId} requested: ${count(units(lines), 'unit')}, ${formatMoney(amount)}${reason ? ` (${reason})` : ''}`,
   OrderRefunded: ({ refundId, amount }) => `Refund ${refundId} of ${formatMoney(amount)} is paid`,
-  RefundRejected: ({ refundId, detail }) => `Refund ${refundId} rejected: ${toStorableText(detail)}`,
+  RefundRejected: ({ refundId, detail }) => `Refund ${refundId} rejected: ${detail}`,
   PaymentReturned: ({ amount, providerReference }) =>
-    `Payment of ${formatMoney(amount)} returned${providerReference ? ` (${toStorableText(providerReference)})` : ''}`,
-  PaymentReturnRefused: ({ amount, detail }) => `Return of ${formatMoney(amount)} refused: ${toStorableText(detail)}`,
+    `Payment of ${formatMoney(amount)} returned${providerReference ? ` (${providerReference})` : ''}`,
+  PaymentReturnRefused: ({ amount, detail }) => `Return of ${formatMoney(amount)} refused: ${detail}`,
   CreditRestored: ({ amount }) =>
     isZero(amount) ? 'No credit to restore' : `Credit of ${formatMoney(amount)} restored`,
   StockReturned: ({ lines }) =>
     lines.length ? `Stock returned: ${count(units(lines), 'unit')}` : 'No stock comes back',
-};
+} satisfies Summaries;
 
-/**
- * Summarises an event in plain words. Read models store this text, so changing it makes a rebuild differ from the live
- * generation.
- */
-export function summarizeEvent(event: DomainEvent): string {
-  const say = summaries[event.type] as ((data: DomainEvent['data']) => string) | undefined;
-  return say ? say(event.data) : event.type;
+/** The name of an event that an audit trail tells. */
+type Told = keyof typeof summaries;
+export type ToldData = EventOf<Told>['data'];
+
+/** Returns the same value under the name of each event that an audit trail tells. */
+export function toldEvents<Value>(value: Value): Record<Told, Value> {
+  return Object.fromEntries(Object.keys(summaries).map((name) => [name, value])) as Record<Told, Value>;
 }
 
-/** Removes NUL and lone surrogates from free text, so that every store can hold it. */
-export function toStorableText(text: string): string {
+/** Summarises an event in plain words. The audit trail stores this text, so a change needs a new `version` of that view. */
+export function summarize(name: string, data: ToldData): string {
+  const say = summaries[name as Told] as (data: ToldData) => string;
+  return toPlainText(say(data));
+}
+
+/** Removes NUL and lone surrogates from free text. */
+export function toPlainText(text: string): string {
   return text.replaceAll('\0', '').toWellFormed();
 }
 

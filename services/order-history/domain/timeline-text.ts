@@ -1,12 +1,12 @@
-import type { OrderView } from './order-view.ts';
+import type { Order } from './order.ts';
 import type { AuditEvent } from './timeline.ts';
 
 /**
  * Renders an audit trail as text: a line for each event, with the time of day, the time since the first event, actor,
  * stream and summary.
  */
-export function renderTimeline(order: OrderView, events: AuditEvent[]): string {
-  const start = Date.parse(events[0]?.time ?? new Date(order.placedAt).toISOString());
+export function renderTimeline(order: Order, events: AuditEvent[]): string {
+  const start = Date.parse(events[0]?.time ?? order.placedAt);
   const rows = events.map((event) => [
     event.time.slice(11, 23),
     elapsed(Date.parse(event.time) - start),
@@ -19,11 +19,11 @@ export function renderTimeline(order: OrderView, events: AuditEvent[]): string {
   return `${heading(order)}\n\n${lines.join('\n')}\n`;
 }
 
-function heading(order: OrderView): string {
+function heading(order: Order): string {
   const saga = order.saga ? `, saga ${order.saga}` : '';
   return (
     `Order ${order.orderId} of customer ${order.customerId}: ${order.status}${saga}\n` +
-    `Placed ${new Date(order.placedAt).toISOString()} (times are UTC)`
+    `Placed ${order.placedAt} (times are UTC)`
   );
 }
 

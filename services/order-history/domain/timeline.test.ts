@@ -1,23 +1,24 @@
 import { expect, test } from '@jest/globals';
-import { foldAll } from '../conformance/fold-all.ts';
 import { OrderEvents, type OrderOutcome } from '../conformance/order-events.ts';
-import { memoryReadModel } from '../read-model/memory/read-model.ts';
+import { auditTrail } from '../views/audit-trail.ts';
+import { orderView } from '../views/orders.ts';
 import { hideOperators } from './actor.ts';
-import type { OrderView } from './order-view.ts';
+import { isPlaced, type OrderRow } from './order.ts';
 import { renderTimeline } from './timeline-text.ts';
 import { timeline } from './timeline.ts';
 
-async function trailOf(outcome: OrderOutcome, change: (story: OrderEvents) => void = () => undefined) {
+function trailOf(outcome: OrderOutcome, change: (story: OrderEvents) => void = () => undefined) {
   const story = new OrderEvents().order('o1', 'c1', outcome);
   change(story);
-  const model = memoryReadModel();
-  await foldAll(model, story.published);
-  const order = (await model.order('o1')) as OrderView;
-  return { order, trail: timeline(await model.audit('o1'), order) };
+  const events = story.published.map(({ envelope }) => envelope);
+  const order = events.reduce<OrderRow | undefined>((row, event) => orderView.evolve(row, event), undefined);
+  if (!isPlaced(order)) throw new Error('the story places no order');
+  const entries = events.flatMap((event) => auditTrail.evolve(undefined, event) ?? []);
+  return { order, trail: timeline(entries.toReversed(), order) };
 }
 
-test('each event says what happened in plain words, where, and who did it', async () => {
-  const { trail } = await trailOf('declined');
+test('each event says what happened in plain words, where, and who did it', () => {
+  const { trail } = trailOf('declined');
   expect(trail.map(({ event, summary, actor }) => [event, summary, actor])).toEqual([
     ['OrderPlaced', 'Order placed: 3 units of 2 products, EUR 12.05', 'customer:c1'],
     ['SagaStarted', 'Saga started with reserving credit', 'service:orders'],
@@ -47,18 +48,18 @@ test('each event says what happened in plain words, where, and who did it', asyn
   });
 });
 
-test("an event stands after its cause and its stream's earlier events, whatever the clocks of the services said", async () => {
+test("an event stands after its cause and its stream's earlier events, whatever the clocks of the services said", () => {
   const ids = (events: { id: string }[]) => events.map(({ id }) => id);
-  const { trail: right } = await trailOf('confirmed');
-  const { trail: skewed } = await trailOf('confirmed', ({ published }) => {
+  const { trail: right } = trailOf('confirmed');
+  const { trail: skewed } = trailOf('confirmed', ({ published }) => {
     for (const { topic, envelope } of published)
       if (topic !== 'tradewind.orders') envelope.time = '2025-12-31T23:59:59.000Z';
   });
   expect(ids(skewed)).toEqual(ids(right));
 });
 
-test('who resumed a parked saga is named', async () => {
-  const { trail } = await trailOf('parked', (story) => {
+test('who resumed a parked saga is named', () => {
+  const { trail } = trailOf('parked', (story) => {
     story.publish('tradewind.orders', 'saga-o1', {
       type: 'SagaResumed',
       data: { orderId: 'o1', step: 'release-stock', by: 'olga' },
@@ -71,26 +72,21 @@ test('who resumed a parked saga is named', async () => {
   expect(trail.slice(-2).map(({ actor }) => actor)).toEqual(['operator:olga', 'operator:olga']);
 });
 
-test('a request that an earlier release recorded is by nobody known, and is stored as that release stores it', async () => {
-  const story = new OrderEvents().order('o1', 'c1', 'placed');
-  for (const { envelope } of story.published) delete envelope.authtype;
-  const data = { orderId: 'o1', customerId: 'c1', reason: 'requested-by-customer' } as const;
-  story.publish('tradewind.orders', 'order-o1', { type: 'OrderCancelled', data });
-  const model = memoryReadModel();
-  await foldAll(model, story.published);
-  const chunks = (await model.audit('o1')).filter(({ kind }) => kind === 'order');
-  expect(chunks.flatMap(({ entries }) => entries).at(-1)).toMatchObject({
-    actor: 'customer:c1',
-    summary: 'Order cancelled: the customer asked for it',
+test('a request that an earlier release recorded is by nobody known', () => {
+  const { trail } = trailOf('placed', (story) => {
+    for (const { envelope } of story.published) delete envelope.authtype;
+    const data = { orderId: 'o1', customerId: 'c1', reason: 'requested-by-customer' } as const;
+    story.publish('tradewind.orders', 'order-o1', { type: 'OrderCancelled', data });
   });
-  expect(timeline(chunks, data)).toMatchObject([
+  expect(trail).toMatchObject([
     { event: 'OrderPlaced', actor: 'unknown' },
+    { event: 'SagaStarted', actor: 'service:orders' },
     { summary: 'Order cancelled: it was requested', actor: 'unknown' },
   ]);
 });
 
-test('a customer reads that an operator resumed a saga, but not who', async () => {
-  const { trail } = await trailOf('parked', (story) => {
+test('a customer reads that an operator resumed a saga, but not who', () => {
+  const { trail } = trailOf('parked', (story) => {
     const data = { orderId: 'o1', step: 'release-stock', by: 'operator:olga' } as const;
     story.publish('tradewind.orders', 'saga-o1', { type: 'SagaResumed', data });
   });
@@ -100,8 +96,8 @@ test('a customer reads that an operator resumed a saga, but not who', async () =
   });
 });
 
-test('for people the trail is a table with aligned columns', async () => {
-  const { order, trail } = await trailOf('cancelled');
+test('for people the trail is a table with aligned columns', () => {
+  const { order, trail } = trailOf('cancelled');
   expect(renderTimeline(order, trail)).toBe(`\
 Order o1 of customer c1: cancelled, saga ended
 Placed 2026-01-01T00:00:00.000Z (times are UTC)

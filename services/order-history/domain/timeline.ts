@@ -1,46 +1,36 @@
 import { decodeEventName } from '@tradewind/contracts/codec.ts';
-import { correctRequester, readActor } from './actor.ts';
-import type { AuditChunk, AuditEntry } from './changes.ts';
-import { streamKinds, eventStreamName, type StreamKind } from './order-stream.ts';
+import { z } from 'tradewind';
+import { correctRequester } from './actor.ts';
+import { streamKinds, type AuditEntry } from './audit-entry.ts';
 
 /** One event of an order's audit trail. */
-export interface AuditEvent {
-  /** The event's time, in RFC 3339 format and UTC. */
-  time: string;
-  /** Name of the event, such as `OrderPlaced`. */
-  event: string;
-  /** Wire type, such as `tradewind.order.placed.v2`. */
-  type: string;
-  summary: string;
-  stream: string;
-  version: number;
-  id: string;
-  /** The id of the message or request that caused the event. */
-  causation: string;
-  /** Who caused the event: `customer:ID`, `operator:ID`, `service:NAME` or `unknown`. */
-  actor: string;
-}
+export const auditEvent = z.object({
+  time: z.iso.datetime(),
+  event: z.string(),
+  type: z.string(),
+  summary: z.string(),
+  stream: z.string(),
+  version: z.int().min(1),
+  id: z.string(),
+  causation: z.string().meta({ description: 'Id of the message or request that caused it.' }),
+  actor: z.string().meta({
+    description:
+      'Who caused it: `customer:ID`, `operator:ID`, `service:NAME`, or `unknown`. Customers read `operator:staff` for every operator.',
+  }),
+});
 
-interface StreamEntries {
-  kind: StreamKind;
-  entries: AuditEntry[];
-}
+export type AuditEvent = z.output<typeof auditEvent>;
 
 /**
  * Returns the audit trail of an order, sorted by time. The clocks of the services differ, so an event never comes
  * before an earlier one of its stream, nor before its cause.
  */
-export function timeline(chunks: AuditChunk[], order: { orderId: string; customerId: string }): AuditEvent[] {
-  const threads = streamKinds
-    .map((kind): StreamEntries => ({
-      kind,
-      entries: chunks
-        .filter((chunk) => chunk.kind === kind)
-        .sort((a, b) => a.first - b.first)
-        .flatMap((chunk) => chunk.entries),
-    }))
-    .filter((thread) => thread.entries.length > 0);
-  const pending = new Set(threads.flatMap((thread) => thread.entries.map((entry) => entry.id)));
+export function timeline(entries: AuditEntry[], order: { customerId: string }): AuditEvent[] {
+  const kinds = new Set([...streamKinds, ...entries.map(({ kind }) => kind)]);
+  const threads = [...kinds].map((kind) =>
+    entries.filter((entry) => entry.kind === kind).sort((a, b) => a.version - b.version),
+  );
+  const pending = new Set(entries.map(({ id }) => id));
   const events: AuditEvent[] = [];
   for (let next = takeNext(threads, pending); next; next = takeNext(threads, pending))
     events.push(toAuditEvent(next, order));
@@ -51,35 +41,20 @@ export function timeline(chunks: AuditChunk[], order: { orderId: string; custome
  * Takes the earliest of the streams' next events whose causing event is not still pending. If each one waits for its
  * cause (a cycle), it takes the earliest of all.
  */
-function takeNext(threads: StreamEntries[], pending: Set<string>): { kind: StreamKind; entry: AuditEntry } | undefined {
-  let best: { thread: StreamEntries; entry: AuditEntry; waits: boolean } | undefined;
+function takeNext(threads: AuditEntry[][], pending: Set<string>): AuditEntry | undefined {
+  let best: { thread: AuditEntry[]; entry: AuditEntry; waits: boolean } | undefined;
   for (const thread of threads) {
-    const entry = thread.entries[0];
+    const [entry] = thread;
     if (!entry) continue;
     const waits = pending.has(entry.causation);
-    if (!best || (best.waits && !waits) || (best.waits === waits && entry.at < best.entry.at))
+    if (!best || (best.waits && !waits) || (best.waits === waits && entry.time < best.entry.time))
       best = { thread, entry, waits };
   }
-  if (!best) return undefined;
-  best.thread.entries.shift();
-  pending.delete(best.entry.id);
-  return { kind: best.thread.kind, entry: best.entry };
+  if (best) pending.delete(best.entry.id);
+  return best?.thread.shift();
 }
 
-function toAuditEvent(
-  { kind, entry }: { kind: StreamKind; entry: AuditEntry },
-  order: { orderId: string; customerId: string },
-): AuditEvent {
-  const { at, type, summary, version, id, causation } = entry;
-  return {
-    time: new Date(at).toISOString(),
-    event: decodeEventName({ type }) ?? type,
-    type,
-    summary,
-    stream: eventStreamName(kind, order),
-    version,
-    id,
-    causation,
-    actor: readActor(entry),
-  };
+function toAuditEvent({ orderId, kind, ...entry }: AuditEntry, { customerId }: { customerId: string }): AuditEvent {
+  const stream = `${kind}-${kind === 'customer' ? customerId : orderId}`;
+  return { ...entry, event: decodeEventName(entry) ?? entry.type, stream };
 }

@@ -1,45 +1,36 @@
-import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { CodedError } from '@tradewind/messages/errors.ts';
-import { decodeOrderEvents, type RecordedEvent } from '../domain/recorded-event.ts';
+import { part, type Envelope } from 'tradewind';
 
 export interface NewerEventsQuery {
   orderId: string;
   /** The order's version in the view; 0 if the view lacks the order. */
   after: number;
-  /** The request's deadline, in epoch milliseconds. */
+  /** When to give up, in epoch milliseconds. */
   deadline: number;
   traceparent: string | undefined;
 }
 
-/**
- * Fetches an order's events after a version from the service orders.
- * @returns undefined if orders is down, slow, refuses, is of a release without that route, or has events that this
- * release cannot decode.
- */
-export async function fetchNewerEvents(
-  http: HttpClient,
-  { orderId, after, deadline, traceparent }: NewerEventsQuery,
-): Promise<RecordedEvent[] | undefined> {
-  try {
-    const { status, body } = await http.send({
-      service: 'orders',
-      method: 'GET',
-      path: `/orders/${encodeURIComponent(orderId)}/stream?after=${after}`,
-      headers: {
+/** Resolves with undefined if orders is down, slow or refuses, or if its address is not configured. */
+type FetchEvents = (query: NewerEventsQuery) => Promise<Envelope[] | undefined>;
+
+/** The part that fetches an order's events after a version from the service orders. */
+export const newerEvents = part<FetchEvents>({
+  calls: [{ service: 'orders', optional: true }],
+  create({ http, runtime }) {
+    if (!http) runtime.logger.warn({}, 'ORDERS_URL is not set: a read without minVersion may miss a recent write');
+    const value: FetchEvents = async ({ orderId, after, deadline, traceparent }) => {
+      const path = `/orders/${encodeURIComponent(orderId)}/stream?after=${after}`;
+      const headers = {
         accept: 'application/json',
         'x-caller': 'service:order-history',
         ...(traceparent !== undefined && { traceparent }),
-      },
-      deadline,
-    });
-    const events = status === 200 ? parseEvents(body) : undefined;
-    return events && decodeOrderEvents(events);
-  } catch (error) {
-    if (error instanceof CodedError) return undefined;
-    throw error;
-  }
-}
+      };
+      const sent = http?.send({ service: 'orders', method: 'GET', path, headers, deadline });
+      const response = await sent?.catch(() => undefined);
+      return response?.status === 200 ? parseEvents(response.body) : undefined;
+    };
+    return { value };
+  },
+});
 
 /** Parses and validates the response, since a wrong address may lead to a server that answers 200 with anything. */
 function parseEvents(body: Buffer): Envelope[] | undefined {

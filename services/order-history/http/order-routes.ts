@@ -1,130 +1,104 @@
-import { cursor } from '@tradewind/chassis/http/fields.ts';
-import type { Route } from '@tradewind/chassis/http/route.ts';
 import { customerId, orderId } from '@tradewind/contracts/ids.ts';
-import { defineRoute, Problem, z, type Caller } from 'tradewind';
+import { Problem, route, z } from 'tradewind';
 import { hideOperators } from '../domain/actor.ts';
-import { trailAhead } from '../domain/read-ahead.ts';
+import { isPlaced, orderSchema, orderStatus } from '../domain/order.ts';
 import { renderTimeline } from '../domain/timeline-text.ts';
-import { timeline } from '../domain/timeline.ts';
-import type { OrderFilter, ReadModel } from '../read-model/port.ts';
+import { auditEvent, timeline } from '../domain/timeline.ts';
+import { auditTrail } from '../views/audit-trail.ts';
+import { orderView } from '../views/orders.ts';
+import { isStaff, maySee } from './callers.ts';
 import { negotiateMediaType } from './media-type.ts';
-import { orderCursor } from './cursor.ts';
 import { minVersion } from './min-version.ts';
-import { readOrder, type ReadOrderParts } from './read-order.ts';
-import { auditTrailSchema, toOrderBody, orderPageSchema, orderSchema, orderStatusSchema } from './schemas.ts';
+import { orderSources, readOrder } from './read-order.ts';
+import { readTrail } from './read-trail.ts';
 
-export interface OrderRoutesParts extends ReadOrderParts {
-  model: ReadModel;
-}
+const ofOneOrder = {
+  tag: 'Orders',
+  owner: 'customerId',
+  params: z.strictObject({ orderId }),
+  query: z.strictObject({ minVersion: minVersion.optional() }),
+};
+const refusals = {
+  'order-unknown': {
+    status: 404,
+    title: 'No such order',
+    help: 'Check the id; a customer sees their own orders only. While orders is down, the newest are missing: ask with `minVersion`.',
+  },
+  'read-model-behind': {
+    status: 503,
+    title: 'The view does not show that version yet',
+    help: 'Send the same request after Retry-After.',
+  },
+};
 
-const params = z.strictObject({ orderId });
-const orderQuery = z.strictObject({ minVersion: minVersion.optional() });
-const instant = z.iso.datetime({ offset: true });
-const listQuery = z.strictObject({
-  status: orderStatusSchema.optional(),
-  customerId: customerId.optional().meta({ description: "Operators only: this customer's orders." }),
-  placedAfter: instant.optional(),
-  placedBefore: instant.optional(),
-  cursor: cursor.optional(),
-  limit: z.coerce.number().int().min(1).max(100).default(20),
+export const getOrder = route('GET', '/orders/{orderId}', {
+  ...ofOneOrder,
+  operationId: 'getOrder',
+  summary: 'An order as it stands.',
+  priority: 1,
+  uses: orderSources,
+  answers: { 200: { body: orderSchema, description: 'The order.' } },
+  refusals,
+  async read(request, context) {
+    const { order } = await readOrder(request, context);
+    return { status: 200, body: order, version: order.version };
+  },
 });
 
-export function orderRoutes(parts: OrderRoutesParts): Route[] {
-  return [get(parts), list(parts), events(parts)];
-}
+const instant = z.iso.datetime({ offset: true });
+const orderPage = z
+  .object({
+    items: z.array(orderSchema),
+    nextCursor: z.string().optional().meta({ description: 'For the next page; absent on the last.' }),
+  })
+  .meta({ id: 'OrderPage' });
 
-function get(parts: OrderRoutesParts): Route {
-  return defineRoute({
-    method: 'GET',
-    path: '/orders/{orderId}',
-    operationId: 'getOrder',
-    priority: 1,
-    summary: 'An order as it stands.',
-    tag: 'Orders',
-    audience: 'public',
-    roles: ['customer', 'operator'],
-    checksCaller: true,
-    params,
-    query: orderQuery,
-    responses: {
-      200: {
-        description: 'The order.',
-        schema: orderSchema,
-      },
-    },
-    problems: ['order-unknown', 'read-model-behind'],
-    async handle({ params: { orderId }, query: { minVersion }, ...request }) {
-      const { order } = await readOrder(parts, { ...request, orderId, minVersion });
-      const body = toOrderBody(order);
-      return { status: 200, headers: { etag: `"${body.version}"` }, body };
-    },
-  });
-}
+/** A range has no row that lacks the field, so this bound leaves out the rows without `OrderPlaced`. */
+const EVER = '0001-01-01T00:00:00Z';
 
-function list({ model }: OrderRoutesParts): Route {
-  return defineRoute({
-    method: 'GET',
-    path: '/orders',
-    operationId: 'listOrders',
-    summary: "Orders, newest first: a customer's own, or all for an operator.",
-    tag: 'Orders',
-    audience: 'public',
-    roles: ['customer', 'operator'],
-    checksCaller: true,
-    query: listQuery,
-    responses: { 200: { description: 'One page.', schema: orderPageSchema } },
-    problems: ['cursor-invalid'],
-    async handle({ query, caller }) {
-      const cursor = query.cursor === undefined ? undefined : orderCursor.decode(query.cursor);
-      const { orders, next } = await model.list(toOrderFilter(query, caller), cursor, query.limit);
-      return {
-        status: 200,
-        body: { items: orders.map(toOrderBody), ...(next && { nextCursor: orderCursor.encode(next) }) },
-      };
-    },
-  });
-}
+export const listOrders = route('GET', '/orders', {
+  operationId: 'listOrders',
+  summary: "Orders, newest first: a customer's own, or all for an operator.",
+  tag: 'Orders',
+  uses: [orderView],
+  owner: 'customerId',
+  query: z.strictObject({
+    status: orderStatus.optional(),
+    customerId: customerId.optional().meta({ description: "Operators only: this customer's orders." }),
+    placedAfter: instant.optional(),
+    placedBefore: instant.optional(),
+    cursor: z.string().optional().meta({ description: '`nextCursor` of the previous page.' }),
+    limit: z.int().min(1).max(100).default(20),
+  }),
+  answers: { 200: { body: orderPage, description: 'One page.' } },
+  refusals: { 'cursor-invalid': 422 },
+  async read({ query, caller }, { use }) {
+    const { status, customerId, placedAfter = EVER, placedBefore, cursor, limit } = query;
+    if (customerId !== undefined && !maySee(caller, { customerId }))
+      throw new Problem('forbidden', 'A customer may list their own orders only.');
+    const range = { placedAt: { gt: placedAfter, lt: placedBefore } };
+    const page = await use(orderView).list({ where: { customerId, status }, sort: '-placedAt', range, cursor, limit });
+    return { status: 200, body: { ...page, items: page.items.filter(isPlaced) } };
+  },
+});
 
-function toOrderFilter(query: z.infer<typeof listQuery>, caller: Caller): OrderFilter {
-  const { status, placedAfter, placedBefore } = query;
-  if (caller.role === 'customer' && query.customerId !== undefined && query.customerId !== caller.customerId)
-    throw new Problem('forbidden', 'A customer may list their own orders only.');
-  const customerId = caller.role === 'customer' ? caller.customerId : query.customerId;
-  return {
-    ...(customerId !== undefined && { customerId }),
-    ...(status && { status }),
-    ...(placedAfter !== undefined && { placedAfter: Date.parse(placedAfter) }),
-    ...(placedBefore !== undefined && { placedBefore: Date.parse(placedBefore) }),
-  };
-}
+const trailSchema = z.object({ orderId, items: z.array(auditEvent) }).meta({ id: 'AuditTrail' });
 
-function events(parts: OrderRoutesParts): Route {
-  return defineRoute({
-    method: 'GET',
-    path: '/orders/{orderId}/events',
-    operationId: 'getOrderEvents',
-    summary: 'Everything that happened to an order, in every service; readable by people with `Accept: text/plain`.',
-    tag: 'Orders',
-    audience: 'public',
-    roles: ['customer', 'operator'],
-    checksCaller: true,
-    params,
-    query: orderQuery,
-    responses: {
-      200: {
-        description: 'The audit trail.',
-        schema: auditTrailSchema,
-        contentTypes: ['application/json', 'text/plain'],
-      },
-    },
-    problems: ['order-unknown', 'not-acceptable', 'read-model-behind'],
-    async handle({ params: { orderId }, query: { minVersion }, ...request }) {
-      const type = negotiateMediaType(request.headers['accept']);
-      const { order, ahead } = await readOrder(parts, { ...request, orderId, minVersion });
-      const whole = timeline(trailAhead(await parts.model.audit(orderId), ahead), order);
-      const trail = request.caller.role === 'customer' ? hideOperators(whole) : whole;
-      const body = type === 'text/plain' ? renderTimeline(order, trail) : { orderId, items: trail };
-      return { status: 200, headers: { vary: 'accept' }, body };
-    },
-  });
-}
+export const getOrderEvents = route('GET', '/orders/{orderId}/events', {
+  ...ofOneOrder,
+  operationId: 'getOrderEvents',
+  summary: 'Everything that happened to an order, in every service; readable by people with `Accept: text/plain`.',
+  uses: [...orderSources, auditTrail],
+  // The trail is read only once the caller has got the order.
+  shared: [auditTrail],
+  answers: { 200: { body: trailSchema, text: 'text/plain', description: 'The audit trail.' } },
+  refusals: { ...refusals, 'not-acceptable': 406 },
+  async read(request, context) {
+    const type = negotiateMediaType(request.headers['accept']);
+    const shown = await readOrder(request, context);
+    const whole = timeline(await readTrail(request, shown, context), shown.order);
+    const items = isStaff(request.caller) ? whole : hideOperators(whole);
+    const body = type === 'text/plain' ? renderTimeline(shown.order, items) : { orderId: shown.order.orderId, items };
+    return { status: 200, headers: { vary: 'accept' }, body };
+  },
+});

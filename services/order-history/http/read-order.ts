@@ -1,73 +1,54 @@
-import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import type { RouteRequest } from '@tradewind/chassis/http/route.ts';
-import { Problem, type Caller } from 'tradewind';
-import type { OrderView } from '../domain/order-view.ts';
-import { viewAhead } from '../domain/read-ahead.ts';
-import type { RecordedEvent } from '../domain/recorded-event.ts';
-import type { PlainReadOutcome, ReadMetrics } from './metrics.ts';
-import { fetchNewerEvents } from './newer-events.ts';
-import { waitForVersion, type VersionWaitParts } from './wait-for-version.ts';
+import { Problem, type Envelope, type RouteContext, type RouteRequest } from 'tradewind';
+import { isPlaced, type Order, type OrderRow } from '../domain/order.ts';
+import { orderView } from '../views/orders.ts';
+import { maySee } from './callers.ts';
+import { newerEvents } from './newer-events.ts';
+import { plainReads, type PlainReadOutcome } from './plain-reads.ts';
 
 /** The longest time that a read without `minVersion` spends on asking orders and on waiting for what it reports. */
-const CATCH_UP_MS = 500;
-/**
- * While the orders service is down or refuses, a read waits this long for an order to appear in the view before it reports
- * the order as unknown.
- */
+export const CATCH_UP_MS = 500;
+/** While orders is down or refuses, a read waits up to this long for an order to appear in the view. */
 const GRACE_MS = 250;
+/** An orders service that is only slow still accepts orders, and the view may be as slow. So that case gets more time. */
+const SLOW_GRACE_MS = 2_000;
 
-export interface ReadOrderParts extends VersionWaitParts {
-  /** The client for the service orders; undefined if its address is not configured. */
-  http: HttpClient | undefined;
-  readTimeoutMs: number;
-  metrics: ReadMetrics;
-}
+/** The parts that `readOrder` uses. */
+export const orderSources = [orderView, newerEvents, plainReads] as const;
 
-export interface OrderRead extends Pick<RouteRequest, 'deadline' | 'caller' | 'traceparent'> {
-  orderId: string;
-  minVersion: number | undefined;
-}
+type Context = RouteContext<(typeof orderSources)[number]>;
+export type OrderRequest = RouteRequest<{ orderId: string }, { minVersion?: number | undefined }>;
 
 export interface ShownOrder {
-  order: OrderView;
-  /** Events that `order` shows although the read model lacks them. */
-  ahead: RecordedEvent[];
+  order: Order;
+  /** Events that `order` shows although the view lacks them. */
+  ahead: Envelope[];
 }
 
 interface PlainRead {
   outcome: PlainReadOutcome;
-  order: OrderView | undefined;
-  ahead?: RecordedEvent[];
+  order: OrderRow | undefined;
+  ahead?: Envelope[];
 }
 
 /**
  * Reads an order as the caller may see it: at `minVersion` or later if that is given, otherwise as current as in the
- * service orders.
+ * service orders. Another customer's order gets the same answer, after the same steps, as one that does not exist.
  * @throws Problem `order-unknown` · `read-model-behind`
  */
-export async function readOrder(all: ReadOrderParts, read: OrderRead): Promise<ShownOrder> {
-  const model = { order: async (id: string) => visibleTo(read.caller, await all.model.order(id)) };
-  const parts = { ...all, model };
-  if (read.minVersion !== undefined) return { order: await readAtVersion(parts, read, read.minVersion), ahead: [] };
-  const { outcome, order, ahead = [] } = await readCurrent(parts, read);
-  parts.metrics.countPlainRead(outcome);
-  if (!order) throw new Problem('order-unknown', `There is no order ${read.orderId}.`);
+export async function readOrder(request: OrderRequest, context: Context): Promise<ShownOrder> {
+  const [{ orderId }, { minVersion }] = [request.params, request.query];
+  const read: Partial<PlainRead> =
+    minVersion === undefined
+      ? await readCurrent(request, context)
+      : {
+          order:
+            (await unlessBehind(context.use(orderView).get(orderId, { until: isAt(minVersion) }))) ??
+            refuseBehind(minVersion),
+        };
+  const { outcome, order, ahead = [] } = read;
+  if (outcome) context.use(plainReads)(outcome);
+  if (!isPlaced(order)) throw new Problem('order-unknown', `There is no order ${orderId}.`);
   return { order, ahead };
-}
-
-async function readAtVersion(
-  parts: ReadOrderParts,
-  { orderId, deadline, traceparent }: OrderRead,
-  version: number,
-): Promise<OrderView> {
-  const began = parts.clock.now();
-  const until = Math.min(began + parts.readTimeoutMs, deadline);
-  const order = await waitForVersion(parts, { orderId, version, until });
-  parts.metrics.observeWait({ ms: parts.clock.now() - began, outcome: order ? 'shown' : 'behind', traceparent });
-  if (order) return order;
-  throw new Problem('read-model-behind', `The view of this order is not at version ${version} yet.`, {
-    headers: { 'retry-after': '1' },
-  });
 }
 
 /**
@@ -76,35 +57,57 @@ async function readAtVersion(
  * and the saga's state agree with the response. If that takes too long, the read folds the missing events itself
  * instead of failing.
  */
-async function readCurrent(parts: ReadOrderParts, read: OrderRead): Promise<PlainRead> {
-  const { orderId, caller, traceparent } = read;
-  const view = await parts.model.order(orderId);
-  if (view && view.status !== 'placed') return { outcome: 'settled', order: view };
-  const began = parts.clock.now();
-  // Half of the caller's time is left for the response, so that the wait does not become a timeout.
-  const endOf = (waitMs: number) => began + Math.min(waitMs, (read.deadline - began) / 2);
-  const until = endOf(CATCH_UP_MS);
-  const query = { orderId, after: view?.version ?? 0, deadline: Math.ceil(until), traceparent };
-  const newer = parts.http && (await fetchNewerEvents(parts.http, query));
-  if (!newer) {
-    const graceUntil = endOf(graceAfter(parts.clock.now() - began, parts));
-    const order = await waitForVersion(parts, { orderId, version: 1, until: graceUntil });
-    return { outcome: 'unchecked', order };
+async function readCurrent(request: OrderRequest, context: Context): Promise<PlainRead> {
+  const view = await context.use(orderView).get(request.params.orderId);
+  if (!isPlaced(view)) return askOrders(request, context, undefined);
+  return view.status === 'placed' ? askOrders(request, context, view) : { outcome: 'settled', order: view };
+}
+
+async function askOrders(request: OrderRequest, { use, now }: Context, view: Order | undefined): Promise<PlainRead> {
+  const { params, caller, traceparent } = request;
+  const { orderId } = params;
+  const began = now();
+  const waitFor = (version: number, deadline: number) =>
+    unlessBehind(use(orderView).get(orderId, { until: isAt(version), deadline }));
+  const deadline = endOfWait(request, began, CATCH_UP_MS);
+  const newer = await use(newerEvents)({ orderId, after: view?.version ?? 0, deadline, traceparent });
+  const current = foldAhead(view, newer);
+  if (!current) {
+    const graceMs = now() - began > GRACE_MS ? SLOW_GRACE_MS : GRACE_MS;
+    return { outcome: 'unchecked', order: await waitFor(1, endOfWait(request, began, graceMs)) };
   }
-  const current = visibleTo(caller, viewAhead(view, newer));
-  if (!current || newer.length === 0) return { outcome: 'current', order: current };
-  const order = await waitForVersion(parts, { orderId, version: current.version, until });
-  return order ? { outcome: 'waited', order } : { outcome: 'folded', order: current, ahead: newer };
+  const { order, ahead } = current;
+  if (!isPlaced(order) || !maySee(caller, order)) return { outcome: 'current', order: undefined };
+  if (ahead.length === 0) return { outcome: 'current', order };
+  const arrived = await waitFor(order.version, deadline);
+  return arrived ? { outcome: 'waited', order: arrived } : { outcome: 'folded', order, ahead };
 }
 
-/** An orders service that is only slow still accepts orders, and the view may be as slow. So that case gets more time. */
-function graceAfter(askedForMs: number, { readTimeoutMs }: ReadOrderParts): number {
-  return askedForMs > GRACE_MS ? readTimeoutMs : GRACE_MS;
+/** Returns when a wait ends. Half of the caller's time is left for the response, so that the wait does not become a timeout. */
+export function endOfWait({ deadline }: Pick<OrderRequest, 'deadline'>, began: number, waitMs: number): number {
+  return Math.ceil(began + Math.min(waitMs, (deadline - began) / 2));
 }
 
-/**
- * Hides an order from other customers. It gives the same answer, after the same steps, as an order that does not exist.
- */
-function visibleTo(caller: Caller, order: OrderView | undefined): OrderView | undefined {
-  return caller.role === 'customer' && order?.customerId !== caller.customerId ? undefined : order;
+/** Resolves with undefined if a read has waited in vain for its view. */
+export function unlessBehind<Result>(read: Promise<Result>): Promise<Result | undefined> {
+  return read.catch((error: Error & { code?: string }) =>
+    error.code === 'view-behind' ? undefined : Promise.reject(error),
+  );
+}
+
+export function refuseBehind(version: number | undefined): never {
+  throw new Problem('read-model-behind', `The view of this order is not at version ${version} yet.`);
+}
+
+function isAt(version: number): (row: OrderRow | undefined) => boolean {
+  return (row) => isPlaced(row) && row.version >= version;
+}
+
+/** @returns undefined if orders has not answered, or this release cannot read one of the events */
+function foldAhead(view: OrderRow | undefined, ahead: Envelope[] | undefined) {
+  try {
+    return ahead && { order: ahead.reduce((row, event) => orderView.evolve(row, event), view), ahead };
+  } catch {
+    return undefined;
+  }
 }

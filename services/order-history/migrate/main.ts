@@ -1,4 +1,4 @@
-import { runMigration } from '@tradewind/service-runner/migrate.ts';
+import { migrateService } from 'tradewind/process/migrate.ts';
 import service from '../service.ts';
 
-await runMigration(service, process.env);
+await migrateService(service, process.env);

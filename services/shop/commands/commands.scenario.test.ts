@@ -292,14 +292,12 @@ test('a parked saga is listed, shown with its story, and resumed', async () => {
   });
 });
 
-test('a read model is rebuilt while its orders stay readable, and there is a way back', async () => {
-  const [before] = (await json('projections', 'list')) as { behind: number; rebuild: object; generations: object[] }[];
-  expect(before).toEqual({
-    name: 'order-history',
-    behind: expect.any(Number),
-    rebuild: expect.objectContaining({ state: 'never' }),
-    generations: [expect.objectContaining({ name: 'live' })],
-  });
+test('the views of order-history are rebuilt while its orders stay readable, and there is a way back', async () => {
+  const listed = (await json('projections', 'list')) as { name: string; generations: object[] }[];
+  const views = ['order-history.orders', 'order-history.audit-trail'];
+  expect(listed.filter(({ name }) => name.startsWith('order-history.'))).toMatchObject(
+    views.map((name) => ({ name, generations: [{ name: 'live' }] })),
+  );
   expect(await tradewind('projections', 'switch', 'order-history')).toMatchObject({
     code: 2,
     err: expect.stringContaining('no new generation'),
@@ -308,28 +306,29 @@ test('a read model is rebuilt while its orders stay readable, and there is a way
     code: 2,
     err: expect.stringContaining('nothing-retired'),
   });
+  const equal = new RegExp(
+    views.map((name) => `${name}: done {2}[\\d,]+ records\ncompared {2}equal: .* rows`).join('\n'),
+  );
   const { code, out, shown } = await tradewind('projections', 'rebuild', 'order-history');
-  expect({ code, out }).toEqual({
-    code: 0,
-    out: expect.stringMatching(
-      /^done {2}[\d,]+ records\ncompared {2}equal: .* placed, .* audit entries, digest [0-9a-f]{16}$/,
-    ),
-  });
+  expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(equal) });
   expect(shown).toMatch(/^rebuilding {2}\[/);
   expect(await tradewind('projections', 'list')).toEqual(
-    done(expect.stringMatching(/order-history live [^]*order-history retired /)),
+    done(expect.stringMatching(/order-history.orders .*retired /)),
   );
-  expect(await tradewind('projections', 'rollback', 'order-history')).toEqual(
-    expect.objectContaining({ code: 0, out: expect.stringMatching(/^done .*\ncompared {2}equal/) }),
-  );
-  expect(await tradewind('projections', 'drop-old', 'order-history')).toEqual(
-    done('The earlier generation of order-history is gone: there is no way back to it.'),
-  );
-  expect(await tradewind('projections', 'discard', 'order-history')).toEqual(done('There is no new generation.'));
-  expect(await json('projections', 'rebuild', 'order-history', '--from-scratch', '--no-wait')).toMatchObject({
-    state: 'running',
+  expect(await tradewind('projections', 'rollback', 'order-history')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(equal),
   });
-  await until(async () => (await tradewind('projections', 'list')).out.includes(' done '));
+  expect(await tradewind('projections', 'drop-old', 'audit-trail')).toEqual(
+    done('The earlier generation of order-history.audit-trail is gone: there is no way back to it.'),
+  );
+  expect(await tradewind('projections', 'discard', 'order-history.orders')).toEqual(
+    done('There is no new generation.'),
+  );
+  expect(await json('projections', 'rebuild', 'order-history', '--from-scratch', '--no-wait')).toMatchObject(
+    views.map((name) => ({ name, state: 'running' })),
+  );
+  await until(async () => !(await tradewind('projections', 'list')).out.includes(' running '));
 });
 
 test('a worker is paused, listed with who paused it and why, and resumed', async () => {

@@ -92,7 +92,7 @@ test('the demo plays its orders, the ledger holds, and it reads by a user of its
   expect(await runTradewind(folder, ['ledger', 'check', '--wait', '30s'])).toMatchObject({ code: 0, err: '' });
   expect(await runTradewind(folder, ['status'])).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/log on kafka, tasks on rabbitmq[^]*order-history +0/),
+    out: expect.stringMatching(/log on kafka, tasks on rabbitmq[^]*order-history\.view\.orders\.v1 +0/),
   });
 });
 

@@ -65,13 +65,6 @@ test('what is placed and logged while the ledger reads breaks nothing', async ()
   expect(result.invariants.filter((each) => !each.holds)).toEqual([]);
 });
 
-test('a read model that is behind is in flight, whatever its rows say', async () => {
-  const run = sampleRun();
-  run.folded = 0;
-  run.history.splice(0);
-  expect(await resultOf(run, 'order-history-equals-log')).toMatchObject({ holds: true, judged: 0, inFlight: 4 });
-});
-
 test.each([
   ['waits in the outbox', (run: SampleRun) => run.stores.orders.unsent.push(notification('o-sold'))],
   ['may wait in the queue', (run: SampleRun) => void (run.waiting = 1)],
@@ -120,5 +113,4 @@ function forget(run: SampleRun, orderId: string): void {
     run.log[name] = run.log[name].filter((event) => event.correlationid !== orderId);
     run.stores[name].acknowledged = run.stores[name].acknowledged.filter((each) => each !== orderId);
   }
-  run.history = run.history.filter((each) => each.orderId !== orderId);
 }

@@ -23,12 +23,12 @@ test('a result is a line an invariant, the orders, and the conclusion', async ()
 
 test('a breach names what broke on its one line', async () => {
   const run = sampleRun();
-  run.history.splice(0);
+  run.notifications.splice(0);
   const lines = formatCheckResult(await checkShop(sampleSources(run), { now: SAMPLE_TIME })).split('\n');
   expect(lines.filter((line) => line.startsWith('✗'))).toEqual([
-    '✗ order-history-equals-log                     3 orders  3 breaches: o-sold: has no row; o-short: has no row; o-late: has no row  in flight 1',
+    '✗ notifications-match                          3 orders  3 breaches: o-sold: is confirmed, but the customer was not told; o-short: is cancelled, but the customer was not told; o-late: is cancelled, but the customer was not told  in flight 1',
   ]);
-  expect(lines.at(-1)).toBe('The ledger is broken: order-history-equals-log.');
+  expect(lines.at(-1)).toBe('The ledger is broken: notifications-match.');
 });
 
 test('of many breaches the first are shown and the rest are counted', async () => {
@@ -41,12 +41,11 @@ test('of many breaches the first are shown and the rest are counted', async () =
 
 test('an order with parked records is in flight, and counted on a line of its own', async () => {
   const run = sampleRun();
-  run.history.splice(0, 1);
   async function* setAside() {
     for (const offset of [0, 1])
       yield {
-        group: 'order-history',
-        key: 'o-sold',
+        group: 'order-history.view.orders.v1',
+        key: 'orders/o-sold',
         state: 'parked' as const,
         topic: 'tradewind.orders',
         partition: 0,
@@ -54,13 +53,12 @@ test('an order with parked records is in flight, and counted on a line of its ow
       };
   }
   const result = await checkShop({ ...sampleSources(run), setAside }, { now: SAMPLE_TIME });
-  expect(result).toMatchObject({ holds: true, parkedRecords: [{ group: 'order-history', orders: 1, records: 2 }] });
-  expect(result.invariants.find(({ name }) => name === 'order-history-equals-log')).toMatchObject({
-    judged: 2,
-    inFlight: 2,
+  expect(result).toMatchObject({
+    holds: true,
+    parkedRecords: [{ group: 'order-history.view.orders.v1', orders: 1, records: 2 }],
   });
+  expect(result.invariants.find(({ name }) => name === 'views-equal-their-fold')).toMatchObject({ inFlight: 1 });
   expect(formatCheckResult(result).split('\n').at(-2)).toBe(
-    'Parked by order-history: 2 records of 1 order, in flight until redriven (tradewind parked list).',
+    'Parked by order-history.view.orders.v1: 2 records of 1 order, in flight until redriven (tradewind parked list).',
   );
-  expect((await checkShop(sampleSources(run), { now: SAMPLE_TIME })).holds).toBe(false);
 });

@@ -10,7 +10,6 @@ import { cancelled } from './invariants/cancelled.ts';
 import { confirmed } from './invariants/confirmed.ts';
 import { effectsHaveOrders } from './invariants/effects-have-orders.ts';
 import { notificationsMatch, WaitingNotifications } from './invariants/notifications.ts';
-import { foldRecord, orderHistoryMatches } from './invariants/order-history.ts';
 import { PaymentsMatch } from './invariants/payments.ts';
 import { providerBookAgrees } from './invariants/provider-book.ts';
 import { LedgerRefunds } from './invariants/refunds.ts';
@@ -51,7 +50,6 @@ export const orderAudit = audit({
           else orders.takeEffect(envelope, event);
         },
         unsent: ({ message }) => waiting.note(message),
-        record: ({ record, event }) => event && foldRecord(orders, record, event),
       },
       async findings() {
         const readers = context.open(shopSources);
@@ -59,12 +57,12 @@ export const orderAudit = audit({
         // reads would be seen in neither.
         await waiting.readQueues();
         const book = hasBook ? readers.provider : undefined;
-        const history = await readDownstream({ ...readers, provider: book, orders, context });
+        await readDownstream({ ...readers, provider: book, orders, context });
         const paymentsMatch = new PaymentsMatch();
         const invariants = [
           ...[acknowledgedExist(given), effectsHaveOrders(context), sagas, confirmed, cancelled, paymentsMatch],
           ...(hasBook ? [providerBookAgrees] : []),
-          ...[orderHistoryMatches(history), notificationsMatch(waiting), refunds.addUp(waiting, hasBook)],
+          ...[notificationsMatch(waiting), refunds.addUp(waiting, hasBook)],
         ];
         const reviewed = await reviewOrders(orders, invariants, context);
         sums = reviewed.sums;

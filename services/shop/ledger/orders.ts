@@ -7,7 +7,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { digestLines } from './lines-digest.ts';
 import { addEffect, noEffects, type OrderEffects } from './order-effects.ts';
-import type { BookEntry, OrderHistoryRow } from './sources/readers.ts';
+import type { BookEntry } from './sources/readers.ts';
 
 /**
  * Everything that the ledger knows of one order. The store of orders is read first, so an order that ended there is
@@ -37,8 +37,6 @@ export interface LedgerOrder {
   effectEvents: number;
   orphans?: Sighting[];
   refunds?: Record<string, LedgerRefund>;
-  /** The fold of the order's own stream in the log, with the partition and offset of its last record. */
-  logged?: { version: number; status: string; total: number; partition: number; offset: number };
   seen: Downstream;
 }
 
@@ -46,13 +44,12 @@ export interface LedgerOrder {
 type Sighting = [where: string, at: number];
 
 /**
- * An order's rows in order-history, notifications and the payment provider's records. Each check that judges the order
+ * An order's rows in notifications and the payment provider's records. Each check that judges the order
  * reads them again.
  */
 export interface Downstream {
   effects: Sighting[];
   book?: Pick<BookEntry, 'amount' | 'charges' | 'refunds'>[];
-  history?: Pick<OrderHistoryRow, 'status' | 'version' | 'total'>[];
   /** How often the customer was told each outcome. */
   toldConfirmed?: number;
   toldCancelled?: number;

@@ -1,7 +1,5 @@
 import { splitRefundId, toRefundId } from '@tradewind/contracts/ids.ts';
-import { consumerGroups } from '@tradewind/contracts/topology.ts';
 import type { AuditContext } from '@tradewind/ledger/audit.ts';
-import type { StateTable } from '@tradewind/ledger/tables.ts';
 import { refundKey } from '@tradewind/payments/provider/port.ts';
 import type { Downstream, LedgerOrders } from './orders.ts';
 import type { BookSource, NotificationRow, Selection, ShopReaders } from './sources/readers.ts';
@@ -15,26 +13,15 @@ export interface Reading extends Omit<ShopReaders, 'provider'> {
   context: AuditContext;
 }
 
-/** How far order-history has come: the next offset of each partition, and the orders with a parked record. */
-export interface HistoryProgress {
-  positions: Map<number, number>;
-  parked: StateTable<true>;
-}
-
 /** Reads one of the shop's own tables, whose rows each belong to an order. */
 type Rows<Row> = (selection?: Selection) => AsyncIterable<Row & { orderId: string }>;
 
-/** Reads the current rows of order-history, notifications and the provider's records into the orders to be judged. */
-export async function readDownstream(reading: Reading): Promise<HistoryProgress> {
-  const { orderHistory, notifications, provider, context } = reading;
-  const progress = await readHistoryProgress(reading);
+/** Reads the current rows of notifications and the provider's records into the orders to be judged. */
+export async function readDownstream(reading: Reading): Promise<void> {
+  const { notifications, provider, context } = reading;
   if (context.continuedSince !== undefined) await prepareContinued(reading, context.continuedSince);
-  await take(reading, orderHistory.rows, (seen, { status, version, total, placedAt }) => {
-    seen.effects.push(['order-history', placedAt]);
-    (seen.history ??= []).push({ status, version, total });
-  });
   await take(reading, notifications.rows, addNotification);
-  if (!provider) return progress;
+  if (!provider) return;
   await take(reading, provider.entries, (seen, { amount, charges, refunds, at }) => {
     if (charges > 0) seen.effects.push(["the provider's book", at]);
     (seen.book ??= []).push({ amount, charges, refunds });
@@ -42,34 +29,15 @@ export async function readDownstream(reading: Reading): Promise<HistoryProgress>
   await take(reading, partRefundsOf(provider), (seen, { refundId, amount, at }) => {
     refundIn(seen, refundId, at).book += amount;
   });
-  return progress;
-}
-
-/**
- * Reads order-history's log offsets, and then its parked records. Call it before reading the rows: a record that is
- * parked later is beyond these offsets, and one that is redriven later counts as in flight.
- */
-async function readHistoryProgress({ orderHistory, orders, context }: Reading): Promise<HistoryProgress> {
-  const positions = new Map((await orderHistory.positions()).map(({ partition, next }) => [partition, next]));
-  const parked = context.table<true>();
-  for await (const { group, key, state } of context.setAside())
-    if (group === consumerGroups.history && state === 'parked' && orders.get(key)) {
-      parked.set(key, true);
-      orders.reopen(key);
-    }
-  return { positions, parked };
 }
 
 /**
  * Prepares a check that continues from a checkpoint: marks the orders that have new rows, so that they are judged
  * again. The rows of all marked orders are then read again.
  */
-async function prepareContinued(
-  { orders, orderHistory, notifications, provider }: Reading,
-  since: number,
-): Promise<void> {
+async function prepareContinued({ orders, notifications, provider }: Reading, since: number): Promise<void> {
   const book = provider ? [provider.entries, partRefundsOf(provider)] : [];
-  for (const rows of [orderHistory.rows, notifications.rows, ...book])
+  for (const rows of [notifications.rows, ...book])
     for await (const { orderId } of rows({ since })) orders.reopen(orderId);
   await orders.forgetDownstream();
 }

@@ -32,7 +32,6 @@ function cancelFlying(run: SampleRun): void {
     { type: 'CreditReleased', data: { orderId, customerId: 'c-1', amount: { amount: 2_500, currency: 'EUR' } } },
   ]);
   append(run, 'orders', `saga-${orderId}`, [{ type: 'SagaEnded', data: { orderId, outcome: 'cancelled' } }]);
-  Object.assign(run.history[3]!, { status: 'cancelled', version: 2 });
   run.notifications.push({ orderId, kind: 'order-cancelled', at: SAMPLE_TIME });
 }
 

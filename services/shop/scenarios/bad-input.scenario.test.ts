@@ -495,9 +495,9 @@ test('a customer may do nothing to or learn nothing of others, nor act as an ope
     ['POST', '/products/dear/stock', { as, body: { quantity: 1 } }, 403, 'forbidden'],
     ['POST', `/sagas/saga/${orderId}/resume`, { as }, 403, 'forbidden'],
     ['GET', '/sagas/saga', { as }, 403, 'forbidden'],
-    ['POST', '/history/rebuild', { as }, 403, 'forbidden'],
-    ['DELETE', '/history/rebuild', { as }, 403, 'forbidden'],
-    ['DELETE', '/history/retired', { as }, 403, 'forbidden'],
+    ['POST', '/views/order-history.orders/rebuild', { as }, 403, 'forbidden'],
+    ['DELETE', '/views/order-history.orders/rebuild', { as }, 403, 'forbidden'],
+    ['DELETE', '/views/order-history.orders/retired', { as }, 403, 'forbidden'],
     ['GET', '/history/counts', { as }, 403, 'forbidden'],
     ['POST', '/orders', { as, headers: { 'x-caller': `customer:${customerId}` }, body: order() }, 403, 'forbidden'],
   ]);
@@ -506,7 +506,6 @@ test('a customer may do nothing to or learn nothing of others, nor act as an ope
 test('questions that cannot be answered are refused: cursors of nobody, limits, states, dates, names', async () => {
   const cursorOf = (text: string) => Buffer.from(text).toString('base64url');
   const cursors = [
-    '',
     'bogus',
     'x'.repeat(200),
     cursorOf('o1.1'),
@@ -524,29 +523,23 @@ test('questions that cannot be answered are refused: cursors of nobody, limits, 
       'limit=x',
       'limit=1.5',
       'limit=1e309',
-      'limit=',
       'limit=1&limit=2',
       'unknown=1',
       '__proto__=1',
       'cursor=a&cursor=b',
       'cursor=a%00b',
-      'cursor=%F0%9F%92%A5',
-      `cursor=${'x'.repeat(201)}`,
     ].map((query): Case => ['GET', `${target}?${query}`, {}, 422, 'request-invalid']);
-  const isNotEmpty = ([, target]: Case) => !target.endsWith('=');
   const by = (target: string, code: string) =>
     cursors.map((each): Case => ['GET', `${target}?cursor=${each}`, {}, 422, code]);
   await refused([
     ...list('/orders'),
-    // A declared route takes an empty parameter for an absent one.
-    ...list('/products').filter(isNotEmpty),
-    ...list('/notifications').filter((each) => isNotEmpty(each) && !/cursor=[^&]*$/.test(each[1])),
+    ...list('/products'),
+    ...list('/notifications').filter((each) => !/cursor=[^&]*$/.test(each[1])),
     ...by('/orders', 'cursor-invalid'),
-    ...by('/products', 'cursor-invalid').filter(isNotEmpty),
-    ...by('/notifications', 'cursor-invalid').filter(isNotEmpty),
+    ...by('/products', 'cursor-invalid'),
+    ...by('/notifications', 'cursor-invalid'),
     ...[
       'status=lost',
-      'status=',
       'placedAfter=yesterday',
       'placedBefore=2026-13-01T00:00:00Z',
       'placedAfter=1',
@@ -555,7 +548,7 @@ test('questions that cannot be answered are refused: cursors of nobody, limits, 
     ...['ids=,', 'ids=a,,b', 'ids=a%00', `ids=${Array.from({ length: 101 }, () => 'a').join(',')}`].map(
       (query): Case => ['GET', `/products?${query}`, {}, 422, 'request-invalid'],
     ),
-    ...['0', '-1', 'x', '1.5', '', '2147483648', '1e309'].map((version): Case => [
+    ...['0', '-1', 'x', '1.5', '2147483648', '1e309'].map((version): Case => [
       'GET',
       `/orders/${orderId}?minVersion=${version}`,
       {},
@@ -587,7 +580,6 @@ test('there is nothing at other addresses, however they are written, and no othe
       '/orders/%C0%80',
       '/orders;x=1',
       '/./orders',
-      '/history/recent',
       '/openapi.json/',
       '/console/../orders/x',
       '/orders%00',

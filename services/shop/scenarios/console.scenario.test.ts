@@ -346,9 +346,9 @@ async function showsPrices(): Promise<void> {
 }
 
 async function rebuilds(): Promise<void> {
-  await onConsole('#/read-model', async (page) => {
+  await onConsole('#/views/order-history.orders', async (page) => {
     const panel = page.getByRole('region', { name: 'Rebuild' });
-    await panel.getByText('never rebuilt', { exact: true }).waitFor();
+    await panel.getByText('live', { exact: true }).waitFor();
     await tabTo(page, 'button', 'Rebuild from the log');
     await page.keyboard.press('Enter');
     await panel.getByText('done', { exact: true }).waitFor();
@@ -370,7 +370,10 @@ async function rebuilds(): Promise<void> {
 }
 
 async function lastRebuild(): Promise<{ state: string; startedAt?: string }> {
-  return (await client.send({ method: 'GET', path: '/history/rebuild' })).body as { state: string; startedAt?: string };
+  return (await client.send({ method: 'GET', path: '/views/order-history.orders/rebuild' })).body as {
+    state: string;
+    startedAt?: string;
+  };
 }
 
 /** Places the demo generator's orders until `over` returns true. */
@@ -417,13 +420,13 @@ const PAGES = {
   '#/map/orders': 'OrderConfirmed',
   '#/sagas': 'console-1',
   '#/sagas/saga/console-1': 'SagaEnded',
-  '#/views': 'declares no view',
+  '#/views': 'audit-trail',
   '#/routes?route=POST+%2Forders': 'Add to lines',
   '#orders': '€',
   '#/orders/console-1': 'OrderPlaced',
   '#/place-order': 'Add a line',
   '#/notifications': 'Your order',
-  '#/read-model': 'records folded',
+  '#/views/order-history.orders': 'records folded',
 };
 
 function fits(_: string, viewport: typeof DESKTOP): Promise<void> {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { topics } from '@tradewind/contracts/topology.ts';
+import { consumerGroups, topics } from '@tradewind/contracts/topology.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 import { runTradewind as onFolder } from '../../../test/harness/run-tradewind.ts';
@@ -21,7 +21,8 @@ interface Row {
   code: string;
   attempts: number;
 }
-const GROUPS = ['order-history', 'orders.saga'];
+const VIEWS = [consumerGroups.trail, consumerGroups.history];
+const GROUPS = [...VIEWS, 'orders.saga'];
 const tradewind = (...args: string[]) => onFolder(running.platform.folder, args);
 async function json<Value>(...args: string[]): Promise<Value> {
   const { out, err, code } = await tradewind(...args, '--json');
@@ -65,23 +66,29 @@ test('orders with events that nobody can handle wait, the others flow, and once 
     byHand('o-spoilt', 'tradewind.order.placed.v2', {}),
   ]);
   await close();
-  await until(async () => (await heads()).length === 4);
-  expect(await failed()).toEqual(
-    GROUPS.flatMap((group) => [`${group} o-future message-from-the-future`, `${group} o-spoilt message-invalid`]),
-  );
+  await until(async () => (await heads()).length === 6);
+  expect(await failed()).toEqual([
+    ...VIEWS.flatMap((group) => [
+      `${group} orders/o-future message-from-the-future`,
+      expect.stringMatching(`^${group} orders/o-spoilt view-`),
+    ]),
+    'orders.saga o-future message-from-the-future',
+    'orders.saga o-spoilt message-invalid',
+  ]);
 
   for (const orderId of ['o-future', 'o-spoilt'])
     expect((await running.placeOrder({ ...order, orderId } as typeof order)).status).toBe(202);
   const others = await Promise.all(Array.from({ length: 40 }, () => running.placeAndSettle(order)));
   expect(new Set(others.map(({ status }) => status))).toEqual(new Set(['confirmed']));
-  await until(async () => (await json<Row[]>('parked', 'list')).length === 8);
+  await until(async () => (await json<Row[]>('parked', 'list')).length === 12);
   // The view lacks the order, and so does the list, while a read of the order gets it from the service orders.
   expect((await running.request('GET', '/orders?limit=100')).text).not.toContain('o-future');
   expect(await running.order('o-future')).toMatchObject({ status: 200, body: { status: 'placed', version: 1 } });
   expect((await running.request('GET', '/health/ready')).status).toBe(200);
   const { groups } = await running.platform.status();
-  expect(Object.fromEntries(groups.map(({ group, parked }) => [group, parked]))).toEqual({
-    'order-history': 4,
+  expect(Object.fromEntries(groups.map(({ group, parked }) => [group, parked]))).toMatchObject({
+    [consumerGroups.history]: 4,
+    [consumerGroups.trail]: 4,
     'orders.refund': 0,
     'orders.saga': 4,
   });
@@ -94,10 +101,7 @@ test('orders with events that nobody can handle wait, the others flow, and once 
     parked: verdict.parkedRecords.map(({ group, keys }) => [group, keys]).sort(),
   }).toEqual({
     holds: true,
-    parked: [
-      ['order-history', 2],
-      ['orders.saga', 2],
-    ],
+    parked: GROUPS.map((group) => [group, 2]),
   });
   expect(formatCheckResult(verdict)).toContain(
     'Parked by orders.saga: 4 records of 2 orders, in flight until redriven (tradewind parked list).',
@@ -114,7 +118,7 @@ test('orders with events that nobody can handle wait, the others flow, and once 
   for (const { group, id } of await heads()) {
     expect(await tradewind('parked', 'show', group, id)).toMatchObject({
       code: 0,
-      out: expect.stringMatching(/^order +o-(future|spoilt)$[^]*by-hand-o-/m),
+      out: expect.stringMatching(/^order +(orders\/)?o-(future|spoilt)$[^]*by-hand-o-/m),
     });
     expect(await tradewind('parked', 'drop', group, id, '--reason', 'written by hand')).toMatchObject({
       code: 0,

@@ -1,3 +1,4 @@
+import { consumerGroups } from '@tradewind/contracts/topology.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { drawPoisonCount, drawPoisonRecord } from '@tradewind/simulation/plan/draw-faults.ts';
 import { between, chance, drawInstant, oneOf, shuffle, weighted } from '@tradewind/simulation/plan/draw.ts';
@@ -128,7 +129,8 @@ const POISONED_EVENT_TYPES = {
     'tradewind.credit.reserved',
     'tradewind.stock.reserved',
   ],
-  'order-history': [
+  [consumerGroups.history]: ['tradewind.order.placed', 'tradewind.saga.started', 'tradewind.saga.step-done'],
+  [consumerGroups.trail]: [
     'tradewind.order.placed',
     'tradewind.order.placed',
     'tradewind.saga.started',
@@ -141,7 +143,7 @@ const POISONED_EVENT_TYPES = {
 export function drawPoisonedOrders(random: Random, steps: WorkloadStep[]): Fault[] {
   const placed = steps.filter((step) => step.type === 'place');
   return Array.from({ length: drawPoisonCount(random) }, () => {
-    const group = oneOf(random, ['orders.saga', 'order-history'] as const);
+    const group = oneOf(random, ['orders.saga', 'orders.saga', consumerGroups.history, consumerGroups.trail] as const);
     const { order, at } = oneOf(random, placed);
     const as = group === 'orders.saga' && chance(random, 0.4) ? 'bug' : oneOf(random, POISONED_EVENT_TYPES[group]);
     return drawPoisonRecord(random, { at: Math.max(0, at + between(random, -300, 100)), group, of: order.orderId, as });
@@ -189,7 +191,7 @@ function drawQuery(
     { path: '/notifications?limit=2', as: 'operator:olga' },
     { path: '/products?limit=3', as: customer },
     { path: '/history/counts', as: 'operator:olga' },
-    { path: '/history/rebuild', as: 'operator:olga' },
+    { path: '/views/order-history.orders', as: 'operator:olga' },
     { path: `/products/${oneOf(random, products).productId}`, as: customer },
     { path: '/sagas/saga', as: 'operator:olga' },
     { path: `/customers/${oneOf(random, customers).customerId}`, as: 'operator:olga' },

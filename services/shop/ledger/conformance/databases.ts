@@ -6,14 +6,13 @@ import { topics } from '@tradewind/contracts/topology.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { migrate as migrateStoredRows } from '@tradewind/notifications/stored-rows/postgres/rows.ts';
-import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/simulated-provider/postgres/charge-store.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts';
 import { connectTo, testDatabase } from '../../../../test/harness/database.ts';
-import { writeInbox } from './sample-notifications.ts';
 import { storeNames, type SampleRun } from './sample-run.ts';
-import { writeBook, writeHistory, writeLog, writeStore } from './write-sample.ts';
+import { writeBook, writeLog, writeStore } from './write-sample.ts';
+import { writeViews } from './write-views.ts';
 
 export type Databases = Record<(typeof names)[number], string>;
 const names = [...storeNames, 'provider', 'order_history', 'notifications', 'brokers'] as const;
@@ -27,7 +26,7 @@ const tables: Record<keyof Databases, string[]> = {
   inventory: [...store, 'levels'],
   payments: store,
   provider: ['entries'],
-  order_history: ['live.orders', 'live.positions'],
+  order_history: ['views.rows', 'views.positions'],
   notifications: ['events'],
   brokers: ['log.entries'],
 };
@@ -108,9 +107,9 @@ async function book(run: SampleRun, url: string): Promise<void> {
 }
 
 async function history(run: SampleRun, url: string): Promise<void> {
-  const model = await openPostgresReadModel({ url });
-  await writeHistory(run, model);
-  await model.close();
+  const store = await openPostgresViewStore({ url });
+  await writeViews(run, 'order-history', store);
+  await store.close();
 }
 
 async function notifications(run: SampleRun, url: string): Promise<void> {
@@ -118,6 +117,6 @@ async function notifications(run: SampleRun, url: string): Promise<void> {
   const store = await openPostgresEventStore({ url, topic: `tradewind.${name}`, name, clock: systemClock });
   await migrateStoredRows(url);
   const views = await openPostgresViewStore({ url });
-  await Promise.all([writeStore(run, name, store), writeInbox(run, views)]);
+  await Promise.all([writeStore(run, name, store), writeViews(run, 'notifications', views)]);
   await Promise.all([store.close(), views.close(), (await openPostgresParkingLot({ url })).close()]);
 }

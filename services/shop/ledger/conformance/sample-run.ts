@@ -4,7 +4,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import type { Money } from '@tradewind/messages/money.ts';
-import type { BookEntry, NotificationRow, OrderHistoryRow } from '../sources/readers.ts';
+import type { BookEntry, NotificationRow } from '../sources/readers.ts';
 
 export const storeNames = ['orders', 'customers', 'inventory', 'payments'] as const;
 export type StoreName = (typeof storeNames)[number];
@@ -24,9 +24,6 @@ export interface SampleRun {
   /** Ids of the timers in the store of orders. */
   timers: string[];
   book: BookEntry[];
-  history: OrderHistoryRow[];
-  /** The next offset that order-history reads. */
-  folded: number;
   notifications: NotificationRow[];
   waiting: number;
   dead: Envelope[];
@@ -114,8 +111,6 @@ function emptyRun(): SampleRun {
     log: { orders: [], customers: [], inventory: [], payments: [] },
     timers: ['o-flying'],
     book: [],
-    history: [],
-    folded: Number.MAX_SAFE_INTEGER,
     notifications: [],
     waiting: 0,
     dead: [],
@@ -139,7 +134,6 @@ function place(run: SampleRun, orderId: string, ordered: Lines): void {
   const total = totalOf(ordered);
   const base = { orderId, customerId: 'c-1', paymentMethod: 'card', total };
   run.stores.orders.acknowledged.push(orderId);
-  run.history.push({ orderId, status: 'placed', version: 1, total, placedAt: SAMPLE_TIME });
   append(run, 'orders', streamName.order(orderId), [{ type: 'OrderPlaced', data: { ...base, lines: ordered } }]);
   append(run, 'orders', streamName.saga(orderId), [
     {
@@ -220,7 +214,5 @@ function stock(run: SampleRun, what: 'Reserved' | 'Released' | 'Sold', orderId: 
 
 function end(run: SampleRun, orderId: string, outcome: 'confirmed' | 'cancelled'): void {
   append(run, 'orders', streamName.saga(orderId), [{ type: 'SagaEnded', data: { orderId, outcome } }]);
-  const row = run.history.find((each) => each.orderId === orderId);
-  if (row) Object.assign(row, { status: outcome, version: 2 });
   run.notifications.push({ orderId, kind: `order-${outcome}`, at: SAMPLE_TIME });
 }

@@ -3,21 +3,16 @@ import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import type { LedgerSources, OwnSource, StoreRow, StoreSource } from '@tradewind/ledger/sources.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { viewStore } from '@tradewind/views/store/declared-port.ts';
-import { DurableViews, memoryViewStore } from '@tradewind/views/store/memory/store.ts';
 import type { ShopReaders } from '../sources/readers.ts';
 import { shopSources } from '../sources/shop-sources.ts';
-import { logIn, storeIn, writeInbox, writtenStores, type WrittenStore } from './sample-notifications.ts';
+import { logIn, storeIn, writtenStores, type WrittenStore } from './sample-notifications.ts';
 import { SAMPLE_TIME, type SampleRun } from './sample-run.ts';
+import { writeViewsInMemory } from './write-views.ts';
 
 /** Presents a sample run as the ledger's sources, without any adapter. */
 export function sampleSources(run: SampleRun): LedgerSources {
   const readers: ShopReaders = {
     provider: { entries: () => list(run.book), partRefunds: () => list([]) },
-    orderHistory: {
-      positions: () => Promise.resolve([{ partition: 0, next: run.folded }]),
-      rows: () => list(run.history),
-    },
     notifications: { rows: () => list(run.notifications) },
   };
   return {
@@ -47,14 +42,10 @@ export function sampleSources(run: SampleRun): LedgerSources {
     },
     setAside: () => list([]),
     open: <Reader>(source: OwnSource<Reader>) =>
-      (source === shopSources ? readers : withViews(run).then((memory) => source.memory(memory))) as Reader,
+      (source === shopSources
+        ? readers
+        : writeViewsInMemory(run, new SystemMemory()).then((memory) => source.memory(memory))) as Reader,
   };
-}
-
-async function withViews(run: SampleRun): Promise<SystemMemory> {
-  const memory = new SystemMemory();
-  await writeInbox(run, memoryViewStore(memory.keptBy('notifications', viewStore, () => new DurableViews())));
-  return memory;
 }
 
 function storeOf(run: SampleRun, name: WrittenStore): StoreSource {

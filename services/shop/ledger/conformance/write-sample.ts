@@ -1,10 +1,8 @@
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { NewEvent, Envelope } from '@tradewind/messages/envelope.ts';
-import { topics } from '@tradewind/contracts/topology.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import type { Log } from '@tradewind/log/port.ts';
-import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';
 import type { ChargeStore } from '@tradewind/payments/simulated-provider/charge-store.ts';
 import { SAMPLE_TIME, type SampleRun } from './sample-run.ts';
 import { logIn, storeIn, writtenStores, type WrittenStore } from './sample-notifications.ts';
@@ -62,18 +60,4 @@ export async function writeBook(run: SampleRun, book: ChargeStore): Promise<void
     });
     if (refunds > 0) await book.refund(`payment-${orderId}`, at);
   }
-}
-
-/** Writes the read model, with positions past the end of the log. */
-export async function writeHistory(run: SampleRun, model: ReadModel): Promise<void> {
-  const orders = run.history.map(({ orderId, status, version, total, placedAt }) => ({
-    orderId,
-    updatedAt: placedAt,
-    order: { version, status, placed: { customerId: 'c-1', lines: [], total, at: placedAt } },
-  }));
-  for (let partition = 0; partition < PARTITIONS; partition += 1)
-    await model.apply(
-      { orders: partition === 0 ? orders : [], audit: [], tally: {}, settlements: [], duplicates: 0 },
-      { topic: topics.orders, partition, from: undefined, next: 1_000 },
-    );
 }

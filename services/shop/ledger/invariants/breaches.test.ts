@@ -100,7 +100,6 @@ const breaks: Break[] = [
     what: 'an acknowledged order is gone',
     how: (run) => {
       never(run, 'order-o-flying:1', 'saga-o-flying:1', 'customer-c-1:9');
-      run.history.pop();
     },
     broken: { 'acknowledged-orders-exist': 'o-flying' },
   },
@@ -158,7 +157,6 @@ const breaks: Break[] = [
       append(run, 'orders', streamName.order('o-sold'), [
         { type: 'OrderCancelled', data: { orderId: 'o-sold', customerId: 'c-1', reason: 'requested-by-customer' } },
       ]);
-      Object.assign(run.history[0]!, { status: 'cancelled', version: 3 });
     },
     broken: { 'sagas-end': 'o-sold' },
   },
@@ -271,34 +269,6 @@ const breaks: Break[] = [
     broken: { 'provider-book-agrees': 'o-late' },
   },
   {
-    what: 'a row of order-history says another status',
-    how: (run) => {
-      run.history[0]!.status = 'placed';
-    },
-    broken: { 'order-history-equals-log': 'o-sold' },
-  },
-  {
-    what: 'a row of order-history is at another version',
-    how: (run) => {
-      run.history[1]!.version = 1;
-    },
-    broken: { 'order-history-equals-log': 'o-short' },
-  },
-  {
-    what: 'a row of order-history has another total',
-    how: (run) => {
-      run.history[2]!.total = eur(1);
-    },
-    broken: { 'order-history-equals-log': 'o-late' },
-  },
-  {
-    what: 'a row of order-history is missing',
-    how: (run) => {
-      run.history.shift();
-    },
-    broken: { 'order-history-equals-log': 'o-sold' },
-  },
-  {
     what: 'a customer was not told',
     how: (run) => {
       run.notifications.shift();
@@ -368,7 +338,7 @@ function beginningOf(run: SampleRun, seed: number): SampleRun {
     earlier.stores[name] = { ...run.stores[name], events: cut(run.stores[name].events) };
     earlier.log[name] = cut(run.log[name]);
   }
-  return { ...earlier, book: cut(run.book), history: cut(run.history), notifications: cut(run.notifications) };
+  return { ...earlier, book: cut(run.book), notifications: cut(run.notifications) };
 }
 
 test('every invariant is broken by one of these', async () => {

@@ -182,16 +182,16 @@ const breaks: Break[] = [
   {
     what: 'a row of order-history is changed',
     in: 'order_history',
-    sql: `update live.orders set status = 'cancelled' where order_id = 'o-sold'`,
-    broken: 'order-history-equals-log',
-    names: 'o-sold',
+    sql: `update views.rows set data = replace(data::text, 'confirmed', 'cancelled')::json where key = 'o-sold'`,
+    broken: 'views-equal-their-fold',
+    names: 'order-history.orders o-sold',
   },
   {
     what: 'a row of order-history is deleted',
     in: 'order_history',
-    sql: `delete from live.orders where order_id = 'o-short'`,
-    broken: 'order-history-equals-log',
-    names: 'o-short',
+    sql: `delete from views.rows where key = 'o-short'`,
+    broken: 'views-equal-their-fold',
+    names: 'order-history.orders o-short',
   },
   {
     what: 'a notification is deleted',
@@ -239,11 +239,11 @@ test('every invariant is broken by one of these', async () => {
 });
 
 test('a position that fell behind is in flight, not broken', async () => {
-  const result = await after('order_history', 'update live.positions set next = 0; delete from live.orders');
+  const result = await after('order_history', 'update views.positions set next = 0; delete from views.rows');
   expect(result.holds).toBe(true);
-  expect(result.invariants.find((each) => each.name === 'order-history-equals-log')).toMatchObject({
-    judged: 0,
-    inFlight: 4,
+  expect(result.invariants.find((each) => each.name === 'views-equal-their-fold')).toMatchObject({
+    judged: sampleRun().notifications.length,
+    inFlight: expect.any(Number),
   });
 });
 

@@ -1,12 +1,4 @@
-import { topics } from '@tradewind/contracts/topology.ts';
-import type {
-  BookEntry,
-  BookSource,
-  OrderHistoryRow,
-  OrderHistorySource,
-  PartRefundEntry,
-  Selection,
-} from '../sources/readers.ts';
+import type { BookEntry, BookSource, PartRefundEntry, Selection } from '../sources/readers.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
 import { snapshot } from '@tradewind/ledger/postgres/snapshot.ts';
 
@@ -16,10 +8,6 @@ const BOOK = `
 const PART_REFUNDS = 'select key, amount::float8 as amount, at::float8 as at from part_refunds where true';
 /** The query for whether the table of partial refunds exists, which a provider's data may lack until it is migrated. */
 const HAS_PART_REFUNDS = "select to_regclass('part_refunds') is not null as exists";
-const POSITIONS = `select partition, next::float8 as next from live.positions where topic = '${topics.orders}'`;
-const ORDERS = `
-  select order_id, status, version, amount::float8 as amount, currency, placed_at::float8 as placed_at
-  from live.orders where status is not null`;
 
 /** Opens the simulated payment provider's own records as a source for the ledger. */
 export function postgresBook(url: string): BookSource {
@@ -41,39 +29,6 @@ export function postgresBook(url: string): BookSource {
           selection && 'orderIds' in selection ? { orderIds: selection.orderIds.map(paymentKey) } : selection;
         if (exists)
           yield* from.rows<PartRefundEntry>(...narrow(PART_REFUNDS, ofCharges, { id: 'charge_key', order: 'key' }));
-      }),
-  };
-}
-
-interface OrderRow {
-  order_id: string;
-  status: OrderHistoryRow['status'];
-  version: number;
-  amount: number;
-  currency: string;
-  placed_at: number;
-}
-
-/** Opens the read model's live tables as a source for the ledger. A rebuild replaces them in one transaction. */
-export function postgresOrderHistory(url: string): OrderHistorySource {
-  return {
-    async positions() {
-      const positions: { partition: number; next: number }[] = [];
-      for await (const position of snapshot(url, (from) => from.rows<{ partition: number; next: number }>(POSITIONS)))
-        positions.push(position);
-      return positions;
-    },
-    rows: (selection) =>
-      snapshot(url, async function* (from): AsyncIterable<OrderHistoryRow> {
-        for await (const {
-          order_id: orderId,
-          status,
-          version,
-          amount,
-          currency,
-          placed_at: placedAt,
-        } of from.rows<OrderRow>(...narrow(ORDERS, selection, { since: 'placed_at >= $1', order: 'order_id' })))
-          yield { orderId, status, version, total: { amount, currency }, placedAt };
       }),
   };
 }

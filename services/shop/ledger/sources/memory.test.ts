@@ -14,15 +14,14 @@ import { encode } from '@tradewind/messages/codec.ts';
 import { contract, type EventType } from '@tradewind/messages/contract.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
-import { viewStore } from '@tradewind/views/store/declared-port.ts';
-import { DurableViews, memoryViewStore } from '@tradewind/views/store/memory/store.ts';
 import { z } from 'zod';
 import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
 import { checkShop, shop } from '../conformance/check-shop.ts';
-import { writeInbox, writtenStores } from '../conformance/sample-notifications.ts';
+import { writtenStores } from '../conformance/sample-notifications.ts';
 import { notification, sampleRun, SAMPLE_TIME, type SampleRun } from '../conformance/sample-run.ts';
 import { sampleSources } from '../conformance/sample-sources.ts';
-import { writeBook, writeHistory, writeLog, writeStore } from '../conformance/write-sample.ts';
+import { writeBook, writeLog, writeStore } from '../conformance/write-sample.ts';
+import { writeViewsInMemory } from '../conformance/write-views.ts';
 import { memoryAdapters } from './memory.ts';
 
 /** Writes the run through memory adapters, and reads it back from what they keep. */
@@ -35,9 +34,8 @@ async function throughPorts(run: SampleRun, memory = new SystemMemory()): Promis
       memoryEventStore({ topic: topicOf(name), name, clock, durable: memory.of(name).store }),
     );
   await writeLog(run, memoryLog({ clock, durable: memory.log }));
-  const { book, history } = memoryAdapters(memory);
-  const inbox = memoryViewStore(memory.keptBy('notifications', viewStore, () => new DurableViews()));
-  await Promise.all([writeBook(run, book), writeHistory(run, history), writeInbox(run, inbox)]);
+  const { book } = memoryAdapters(memory);
+  await Promise.all([writeBook(run, book), writeViewsInMemory(run, memory)]);
   return memorySources(shop, memory, clock);
 }
 

@@ -1,10 +1,6 @@
 import { notifications } from '@tradewind/contracts/notifications.ts';
-import { topics } from '@tradewind/contracts/topology.ts';
 import type { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import { keyOf, type Notification } from '@tradewind/notifications/domain/notification.ts';
-import { DurableReadModel } from '@tradewind/order-history/read-model/memory/generations.ts';
-import { memoryReadModel } from '@tradewind/order-history/read-model/memory/read-model.ts';
-import { readModel } from '@tradewind/order-history/service.ts';
 import { createMemoryChargeStore } from '@tradewind/payments/simulated-provider/memory/charge-store.ts';
 import { simulatedProvider } from '@tradewind/payments/simulated-provider/port.ts';
 import type { NotificationRow, ShopReaders } from './readers.ts';
@@ -15,12 +11,11 @@ const PAGE = 1_000;
 export function memoryAdapters(memory: SystemMemory) {
   return {
     book: memory.keptBy('payments', simulatedProvider, createMemoryChargeStore),
-    history: memoryReadModel(memory.keptBy('order-history', readModel, () => new DurableReadModel())),
   };
 }
 
 export function memoryReaders(memory: SystemMemory): ShopReaders {
-  const { book, history } = memoryAdapters(memory);
+  const { book } = memoryAdapters(memory);
   const entries = () =>
     pages(async (after: string | undefined) => {
       const rows = await book.list(after ?? '', PAGE);
@@ -32,14 +27,6 @@ export function memoryReaders(memory: SystemMemory): ShopReaders {
       async *partRefunds() {
         for await (const { key } of entries()) yield* await book.partRefunds(key);
       },
-    },
-    orderHistory: {
-      positions: async () => (await history.positions()).filter(({ topic }) => topic === topics.orders),
-      rows: () =>
-        pages(async (cursor: Parameters<typeof history.list>[1]) => {
-          const { orders: rows, next } = await history.list({}, cursor, PAGE);
-          return { rows, next };
-        }),
     },
     notifications: { rows: () => readNotifications(memory) },
   };

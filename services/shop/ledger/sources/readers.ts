@@ -3,7 +3,6 @@ import type { Money } from '@tradewind/messages/money.ts';
 /** Readers for the data that the shop keeps outside of its event stores. */
 export interface ShopReaders {
   provider: BookSource;
-  orderHistory: OrderHistorySource;
   notifications: NotificationsSource;
 }
 
@@ -34,20 +33,6 @@ export interface BookEntry {
   refunds: number;
   /** When the entry was recorded, in epoch milliseconds. */
   at: number;
-}
-
-export interface OrderHistorySource {
-  /** Next offset the read model will fold, by partition of `tradewind.orders`. */
-  positions(): Promise<{ partition: number; next: number }[]>;
-  rows: (selection?: Selection) => AsyncIterable<OrderHistoryRow>;
-}
-export interface OrderHistoryRow {
-  orderId: string;
-  status: 'placed' | 'confirmed' | 'cancelled';
-  version: number;
-  total: Money;
-  /** When the order was placed, in epoch milliseconds. */
-  placedAt: number;
 }
 
 export interface NotificationsSource {

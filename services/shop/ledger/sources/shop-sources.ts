@@ -1,6 +1,6 @@
 import type { OwnSource } from '@tradewind/ledger/sources.ts';
 import { postgresNotifications } from '../postgres/notifications.ts';
-import { postgresBook, postgresOrderHistory } from '../postgres/read-models.ts';
+import { postgresBook } from '../postgres/read-models.ts';
 import { memoryReaders } from './memory.ts';
 import type { ShopReaders } from './readers.ts';
 
@@ -11,7 +11,6 @@ export const shopSources: OwnSource<ShopReaders> = {
       entries: (selection) => postgresBook(url('provider')).entries(selection),
       partRefunds: (selection) => postgresBook(url('provider')).partRefunds(selection),
     },
-    orderHistory: postgresOrderHistory(url('order_history')),
     notifications: postgresNotifications(url('notifications')),
   }),
   memory: memoryReaders,

@@ -1,6 +1,0 @@
-import { migrate as run } from '@tradewind/chassis/postgres/migrate.ts';
-
-/** Migrates the tables of the read model. */
-export function migrate(url: string): Promise<void> {
-  return run({ url, folder: new URL('./migrations', import.meta.url), table: 'read_model_migrations' });
-}
