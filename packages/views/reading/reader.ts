@@ -114,6 +114,7 @@ export class Reader implements ViewReader {
     const walked = after?.walked ?? (await this.#findShortest(source, plan));
     const scan = {
       range: ranges[walked] as TermRange,
+      isOneTermEach: !plan.isAnyOrder,
       having: ranges.toSpliced(walked, 1),
       filter,
       descending,

@@ -168,6 +168,8 @@ export interface Entry {
 /** A walk through a range of the index. A row with several terms in the range counts once, under the first. */
 export interface Scan {
   range: TermRange;
+  /** Set if no row has several terms in the range, so that a store need not look for earlier ones. */
+  isOneTermEach?: boolean;
   /** A row must also have a term in each of these ranges. */
   having: TermRange[];
   /** A term of `by` that the ranges imply, if there is one. It tells which changes can concern the result. */

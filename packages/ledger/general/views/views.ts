@@ -104,16 +104,22 @@ class ViewCheck {
   async #checkAll(breaches: Breaches): Promise<Counts | undefined> {
     this.#rows.clear();
     this.#versions.clear();
+    // Counting the rows that differ saves a pass over all of them in the usual case that none does.
+    let differing = 0;
     const isBuilt = await this.#inSnapshot(async (snapshot) => {
-      for await (const { key, row } of snapshot.rows())
+      for await (const { key, row } of snapshot.rows()) {
         this.#rows.set(key, { round: this.#round, stored: this.#view.fold.blank(row), folded: null });
+        differing += 1;
+      }
       return true;
     });
     if (!isBuilt) return undefined;
-    await this.#replay({}, this.#versions, (key, record, standing) => this.#fold(key, record, standing));
+    await this.#replay({}, this.#versions, (key, record, standing) => {
+      differing += this.#fold(key, record, standing);
+    });
     const events = new RowEvents(this.#context);
     await this.#excuseExpired();
-    if (await this.#anyDiffers())
+    if (differing > 0 && (await this.#anyDiffers()))
       await this.#replay({}, this.#context.table(), (key, record, standing) => {
         const row = this.#rows.get(key);
         if (standing === 'folded' && row && differs(row)) events.add(key, record);
@@ -152,8 +158,10 @@ class ViewCheck {
     return { round: this.#round, start, stored: null, folded: start };
   }
 
-  #fold(key: string, { envelope }: LogRecord, standing: Standing): void {
+  /** @returns 1 if the record makes the row differ from the stored one, -1 if it ends that, and otherwise 0 */
+  #fold(key: string, { envelope }: LogRecord, standing: Standing): number {
     const row = this.#inThisRound(this.#rows.get(key));
+    const differed = differs(row);
     const isNotice = expiryIn(envelope) !== undefined;
     if (standing === 'folded' && this.#context.expiry && envelope.time >= (row.newest?.time ?? ''))
       row.newest = { time: envelope.time, isNotice };
@@ -165,6 +173,7 @@ class ViewCheck {
           });
     else row[standing] = true;
     this.#rows.set(key, row);
+    return Number(differs(row)) - Number(differed);
   }
 
   /** The events of an expired row are gone in part, so only this is known of it: it must go with its notice. */

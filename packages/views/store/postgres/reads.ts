@@ -11,11 +11,12 @@ export function scopedReads(query: Query): Pick<ViewStore, 'read' | 'scan' | 'co
     query<Row>(statement, [of.view, of.version, suffixOf(of.tenant), ...values]);
   return {
     read: (of, wanted) => inScope<StoredRow>(of, ...toStatement(wanted)).then(withoutPlaceholder),
-    scan(of, { range: { from, to }, having, descending, after, limit }) {
+    scan(of, { range: { from, to }, having, isOneTermEach, descending, after, limit }) {
       // No row has the empty key, so the first page begins exactly at its end of the range.
       const { term, key } = after ?? { term: descending ? to : from, key: '' };
-      const values = [term, key, from, to, ...toLists(having), limit];
-      return inScope<StoredRow & Entry>(of, descending ? sql.SCAN_DOWN : sql.SCAN_UP, values).then(withoutPlaceholder);
+      const { tested, all } = descending ? sql.SCAN_DOWN : sql.SCAN_UP;
+      const [statement, tests] = isOneTermEach && having.length === 0 ? [all, []] : [tested, toLists(having)];
+      return inScope<StoredRow & Entry>(of, statement, [term, key, from, to, limit, ...tests]).then(withoutPlaceholder);
     },
     countEntries: async (of, ranges, most) =>
       (await inScope<{ entries: number }>(of, sql.COUNT_ENTRIES, [...toLists(ranges), most])).map(

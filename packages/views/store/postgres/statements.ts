@@ -96,31 +96,35 @@ export const READ_TERMS = ofLive(
   where t.generation = ${SCOPE} and t.term = $6 and t.key > $4 and r.terms @> $7::text[] order by t.key limit $5`,
 );
 
+/** The entry is the row's first in the range, and the row has a term in each of the ranges from `$9` to `$10`. */
+const ROW_TESTS = `
+  and not exists (select from unnest(terms) as own
+    where own collate "C" >= $6 and own collate "C" < t.term and own collate "C" < $7)
+  and not exists (select from unnest($9::text[], $10::text[]) as wanted(low, high)
+    where not exists (select from unnest(terms) as own where own collate "C" >= low and own collate "C" < high))`;
+
 /**
  * Walks the index from the entry (`$4`, `$5`) on, within the terms from `$6` to `$7`. Only the far end of that range is a
  * condition on the index, since PostgreSQL might otherwise begin at the near end, and skip all earlier pages.
  */
-function scan(direction: 'asc' | 'desc'): Statement {
+function scan(direction: 'asc' | 'desc', rows: 'tested' | 'all'): Statement {
   const ahead =
     direction === 'asc' ? '(t.term, t.key) > ($4, $5) and t.term < $7' : '(t.term, t.key) < ($4, $5) and t.term >= $6';
+  // PostgreSQL must know the type of each parameter, also of the bound that the direction does not use.
+  const tests = rows === 'tested' ? ROW_TESTS : 'and $6::text <> $7::text';
   return statement(
-    `scan-${direction}`,
+    `scan-${direction}-${rows}`,
     `select found.term, found.key, found.data::text as row from views.catalogues c left join lateral (
       select t.term, t.key, r.data from views.terms t,
-        lateral (select data from views.rows where generation = t.generation and key = t.key
-          and not exists (select from unnest(terms) as own
-            where own collate "C" >= $6 and own collate "C" < t.term and own collate "C" < $7)
-          and not exists (select from unnest($8::text[], $9::text[]) as wanted(low, high)
-            where not exists (select from unnest(terms) as own where own collate "C" >= low and own collate "C" < high))
-          limit 1) as r
-      where t.generation = ${SCOPE} and ${ahead} order by t.term ${direction}, t.key ${direction} limit $10
+        lateral (select data from views.rows where generation = t.generation and key = t.key ${tests} limit 1) as r
+      where t.generation = ${SCOPE} and ${ahead} order by t.term ${direction}, t.key ${direction} limit $8
     ) as found on true
     where c.view = $1 and c.version = $2 and c.live is not null order by found.term ${direction}, found.key ${direction}`,
   );
 }
 
-export const SCAN_UP = scan('asc');
-export const SCAN_DOWN = scan('desc');
+export const SCAN_UP = { tested: scan('asc', 'tested'), all: scan('asc', 'all') };
+export const SCAN_DOWN = { tested: scan('desc', 'tested'), all: scan('desc', 'all') };
 
 export const COUNT_ENTRIES = statement(
   'count-entries',
