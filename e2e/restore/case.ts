@@ -1,7 +1,7 @@
 import type { Ended } from './command-line.ts';
 
 /** The shop's databases that have events. Each is named after its service. */
-export const STORES = ['customers', 'inventory', 'payments', 'orders'];
+export const STORES = ['customers', 'inventory', 'payments', 'notifications', 'orders'];
 
 /** One test case, in which some of the shop's data is lost or restored from an older backup. */
 export interface Case<Site = never> {
