@@ -38,12 +38,12 @@ test('every public path loads by require and by import as one module, without a 
 });
 
 test('a path that is not public is refused by name, by a plain node and by the command', () => {
-  project.write('inner.ts', "import 'tradewind';\nimport 'tradewind/chassis/keyed-queue.ts';");
+  project.write('inner.ts', "import 'tradewind';\nimport 'tradewind/chassis/backoff.ts';");
   expect(project.spawn(process.execPath, ['inner.ts']).stderr).toContain(
-    `Package subpath './chassis/keyed-queue.ts' is not defined by "exports"`,
+    `Package subpath './chassis/backoff.ts' is not defined by "exports"`,
   );
   expect(project.spawn('node_modules/.bin/tradewind', ['simulate', 'inner.ts']).stderr).toMatch(
-    /^tradewind: .*inner\.ts:2.*tradewind\/chassis\/keyed-queue\.ts is not a public module: import from 'tradewind'.*\n$/,
+    /^tradewind: .*inner\.ts:2.*tradewind\/chassis\/backoff\.ts is not a public module: import from 'tradewind'.*\n$/,
   );
 });
 
