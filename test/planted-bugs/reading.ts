@@ -1,6 +1,8 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const reads = 'services/order-history/http/read-order.ts';
+/** The shop's views give the same rows if events come twice. The ferry line has one that counts. */
+const counting = 'test/systems/ferry/system.ts';
 const generation = 'packages/views/store/memory/generation.ts';
 
 /** Planted bugs in the read model, which must equal the fold of its log. */
@@ -20,6 +22,7 @@ export const readingBugs: Mutant[] = [
   {
     name: 'held-events-folded-again',
     description: 'the projection does not ignore events that it has already applied',
+    system: counting,
     patches: [
       {
         file: 'packages/views/fold/changes.ts',
@@ -31,6 +34,7 @@ export const readingBugs: Mutant[] = [
   {
     name: 'overtaken-consumer-applies',
     description: 'a consumer that was overtaken by another still writes its changes',
+    system: counting,
     patches: [
       { file: generation, find: '?.next ?? 0) !== each.from))', replace: '?.next ?? 0) < each.from))' },
       { file: generation, find: "return holds ? 'committed' : 'conflict';", replace: "return 'committed';" },

@@ -188,7 +188,9 @@ function injectPoisonRecord(
     const replica = simulation.replicas.find(({ name }) => name === machine);
     if (crash === undefined || !replica) {
       scheduler.after(PARKING_DELAY_US, () => expireGroupLeases(group, simulation));
-      const view = rebuildable.find((each) => each.service === service) ?? rebuildable[0];
+      const own = rebuildable.filter((each) => each.service === service);
+      const parkedFor = own.find(({ path }) => group.startsWith(`${service}.view.${path.split('.').at(-1)}.`));
+      const view = parkedFor ?? own[0] ?? rebuildable[0];
       return void (view && scheduler.after(2 * PARKING_DELAY_US, () => operators.rebuild(view.path)));
     }
     const inject = () => supervisor.crash(replica, { silent: false, downMs: 300 });

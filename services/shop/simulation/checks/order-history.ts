@@ -63,14 +63,16 @@ function* checkTrails({ durable, system }: Simulation, shown: ReadonlySet<string
 function* checkRebuilds({ durable, plan }: Simulation, view: View): Iterable<Breach> {
   const generations = generationsOf(durable, SERVICE, view);
   const subject = `${SERVICE}.${view.name}`;
-  const requests = plan.faults.flatMap((fault) => (fault.kind === 'rebuild' ? [fault.how] : []));
+  const requests = plan.faults.flatMap((fault) =>
+    fault.kind === 'rebuild' && fault.path === `/views/${subject}` ? [fault.how ?? 'start'] : [],
+  );
   const hasParked = plan.faults.some(({ kind }) => kind === 'poison-record');
   // A restore changes the log or the rows beneath a rebuild. A retired generation lacks what was redriven since.
   if (!generations || plan.faults.some(isDisaster) || (hasParked && requests.includes('back'))) return;
   const { rebuild, begun } = generations;
   if (hasGoneWrong(rebuild)) yield { invariant: 'rebuild-equals-live', subject, detail: JSON.stringify(rebuild.error) };
   // A redrive makes a rebuild begin again.
-  if (!hasParked && begun > 1 + requests.length)
+  if (!hasParked && begun > 1 + requests.filter((how) => how === 'start' || how === 'from-scratch').length)
     yield { invariant: 'rebuild-goes-on', subject, detail: `${begun} builds were begun` };
 }
 
