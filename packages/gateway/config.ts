@@ -99,6 +99,7 @@ export const identityConfig = {
     .describe(
       "URL of a second issuer's keys: the platform's own issuer, for the command line and the console, when customers have tokens of your identity provider",
     ),
+  OPERATIONS_JWKS_FILE: z.string().optional().describe('File with the keys of that second issuer, in place of its URL'),
   OPERATIONS_ISSUER: z.string().default('tradewind-local').describe("`iss` of the second issuer's tokens"),
   OPERATIONS_AUDIENCE: z.string().default('tradewind').describe("`aud` of the second issuer's tokens"),
   CONSOLE_URL: z

@@ -6,6 +6,7 @@ import { readConfig } from '@tradewind/chassis/config.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
+import { createMultiIssuerVerifier } from '@tradewind/chassis/jose/multi-issuer.ts';
 import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { Rest } from '@tradewind/chassis/rest.ts';
@@ -18,7 +19,8 @@ import { TraceStore } from '@tradewind/console/traces/store.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { outlineOf } from '@tradewind/engine/outline.ts';
-import { admissionConfig } from '@tradewind/gateway/config.ts';
+import { admissionConfig, identityConfig } from '@tradewind/gateway/config.ts';
+import { createTokenVerifier } from '@tradewind/gateway/tokens/system/open.ts';
 import { mountConsoleRedirect } from '@tradewind/gateway/express/console.ts';
 import { frontOf } from '@tradewind/gateway/express/front.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
@@ -80,7 +82,11 @@ async function start(options: OneProcessOptions, logger: Logger, closing: Closin
   const personalKeys = localKeysUrl(folder, given);
   const env = { ...given, PERSONAL_KEYS_URL: personalKeys };
   const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
-  const tokens = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, declared: system, clock });
+  const own = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, declared: system, clock });
+  const provider =
+    given['TOKENS_ISSUER'] &&
+    createTokenVerifier(readConfig(z.object(identityConfig), given), { clock, logger }, system);
+  const tokens = provider ? createMultiIssuerVerifier(provider, { [tokenIdentity.issuer]: own }) : own;
   const [traces, metrics] = [new TraceStore(), new Registry()];
   const manner =
     config.RUN_LIKE === 'serve'

@@ -14,6 +14,8 @@ import { testDatabase } from './database.ts';
 interface RequestOptions {
   key?: string | undefined;
   customer?: string | undefined;
+  /** A token of another issuer. */
+  token?: string;
 }
 
 /** Runs one release of a system after another in this process, on databases that stay. */
@@ -62,13 +64,13 @@ export class SystemOnPostgres {
   }
 
   /** Sends a request such as `POST /loans` through the gateway, as an operator unless it names a customer. */
-  async request(line: string, body?: unknown, { key = randomUUID(), customer }: RequestOptions = {}) {
+  async request(line: string, body?: unknown, { key = randomUUID(), customer, token: given }: RequestOptions = {}) {
     const [method = '', target = ''] = line.split(' ');
     const { origin, token } = this.#running!;
     const answer = await fetch(`${origin}${target}`, {
       method,
       headers: {
-        authorization: `Bearer ${await token(customer ? { customer } : { operator: 'olga' })}`,
+        authorization: `Bearer ${given ?? (await token(customer ? { customer } : { operator: 'olga' }))}`,
         ...(method === 'POST' && { 'idempotency-key': key, 'content-type': 'application/json' }),
       },
       ...(body !== undefined && { body: JSON.stringify(body) }),

@@ -175,8 +175,45 @@ test('when the issuer is away its cached keys are used for a day, which is logge
   ]);
 
   answers = true;
+  now += 1_000;
   expect([await isTaken(), ...told()]).toEqual([true, 'current', 1]);
   await server.stop();
+});
+
+test('a new key is never called invalid, a made-up one causes few fetches, and an empty list takes no key away', async () => {
+  const [next, unknown] = await Promise.all(
+    ['next', 'unknown'].map(async (name) => {
+      await mkdir(join(folder, name));
+      return openLocalIssuer({ ...world, folder: join(folder, name) });
+    }),
+  );
+  let [published, fetches] = [issuer.jwks.keys, 0];
+  const server = await listen(
+    () => (fetches++, Promise.resolve({ status: 200, headers: {}, body: JSON.stringify({ keys: published }) })),
+    { port: 0, clock: systemClock },
+  );
+  const verifier = createJoseTokenVerifier({ ...world, keys: { url: server.url } });
+  const verdictOn = async (signer: LocalIssuer) =>
+    verifier.verify(await signer.issue({ customer: 'c-4' })).then(
+      () => 'taken',
+      (error: { code: string }) => error.code,
+    );
+  expect(await verdictOn(issuer)).toBe('taken');
+
+  published = [...published, ...next!.jwks.keys];
+  expect([await verdictOn(next!), fetches]).toEqual(['keys-unavailable', 1]);
+  now += 5_000;
+  expect([await verdictOn(next!), fetches]).toEqual(['taken', 2]);
+
+  now += 5_000;
+  for (let attempt = 0; attempt < 20; attempt++) expect(await verdictOn(unknown!)).toBe('token-invalid');
+  expect(fetches).toBe(3);
+
+  published = [];
+  now += 11 * 60_000;
+  expect([await verdictOn(issuer), await verdictOn(next!), fetches]).toEqual(['taken', 'taken', 4]);
+  await server.stop();
+  await Promise.all(['next', 'unknown'].map((name) => rm(join(folder, name), { recursive: true })));
 });
 
 test('the key pair is created once, readable by its owner only, even if several processes start at once', async () => {

@@ -41,7 +41,7 @@ export function start(program: Command, context: CommandContext): void {
       const unused = listUnused(context.env);
       if (unused.length > 0)
         context.err(
-          `tradewind: start does not use ${unused.join(', ')}: it has a database and tokens of its own, and listens on this machine only. \`tradewind serve\` uses ${unused.length > 1 ? 'them' : 'it'}.`,
+          `tradewind: start does not use ${unused.join(', ')}: it has a database of its own, and listens on this machine only. \`tradewind serve\` uses ${unused.length > 1 ? 'them' : 'it'}.`,
         );
       const told = once(context.interrupted(), 'abort');
       const own = chooseSystemFile(given);
@@ -73,8 +73,7 @@ function withPreset(env: NodeJS.ProcessEnv, isForDevelopment = false): NodeJS.Pr
 
 /** Lists the variables of `serve` that are set, which a user would expect to count for `start` too. */
 function listUnused(env: NodeJS.ProcessEnv): string[] {
-  const ofServe =
-    /^(DATABASE_(URL|DIRECT_URL|CONNECTIONS|SCHEMA)|HOST|ADMIN_PORT|TOKENS_\w+|PERSONAL_KEYS_IN_DATABASE)$/;
+  const ofServe = /^(DATABASE_(URL|DIRECT_URL|CONNECTIONS|SCHEMA)|HOST|ADMIN_PORT|PERSONAL_KEYS_IN_DATABASE)$/;
   return Object.keys(env)
     .filter((name) => env[name] && ofServe.test(name))
     .sort();

@@ -67,12 +67,17 @@ export function serviceEnvironment(
     ...(tasks && tasksVariables(service, all.servers)),
     ...Object.fromEntries(calls.map((peer) => [peerVariable(peer), all.origins[peer]?.join(',') ?? ''])),
     ...(service === 'gateway' && {
-      TOKENS_JWKS_FILE: all.jwksFile,
-      TOKENS_ISSUER: tokenIdentity.issuer,
+      ...tokenVariables(env, all.jwksFile),
       CONSOLE_URL: all.console,
       ...(all.gatewayHolder !== undefined && { PORT_HOLDER_FILE: all.gatewayHolder }),
     }),
   };
+}
+
+/** With an identity provider, the platform's own issuer is the second one. */
+function tokenVariables(env: NonNullable<FleetSettings['env']>, ownKeys: string): Record<string, string> {
+  if (!env['TOKENS_ISSUER']) return { TOKENS_JWKS_FILE: ownKeys, TOKENS_ISSUER: tokenIdentity.issuer };
+  return { ...pickVariables(env, (name) => name.startsWith('TOKENS_')), OPERATIONS_JWKS_FILE: ownKeys };
 }
 
 /** Returns the resources that a service or the gateway may reach, and the settings that it reads. */

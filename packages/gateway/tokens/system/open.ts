@@ -36,10 +36,12 @@ export function createTokenVerifier(
     declared,
     clock,
   });
-  if (!acceptsPlatformTokens(settings)) return own;
-  const { OPERATIONS_JWKS_URL: url, OPERATIONS_ISSUER: issuer, OPERATIONS_AUDIENCE: audience } = settings;
+  const { OPERATIONS_JWKS_FILE: file, OPERATIONS_ISSUER: issuer, OPERATIONS_AUDIENCE: audience } = settings;
+  const ofPlatform = acceptsPlatformTokens(settings) && { url: settings.OPERATIONS_JWKS_URL, ...published };
+  const keys = file ? readKeys('OPERATIONS_JWKS_FILE', file) : ofPlatform;
+  if (!keys) return own;
   return createMultiIssuerVerifier(own, {
-    [issuer]: createJoseTokenVerifier({ keys: { url, ...published }, issuer, audience, declared, clock }),
+    [issuer]: createJoseTokenVerifier({ keys, issuer, audience, declared, clock }),
   });
 }
 
@@ -58,11 +60,14 @@ function readKeysOption(
   published: Omit<RemoteKeysOptions, 'url'>,
 ): JoseTokenVerifierOptions['keys'] {
   if (settings.TOKENS_JWKS_URL) return { url: settings.TOKENS_JWKS_URL, ...published };
-  const file = requireSetting(settings, 'TOKENS_JWKS_FILE');
+  return readKeys('TOKENS_JWKS_FILE', requireSetting(settings, 'TOKENS_JWKS_FILE'));
+}
+
+function readKeys(variable: string, file: string): JoseTokenVerifierOptions['keys'] {
   try {
     return { jwks: JSON.parse(readFileSync(file, 'utf8')) as { keys: object[] } };
   } catch (cause) {
-    throw configErrors.error('config-invalid', `TOKENS_JWKS_FILE: ${file} cannot be read as JSON`, { cause });
+    throw configErrors.error('config-invalid', `${variable}: ${file} cannot be read as JSON`, { cause });
   }
 }
 
