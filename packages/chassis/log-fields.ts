@@ -1,3 +1,4 @@
+import type { Logger } from './logger.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 
 /** Fields by which a log line is found from a trace. Their names are OpenTelemetry's. */
@@ -24,4 +25,19 @@ export function messageFields({
   correlationid,
 }: Pick<Lineage, 'traceparent' | 'correlationid'>): TraceFields & { correlation_id: string } {
   return { ...traceFields(traceparent), correlation_id: correlationid };
+}
+
+/** Adds a logger whose lines have some fields. It is made at its first use, since most calls log nothing. */
+export function withLogger<Given extends object>(
+  given: Given,
+  parent: Logger,
+  fields: () => object,
+): Given & { readonly logger: Logger } {
+  let logger: Logger | undefined;
+  return {
+    ...given,
+    get logger() {
+      return (logger ??= parent.child(fields()));
+    },
+  };
 }

@@ -34,6 +34,13 @@ export interface Tracer {
   start(name: string, start?: SpanStart): Span;
   /** Whether a span under this parent may be recorded, so that a caller can skip expensive preparation. */
   mayRecord(parent: string | undefined): boolean;
+  /** Runs the user's code, so that the spans which that code makes are children of `parent`. */
+  within?<Result>(parent: string | undefined, work: () => Result): Result;
+}
+
+/** Works like `Tracer.within`, with any tracer or none. */
+export function within<Result>(tracer: Tracer | undefined, parent: string | undefined, work: () => Result): Result {
+  return tracer?.within ? tracer.within(parent, work) : work();
 }
 
 /**

@@ -3,6 +3,7 @@ import {
   SpanKind,
   SpanStatusCode,
   TraceFlags,
+  context,
   trace,
   type HrTime,
   type Span as SdkSpan,
@@ -24,6 +25,11 @@ export interface OpenTelemetryTracerOptions {
   obeysParent: boolean;
   /** Gets each recorded span when it ends. */
   collect?: ((span: FinishedSpan) => void) | undefined;
+}
+
+/** Returns the tracer of a service from the SDK that the application has started, and will shut down. */
+export function borrowTracer(service: string): { tracer: SdkTracer; close(): Promise<void> } {
+  return { tracer: trace.getTracer(`tradewind/${service}`), close: () => Promise.resolve() };
 }
 
 const KINDS = {
@@ -55,8 +61,8 @@ export class OpenTelemetryTracer implements Tracer {
         kind: KINDS[kind],
         attributes,
         links: links.flatMap((each) => {
-          const context = toSpanContext(each);
-          return context ? [{ context }] : [];
+          const linked = toSpanContext(each);
+          return linked ? [{ context: linked }] : [];
         }),
       },
       above ? trace.setSpanContext(ROOT_CONTEXT, above) : ROOT_CONTEXT,
@@ -65,6 +71,11 @@ export class OpenTelemetryTracer implements Tracer {
     return span.isRecording()
       ? { traceparent, end: (end = {}) => this.#end(span, kind, end) }
       : new UnrecordedSpan(traceparent);
+  }
+
+  within<Result>(parent: string | undefined, work: () => Result): Result {
+    const above = toSpanContext(parent);
+    return context.with(above ? trace.setSpanContext(ROOT_CONTEXT, above) : ROOT_CONTEXT, work);
   }
 
   #end(span: SdkSpan, kind: FinishedSpan['kind'], { error, attributes }: SpanEnd): void {

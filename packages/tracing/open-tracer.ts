@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { noTracer, type Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Registry } from 'prom-client';
+import { globalRegistry } from './application.ts';
 import type { FinishedSpan } from './finished-span.ts';
 import { readTracingSettings } from './settings.ts';
 
@@ -26,7 +27,7 @@ export interface OpenTracer {
   close(): Promise<void>;
 }
 
-/** Opens the tracer of a service. The SDK is loaded only if something is recorded. */
+/** Opens the tracer of a service. It takes the application's SDK if there is one, and else loads one only if something is recorded. */
 export async function openTracer({
   service,
   env,
@@ -36,9 +37,11 @@ export async function openTracer({
   collect,
 }: TracerOptions): Promise<OpenTracer> {
   const settings = readTracingSettings(env);
-  if (settings.disabled || !(settings.exports || collect)) return { tracer: noTracer, close: () => Promise.resolve() };
-  const { OpenTelemetryTracer } = await import('./open-telemetry.ts');
-  const { tracer, close } =
+  const hasOwnSdk = globalRegistry().trace !== undefined;
+  if (settings.disabled || !(settings.exports || collect || hasOwnSdk))
+    return { tracer: noTracer, close: () => Promise.resolve() };
+  const { OpenTelemetryTracer, borrowTracer } = await import('./open-telemetry.ts');
+  const startOurs = async () =>
     settings.exports || settings.samples
       ? (await import('./sdk/from-environment.ts')).startSdk({
           service,
@@ -49,5 +52,6 @@ export async function openTracer({
           metrics,
         })
       : (await import('./sdk/few-requests.ts')).traceFewRequests(clock);
+  const { tracer, close } = hasOwnSdk ? borrowTracer(service) : await startOurs();
   return { tracer: new OpenTelemetryTracer({ service, tracer, collect, obeysParent: settings.obeysParent }), close };
 }

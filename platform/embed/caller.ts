@@ -7,6 +7,7 @@ import {
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import type { Handler, RawRequest, RawResponse } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
+import { activeTraceparent } from '@tradewind/tracing/active-span.ts';
 import { embedErrors } from './errors.ts';
 import type { AppCaller } from './types.ts';
 
@@ -18,10 +19,14 @@ export const trustingTokens: TokenVerifier = {
   verify: async (token) => JSON.parse(Buffer.from(token, 'base64url').toString()) as Caller,
 };
 
-/** Creates the way into a gateway that has `trustingTokens`. It drops the `Authorization` header that a client sent. */
+/**
+ * Creates the way into a gateway that has `trustingTokens`. It drops the `Authorization` header that a client sent, and
+ * continues the application's trace.
+ */
 export function askAs(gateway: Handler): Ask {
   return (caller, request) => {
-    const headers = { ...request.headers };
+    const traceparent = activeTraceparent();
+    const headers: RawRequest['headers'] = { ...request.headers, ...(traceparent && { traceparent }) };
     if (caller.role === 'anonymous') delete headers['authorization'];
     else headers['authorization'] = `Bearer ${Buffer.from(JSON.stringify(caller)).toString('base64url')}`;
     return gateway({ ...request, headers });

@@ -4,7 +4,7 @@ import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { systemLogger, withSafeErrors } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import type { SystemDeclaration } from '@tradewind/declaration/system.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
@@ -38,7 +38,7 @@ export async function openEmbedded(
   const { again, env: given = process.env } = options;
   if (again !== undefined && again !== 'replace' && again !== 'reuse')
     throw configErrors.error('config-invalid', "the option again is 'replace' or 'reuse'");
-  const logger = options.logger ?? openLogger(given['LOG_LEVEL']);
+  const logger = options.logger ? withSafeErrors(options.logger) : openLogger(given['LOG_LEVEL']);
   for (const doubt of reviewOptions('embed', options, OPTIONS)) logger.warn({}, doubt);
   // Each handler has a prefix of its own.
   const env = { ...given, DATABASE_URL: options.databaseUrl ?? given['DATABASE_URL'], PATH_PREFIX: undefined };

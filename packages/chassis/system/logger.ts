@@ -47,6 +47,11 @@ export function systemLogger({ level = 'info', file, maxFileBytes, service, obse
   return pino({ ...options, ...(observe && { hooks: { logMethod: showingTo(observe) } }) }, target);
 }
 
+/** Returns a child of an application's logger that logs only the harmless fields of an error, as `systemLogger` does. */
+export function withSafeErrors(logger: Logger): Logger {
+  return logger.child({}, { serializers: { err: describeError } });
+}
+
 function openDestination(file: string | undefined): ReturnType<typeof destination> {
   const target = destination({
     ...(file === undefined ? { fd: 2 } : { dest: file }),

@@ -1,3 +1,5 @@
+import { messageFields, withLogger } from '@tradewind/chassis/log-fields.ts';
+import { within } from '@tradewind/chassis/tracer.ts';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
 import type { Execution } from '@tradewind/declaration/commands/execution.ts';
 import { checkEvents, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
@@ -60,8 +62,17 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
       try {
         worked = await calls.run({ worker: command.queue, lineage, deadlineMs, onLateEnd }, (signal) => {
           const call = (reach = { use, http }) =>
-            perform(definition, data, { key, tenant, undoes, signal, lineage, runtime, ...reach });
-          return inTenant(lineage.tenant, () => (confined ? confinement.run(call) : call()));
+            perform(definition, data, {
+              key,
+              tenant,
+              undoes,
+              signal,
+              lineage,
+              runtime: withLineage(runtime, lineage),
+              ...reach,
+            });
+          const run = () => inTenant(lineage.tenant, () => (confined ? confinement.run(call) : call()));
+          return within(runtime.tracer, lineage.traceparent, run);
         });
         return await toExecution(worked, lineage);
       } catch (refusal) {
@@ -75,6 +86,11 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
   };
   const recovery = definition.transaction && lostWritesOf(name, storedAs, command.definition.type);
   return { start: use(dispatcherPart).register([command], executor), ...(recovery && { recovery }) };
+}
+
+/** Returns the runtime with a logger whose lines name the command's saga and trace. */
+function withLineage(runtime: PartContext['runtime'], lineage: Lineage): PartContext['runtime'] {
+  return withLogger(runtime, runtime.logger, () => messageFields(lineage));
 }
 
 /** Calls the user's code, in a transaction if the worker asks for one. */

@@ -1,18 +1,11 @@
-import {
-  DiagLogLevel,
-  context,
-  diag,
-  metrics as globalMetrics,
-  trace,
-  type DiagLogger,
-  type Tracer,
-} from '@opentelemetry/api';
+import { DiagLogLevel, context, diag, trace, type DiagLogger, type Tracer } from '@opentelemetry/api';
 import { defaultResource, resourceFromAttributes } from '@opentelemetry/resources';
 import { startNodeSdk } from '@opentelemetry/sdk-node';
 import { NoopSpanProcessor } from '@opentelemetry/sdk-trace';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Registry } from 'prom-client';
+import { globalRegistry } from '../application.ts';
 import type { TracingSettings } from '../settings.ts';
 import { countLostSpans } from './lost-spans.ts';
 import { summarizeProblems } from './summarize-problems.ts';
@@ -31,13 +24,19 @@ interface SdkOptions {
 /** How long the end of the process waits for a collector. */
 const CLOSE_WITHIN_MS = 2_000;
 
+/** The diagnostic loggers that this module has registered. A later service replaces them, but none of the application's. */
+const ours = new WeakSet<object>();
+
 /** Starts OpenTelemetry's SDK for traces, as its variables say. */
 export function startSdk({ service, shared, settings, clock, logger, metrics }: SdkOptions): {
   tracer: Tracer;
   close(): Promise<void>;
 } {
   const name = { 'service.name': service };
-  diag.disable(); // The SDK of another service in this process may have set the global diagnostic logger.
+  // The SDK registers itself for the whole process. That is undone below, since the process may run several services, and an application.
+  const { context: manager, metrics: meters, diag: diagnostics } = globalRegistry();
+  const before = { context: manager, metrics: meters, diag: ours.has(diagnostics as object) ? undefined : diagnostics };
+  Object.assign(globalRegistry(), { context: undefined, metrics: undefined, diag: undefined });
   const sdk = startWith(settings.variables, {
     ...(!settings.diagnoses && { logLevel: 'warn' }),
     baseResource: defaultResource().merge(resourceFromAttributes(name)),
@@ -49,12 +48,12 @@ export function startSdk({ service, shared, settings, clock, logger, metrics }: 
     logRecordProcessors: [],
   });
   const tracer = trace.getTracer('tradewind');
-  // The SDK registers its tracer globally, which is undone here, since the process may run several services.
   trace.disable();
   context.disable();
-  globalMetrics.disable();
   const warn = summarizeProblems(clock, (problem) => logger.warn(problem, 'traces may be lost'));
   if (!settings.diagnoses) diag.setLogger(logTo(warn), { logLevel: DiagLogLevel.WARN, suppressOverrideMessage: true });
+  ours.add(globalRegistry().diag ?? {});
+  Object.assign(globalRegistry(), before, { diag: before.diag ?? globalRegistry().diag });
   return {
     tracer,
     async close() {
