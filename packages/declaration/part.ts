@@ -211,6 +211,8 @@ export interface PartContext {
   readonly expiries?: Expiries | undefined;
   /** Set by a simulation, which checks the limits of workers. */
   readonly watchCall?: WatchCall | undefined;
+  /** Set by a simulation, which fails a seed for an error in the user's code that no answer shows. */
+  readonly reportBug?: ((subject: string, error: unknown) => void) | undefined;
   /** Set by `tradewind start`, which builds a changed view or projection again. Any other start refuses it. */
   readonly rebuildsChanged?: boolean | undefined;
   /** Tells whether a tenant is deleted, for a part that reads tenants from its input. The first tenant is undefined. */

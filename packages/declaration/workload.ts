@@ -46,7 +46,12 @@ export interface Visitor {
   readonly random: Choices;
   get(path: string, options?: RequestOptions): Promise<Answer>;
   post(path: string, body?: object, options?: RequestOptions): Promise<Answer>;
-  send(method: 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
+  send(
+    method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE',
+    path: string,
+    body?: object,
+    options?: RequestOptions,
+  ): Promise<Answer>;
   /** Posts to a webhook as its provider does: these bytes and headers, without a token or an idempotency key. */
   deliver(path: string, body: string | Uint8Array, headers?: Record<string, string>): Promise<Answer>;
   /** Writes a record to the topic of a source, sometimes twice. An object is written as JSON. */

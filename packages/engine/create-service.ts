@@ -257,6 +257,7 @@ function createPartsOn(
     abandoned: declared.abandoned,
     expiries: ports.expiries,
     watchCall: ports.watchCall,
+    reportBug: ports.reportBug,
     rebuildsChanged: ports.rebuildsChanged,
     wakeup: ports.wakeup,
     ...tenantChecksOf(gate),

@@ -187,7 +187,7 @@ function checkTails(routes: { service: string; route: Route }[]): void {
     const isBeneath = ({ path }: Route) => {
       const segments = path.split('/');
       const mayMatch = (own: string, index: number) =>
-        own === segments[index] || own.startsWith('{') || segments[index]?.startsWith('{');
+        own === segments[index] || own.includes('{') || segments[index]?.includes('{');
       return segments.length > prefix.length && prefix.every(mayMatch);
     };
     const exposed = routes.find(

@@ -215,7 +215,7 @@ const internalRoute = defineRoute({
 
 test.each<[RegExp, () => Part[]]>([
   [/has a parameter/, () => [router('/reports/{year}', echoCaller)]],
-  [/not a valid path of a route/, () => [router('/', echoCaller)]],
+  [/must not end with a slash/, () => [router('/', echoCaller)]],
   [/the platform needs/, () => [router('/health', echoCaller)]],
   [/router \/reports twice/, () => [reports, router('/reports', echoCaller)]],
   [/must return an express\.Router/, () => [router('/reports', () => undefined as never)]],

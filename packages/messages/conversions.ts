@@ -171,7 +171,7 @@ function checksOf(schema: z.ZodType): (Convert | undefined)[] {
 }
 
 /** Lists the schemas directly inside of a schema, each with its name if it is a field. */
-function innerSchemas(schema: z.ZodType): [string | undefined, z.ZodType][] {
+export function innerSchemas(schema: z.ZodType): [string | undefined, z.ZodType][] {
   const definition = definitionOf(schema);
   const { shape = {}, options = [], items = [] } = definition;
   const lazy = schema instanceof z.core.$ZodLazy ? [schema._zod.innerType as z.ZodType] : [];

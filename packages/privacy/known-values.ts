@@ -61,7 +61,10 @@ export class KnownValues {
         if (logger.isLevelEnabled(level)) logger[level](this.#hideInFields(first), ...rest);
       };
     };
-    return Object.assign(Object.create(logger) as Logger, Object.fromEntries(LEVELS.map((at) => [at, hiding(at)])));
+    const child = (bindings: object) => this.hideInLog(logger.child(bindings));
+    return Object.assign(Object.create(logger) as Logger, Object.fromEntries(LEVELS.map((at) => [at, hiding(at)])), {
+      child,
+    });
   }
 
   #begin(epoch: number): void {

@@ -3,6 +3,7 @@ import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { port } from '@tradewind/declaration/parts/port.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { worker } from '@tradewind/declaration/parts/worker.ts';
+import { route } from '@tradewind/declaration/routes/own-route.ts';
 import { post } from '@tradewind/declaration/routes/post.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import { service } from '@tradewind/declaration/service.ts';
@@ -43,7 +44,7 @@ const mail = port('mail', {
 });
 
 /** A sample system of book loans: a borrower is reminded after 14 days, and the book is lost after 30 more. */
-function library({ retracts = true, name = 'loan' } = {}) {
+function library({ retracts = true, name = 'loan', hasBrokenRead = false } = {}) {
   const remind = worker(loans.Remind, {
     uses: [mail],
     async run(data, { use }) {
@@ -65,8 +66,15 @@ function library({ retracts = true, name = 'loan' } = {}) {
     .undo(loans.Retract, { done: loans.Retracted, rejected: loans.RetractionRefused })
     .waitFor(desk.Returned, { key: 'loanId', timeout: '30d' });
   const book = aggregate(desk, 'book', { id: 'loanId', initial: {}, decide: { Return: desk.Returned }, evolve: {} });
+  const broken = route('POST', '/books/{loanId}', {
+    uses: [book],
+    answers: { 202: null },
+    write: ({ params }) => desk.Return(params),
+    answer: () => ({ status: 202 }),
+    read: () => Promise.reject(new TypeError('a bug in read')),
+  });
   const services = [
-    service(desk, [book, post('/returns', desk.Return)]),
+    service(desk, [book, post('/returns', desk.Return), ...(hasBrokenRead ? [broken] : [])]),
     service(loans, [remind, retract, lending, post('/loans', lending), get('/loans/{id}', lending)]),
   ];
   return assembleSystem(system('library', { services }), services);
@@ -87,6 +95,13 @@ test('time jumps over the waits and timeouts of a saga, and the story says so', 
   expect(breaches).toEqual([]);
   expect(seen).toMatchObject({ 'POST /loans 202': 1, 'loans.Reminded': 1, 'loans.Lost': 1, 'desk.Returned': 0 });
   expect(story.filter((line) => line.endsWith(' pass'))).toEqual(['14 d pass', '30 d pass']);
+});
+
+test('a read that fails after its write breaks an invariant, although its caller gets an answer', async () => {
+  const visits: WorkloadDefinition['visits'] = { reader: ({ id, send }) => send('POST', `/books/${id}`) };
+  const { breaches, seen } = await play({ visits }, [], library({ hasBrokenRead: true }));
+  expect(seen).toMatchObject({ 'POST /books/{loanId} 202': 1 });
+  expect(breaches).toMatchObject([{ invariant: 'no-internal-error', detail: 'a bug in read' }]);
 });
 
 test('time jumps over the waits of a renamed saga too', async () => {

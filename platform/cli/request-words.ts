@@ -32,7 +32,7 @@ function toWholeBody(method: string, [word = '', ...more]: string[]): unknown {
 function toPath(target: string): string {
   if (!target.startsWith('/'))
     throw new UserError(`${JSON.stringify(target)} is not a path: a path begins with a slash`);
-  const [parameter] = /(?<=^[^?]*)\{\w+\+?\}/.exec(target) ?? [];
+  const [parameter] = /(?<=^[^?]*)\{[\w-]+\+?\}/.exec(target) ?? [];
   if (parameter) throw new UserError(`put a value in the place of ${parameter}`);
   return target.toWellFormed().replaceAll(/[^!-~]|[#\\]/gu, encodeURIComponent);
 }

@@ -1,3 +1,4 @@
+import { PATH_PARAMETER } from '@tradewind/chassis/http/path-template.ts';
 import { rolesOf } from '@tradewind/chassis/http/caller.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import type { RouteAction, Served } from '@tradewind/declaration/routes/served.ts';
@@ -84,7 +85,7 @@ function address(
   const values: Record<string, unknown> = { ...asRecord(fields), ...(id !== undefined && { [String(keyParam)]: id }) };
   if (!params.every((name) => fitsPath(values[name]))) return undefined;
   return {
-    path: path.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(values[name]))),
+    path: path.replaceAll(PATH_PARAMETER, (_, name: string) => encodeURIComponent(String(values[name]))),
     rest: Object.fromEntries(
       Object.entries(values).filter(([name, value]) => !params.includes(name) && value !== undefined),
     ),

@@ -113,9 +113,7 @@ test('start names the variables of serve that it does not use', async () => {
   const { err } = await runTradewind('', ['start', 'none.ts'], {
     env: { ...env, TOKENS_ISSUER: 'https://login.example' },
   });
-  expect(err).toMatch(
-    /^tradewind: start does not use ADMIN_PORT, DATABASE_URL, HOST, PERSONAL_KEYS_IN_DATABASE, TOKENS_ISSUER: /,
-  );
+  expect(err).toMatch(/^tradewind: start does not use ADMIN_PORT, DATABASE_URL, HOST, PERSONAL_KEYS_IN_DATABASE: /);
 });
 
 test('a database that does not answer ends serve with 1, so that a host starts it again', async () => {

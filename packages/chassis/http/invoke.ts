@@ -1,11 +1,13 @@
 import { CodedError } from '@tradewind/messages/errors.ts';
+import type { z } from 'zod';
 import { toNativeSignal } from '../light-signal.ts';
 import { authorize, decodeCaller } from './caller.ts';
 import { hasKey, readIdempotencyKey } from './idempotency.ts';
-import { validate, requestInvalid } from './validation.ts';
+import { validate } from './validation.ts';
 import { checkStorable, parseJson } from './json.ts';
 import { readVersionCheck } from './preconditions.ts';
 import { Problem } from './problem.ts';
+import { parseQuery } from './query.ts';
 import type { RawRequest } from './raw.ts';
 import type { RouteRequest, RouteResponse, Route } from './route.ts';
 import type { TraceContext } from './trace-context.ts';
@@ -52,7 +54,9 @@ export async function invoke(
   const idempotency = hasKey(route, raw.headers) ? { idempotency: readIdempotencyKey(route, caller, raw, json) } : {};
   return call(route, {
     params: route.params ? validate(route.params, params, 'path') : params,
-    query: route.query ? validate(route.query, parseQuery(query), 'query') : {},
+    query: route.query
+      ? validate(route.query, parseQuery(query, (route.query as Partial<z.ZodObject>).shape), 'query')
+      : {},
     body: route.body ? validate(route.body, json, 'body') : undefined,
     headers: raw.headers,
     caller,
@@ -91,19 +95,6 @@ function withNativeSignal(raw: RawRequest): RawRequest {
 /** Parses `x-deadline` into epoch milliseconds; undefined if the header is missing or malformed. */
 export function readDeadline(header: string | undefined): number | undefined {
   return header !== undefined && /^\d{1,15}$/.test(header) ? Number(header) : undefined;
-}
-
-/** Parses a query string. A repeated parameter becomes a list, which the schema of a single value refuses. */
-function parseQuery(text: string): Record<string, string | string[]> {
-  const query: Record<string, string | string[]> = {};
-  const given = new URLSearchParams(text);
-  for (const name of new Set(given.keys())) {
-    if (name === '__proto__') throw requestInvalid([{ pointer: '/query', detail: 'The name __proto__ is reserved.' }]);
-    const [first = '', ...more] = given.getAll(name);
-    query[name] = more.length ? [first, ...more] : first;
-  }
-  checkStorable(query, 'query');
-  return query;
 }
 
 /** Parses the JSON body; undefined if there is none. The schema decides whether one is required. */

@@ -13,6 +13,7 @@ import type {
 import { describeEventStream, lastEventId } from './openapi/event-stream.ts';
 import { conditionParameters, describeConditionalGet } from './openapi/preconditions.ts';
 import { problemResponses, problemSchema } from './openapi/problems.ts';
+import { parametersOf } from './path-template.ts';
 import type { ResponseSpec, Route } from './route.ts';
 
 type DescribedService = Pick<Service, 'routes' | 'problems' | 'keysKept'>;
@@ -83,7 +84,7 @@ function describeSecurity({ roles, takesToken }: Route): Operation['security'] {
 }
 
 function describeParameters(route: Route, components: Components, keysKept: string | undefined): Parameter[] {
-  const names = [...route.path.matchAll(/\{(\w+\+?)\}/g)].map((found) => found[1] ?? '');
+  const names = parametersOf(route.path);
   const known = route.params ? propertiesOf(route.params, components).properties : {};
   return [
     ...names.map((name): Parameter => ({

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Problem } from './problem.ts';
 import type { RawRequest, RawResponse } from './raw.ts';
+import type { Route } from './route.ts';
 
 /**
  * Checks the request's `If-Match` and `If-None-Match` against a resource's current version.
@@ -26,21 +27,28 @@ const CONTENT_HEADERS = ['content-type', 'content-length'];
 /**
  * Adds an entity tag to the response and evaluates the conditions of a GET (RFC 9110, section 13). The tag is a digest
  * of the body, so that different bodies have different tags. If the route gives the version of the state in `etag`, the
- * tag starts with it: `"7"` becomes `"7.GmXh…"`.
+ * tag starts with it: `"7"` becomes `"7.GmXh…"`. Any other tag of the route's own stays as it is.
  * @throws Problem `precondition-failed`
  */
 export function applyPreconditions({ method, headers }: RawRequest, response: RawResponse): RawResponse {
   const isRead = (method === 'GET' || method === 'HEAD') && response.status === 200;
   if (!isRead && response.headers['etag'] === undefined) return response;
-  const tag = createEntityTag(response);
-  const tagged = { ...response, headers: { ...response.headers, etag: `"${tag}"` } };
-  return isRead ? answerRead(headers, tagged, tag) : tagged;
+  const etag = createEntityTag(response);
+  const tagged = { ...response, headers: { ...response.headers, etag } };
+  return isRead ? answerRead(headers, tagged, etag) : tagged;
 }
 
-function answerRead(conditions: Record<string, string>, { headers, ...rest }: RawResponse, tag: string): RawResponse {
+/** A date that is missing or malformed is no condition. */
+function checkUnmodified(modified = '', since = ''): void {
+  if (Date.parse(modified) > Date.parse(since)) throw changed();
+}
+
+function answerRead(conditions: Record<string, string>, { headers, ...rest }: RawResponse, etag: string): RawResponse {
+  const [weakness = '', tag = ''] = etag.split('"');
   const [wanted, had] = [parseCondition(conditions['if-match']), parseCondition(conditions['if-none-match'])];
   const isCurrent = (given: string) => given.startsWith(tag) && CODING_SUFFIX.test(given.slice(tag.length));
   if (Array.isArray(wanted) && !wanted.some(isCurrent)) throw wanted.length > 0 ? changed() : noEntityTag();
+  if (!wanted) checkUnmodified(headers['last-modified'], conditions['if-unmodified-since']);
   // A client may cache the response, but must revalidate it each time.
   const cached = { 'cache-control': 'private, no-cache', ...headers };
   const matched = had === '*' ? tag : had?.find(isCurrent);
@@ -48,7 +56,7 @@ function answerRead(conditions: Record<string, string>, { headers, ...rest }: Ra
   const kept = Object.entries(cached).filter(([name]) => !CONTENT_HEADERS.includes(name));
   // The 304 repeats the tag as the client sent it, with any suffix such as `-gzip`: a cache finds its stored response
   // by that tag, and proxies add no suffix to a 304.
-  return { status: 304, headers: { ...Object.fromEntries(kept), etag: `"${matched}"` }, body: '' };
+  return { status: 304, headers: { ...Object.fromEntries(kept), etag: `${weakness}"${matched}"` }, body: '' };
 }
 
 /**
@@ -57,12 +65,14 @@ function answerRead(conditions: Record<string, string>, { headers, ...rest }: Ra
  * @throws Problem `precondition-failed` if `If-Match` has entity tags, and the route cannot check them
  */
 export function readVersionCheck(
-  { method, conditional }: { method: string; conditional?: boolean },
+  route: Pick<Route, 'method' | 'conditional' | 'optionalHeaders'>,
   headers: Record<string, string>,
 ): { checkVersion?: VersionCheck } {
   const [wanted, unwanted] = [parseCondition(headers['if-match']), parseCondition(headers['if-none-match'])];
-  if (method === 'GET' || (!wanted && !unwanted)) return {};
-  if (!conditional && Array.isArray(wanted))
+  if (route.method === 'GET') return {};
+  if (!wanted) refuseDate(route, headers['if-unmodified-since']);
+  if (!wanted && !unwanted) return {};
+  if (!route.conditional && Array.isArray(wanted))
     throw new Problem('precondition-failed', 'This operation does not support If-Match with an entity tag.');
   return {
     checkVersion(version) {
@@ -72,6 +82,13 @@ export function readVersionCheck(
         throw new Problem('precondition-failed', 'The resource exists in a version that If-None-Match rules out.');
     },
   };
+}
+
+/** No commit knows the date that a route has sent as `Last-Modified`, so only a route that names the header can obey it. */
+function refuseDate({ optionalHeaders = [] }: Pick<Route, 'optionalHeaders'>, date: string | undefined): void {
+  if (date === undefined || Number.isNaN(Date.parse(date))) return;
+  if (!optionalHeaders.some((name) => name.toLowerCase() === 'if-unmodified-since'))
+    throw new Problem('precondition-failed', 'This operation does not support If-Unmodified-Since. Send If-Match.');
 }
 
 function requireVersion(tags: string[], version: number): void {
@@ -90,12 +107,14 @@ function versionsOf(tags: string[]): number[] {
 }
 
 function createEntityTag({ headers, body }: RawResponse): string {
+  const { etag } = headers;
+  const version = etag === undefined ? undefined : /^"(\d+)"$/.exec(etag)?.[1];
+  if (etag !== undefined && version === undefined) return etag;
   const content = createHash('sha256')
     .update(`${headers['content-type'] ?? ''}\n`)
     .update(body);
   const digest = content.digest('base64url').slice(0, 22);
-  const version = headers['etag']?.slice(1, -1);
-  return version === undefined ? digest : `${version}.${digest}`;
+  return version === undefined ? `"${digest}"` : `"${version}.${digest}"`;
 }
 
 /** Parses an `If-Match` or `If-None-Match` header. Malformed tags are left out, and so match nothing. */

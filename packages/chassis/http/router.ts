@@ -1,3 +1,4 @@
+import { PATH_PARAMETER } from './path-template.ts';
 import { Problem } from './problem.ts';
 import type { RawResponse } from './raw.ts';
 
@@ -16,15 +17,22 @@ export type RouteMatch<T> =
   | { type: 'method'; allow: string[] }
   | { type: 'none' };
 
+/** A segment with a parameter, and the literal texts around that. */
+interface Parameter {
+  name: string;
+  before: string;
+  after: string;
+}
+
 interface CompiledRoute<T> {
   entry: T;
   segments: string[];
-  names: (string | undefined)[];
+  parameters: (Parameter | undefined)[];
 }
 
 /**
- * Finds the operation of a request. Paths match exactly: no trailing slash, no empty or dot segment, no encoded
- * literal; a parameter is percent-decoded and has no slash. So gateway and services always read a path in the same way.
+ * Finds the operation of a request. Paths match exactly: a trailing slash only if the template has one, no empty or dot
+ * segment, no encoded literal; a parameter is percent-decoded and has no slash. So gateway and services always read a path in the same way.
  * If several templates match, the most literal one wins, whatever the method (OpenAPI 3.1, path templating).
  * Templates with a tail come last, the longest first. HEAD counts as GET.
  * @returns a function of method and path, without the query string
@@ -33,7 +41,9 @@ export function createRouter<T extends RoutePattern>(
   entries: readonly T[],
 ): (method: string, path: string) => RouteMatch<T> {
   const byLength = new Map<number, CompiledRoute<T>[]>();
-  const compiled = entries.map(compile).sort((a, b) => countParameters(a) - countParameters(b));
+  const compiled = entries
+    .map(compile)
+    .sort((a, b) => countParameters(a) - countParameters(b) || countAffixes(b) - countAffixes(a));
   const tails = compiled.filter(({ entry }) => hasTail(entry)).sort((a, b) => b.segments.length - a.segments.length);
   for (const each of compiled.filter(({ entry }) => !hasTail(entry))) {
     const peers = byLength.get(each.segments.length) ?? [];
@@ -104,31 +114,49 @@ function findRoute<T extends RoutePattern>(
 
 function compile<T extends RoutePattern>(entry: T): CompiledRoute<T> {
   const segments = entry.path.split('/');
-  return { entry, segments, names: segments.map((segment) => /^\{(\w+\+?)\}$/.exec(segment)?.[1]) };
+  const parameters = segments.map((segment) => {
+    const [before = '', name, after = ''] = segment.split(PATH_PARAMETER);
+    return name === undefined ? undefined : { name, before, after };
+  });
+  return { entry, segments, parameters };
 }
 
-function countParameters<T>({ names }: CompiledRoute<T>): number {
-  return names.filter((name) => name !== undefined).length;
+function countParameters<T>({ parameters }: CompiledRoute<T>): number {
+  return parameters.filter((each) => each !== undefined).length;
 }
 
-function matchSegments<T>({ segments, names }: CompiledRoute<T>, actual: string[]): Record<string, string> | undefined {
+/** Counts the literal characters beside parameters, as in `{id}:cancel`. */
+function countAffixes<T>({ parameters }: CompiledRoute<T>): number {
+  return parameters.reduce((sum, each) => sum + (each ? each.before.length + each.after.length : 0), 0);
+}
+
+function matchSegments<T>(
+  { segments, parameters }: CompiledRoute<T>,
+  actual: string[],
+): Record<string, string> | undefined {
   if (actual.length < segments.length) return undefined;
-  for (let index = 0; index < names.length; index += 1)
-    if (names[index] === undefined && segments[index] !== actual[index]) return undefined;
-  return readParameters(names, actual);
+  for (let index = 0; index < parameters.length; index += 1)
+    if (parameters[index] === undefined && segments[index] !== actual[index]) return undefined;
+  return readParameters(parameters, actual);
 }
 
-function readParameters(names: (string | undefined)[], actual: string[]): Record<string, string> | undefined {
+function readParameters(parameters: (Parameter | undefined)[], actual: string[]): Record<string, string> | undefined {
   const params: Record<string, string> = {};
   for (let index = 0; index < actual.length; index += 1) {
-    const inTail = index >= names.length;
-    const name = inTail ? names.at(-1) : names[index];
-    if (name === undefined) continue;
-    const value = decodeParameter(actual[index] ?? '');
+    const inTail = index >= parameters.length;
+    const parameter = inTail ? parameters.at(-1) : parameters[index];
+    if (parameter === undefined) continue;
+    const value = decodeParameter(withoutAffixes(actual[index] ?? '', parameter));
     if (value === undefined) return undefined;
-    params[name] = inTail ? `${params[name]}/${value}` : value;
+    params[parameter.name] = inTail ? `${params[parameter.name]}/${value}` : value;
   }
   return params;
+}
+
+/** Returns the text of a parameter in its segment; empty if the segment does not fit. */
+function withoutAffixes(segment: string, { before, after }: Parameter): string {
+  const fits = segment.length > before.length + after.length && segment.startsWith(before) && segment.endsWith(after);
+  return fits ? segment.slice(before.length, segment.length - after.length) : '';
 }
 
 /** Decodes a path parameter; undefined if it is empty, a dot segment, has an encoded slash, or is wrongly encoded. */

@@ -55,8 +55,8 @@ export function router(path: string, create: CreateRouter, options: RouterOption
     ...needs
   } = options;
   const spec = toRouteSpec('get', path, { shared, ...(given && { roles: given }) });
-  const { params, roles } = spec;
-  if (params.length > 0) refuseDeclaration(`the path of the router ${path} has a parameter: move it into the router`);
+  const { roles } = spec;
+  checkPrefix(spec);
   const doubts = reviewOptions(`the router ${path}`, options, { ...OPTIONS, owner: 'guard', allow: 'guard' });
   const unkept = ['owner', 'allow'].find((guard) => guard in options);
   if (unkept) refuseDeclaration(`the router ${path} can have no ${unkept}: check callerOf(request) in it`);
@@ -102,4 +102,9 @@ function toHandle(serve: ReturnType<typeof serveInMemory>): Route['handle'] {
     // A verified caller gets 403 for 401, which the gateway would read as "the service does not trust the gateway".
     return response.status === 401 && caller.role !== 'anonymous' ? { ...response, status: 403 } : response;
   };
+}
+
+function checkPrefix({ path, params }: { path: string; params: readonly string[] }): void {
+  if (path.endsWith('/')) refuseDeclaration(`the path of the router ${path} must not end with a slash`);
+  if (params.length > 0) refuseDeclaration(`the path of the router ${path} has a parameter: move it into the router`);
 }

@@ -77,6 +77,8 @@ export interface AggregateDefinition<C extends Contract, State, D, Id extends st
   unique?: Unique<NoInfer<State>>;
   /** Whether the aggregate's life is over. With `retention`, it is deleted once it has been closed and unchanged for that long. */
   closed?(state: NoInfer<State>, world: { now: number }): boolean;
+  /** Whether the aggregate is deleted. Routes then treat it as one that has never existed. Its commands are still decided. */
+  gone?(state: NoInfer<State>): boolean;
   /**
    * Says that a hand-written handler had the aggregate's commands and streams before, and has committed its `inbox`. The aggregate
    * then repeats none of its commands, and undoes its steps.
@@ -115,6 +117,7 @@ const OPTIONS: KnownOptions<AggregateDefinition<Contract, unknown, unknown>> = {
   snapshots: 'plain',
   unique: 'guard',
   closed: 'guard',
+  gone: 'guard',
   formerly: 'plain',
   replaces: 'plain',
   leavesSealed: 'plain',
@@ -145,8 +148,8 @@ export function aggregate<
     refuseDeclaration(
       `the aggregate ${name} cannot have unique with leavesSealed, since sealed values cannot be compared`,
     );
-  if (rules.closed !== undefined && typeof rules.closed !== 'function')
-    refuseDeclaration(`closed of the aggregate ${name} must be a function of its state`);
+  const odd = (['closed', 'gone'] as const).find((each) => !['function', 'undefined'].includes(typeof rules[each]));
+  if (odd) refuseDeclaration(`${odd} of the aggregate ${name} must be a function of its state`);
   const commands = Object.keys(rules.decide).map(
     (type) =>
       contract.commands[type] ?? refuseDeclaration(`${name} decides ${type}, no command of ${contract.service}`),

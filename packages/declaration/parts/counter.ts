@@ -27,6 +27,8 @@ export function counter<Event extends EventType>(
 ): Part<undefined, never> {
   const subject = `the counter ${name}`;
   if (!METRIC_NAME.test(name)) refuseDeclaration(`${subject} needs a name of letters, digits and underscores`);
+  // OpenMetrics adds this ending, so without it the series would have two names.
+  if (!name.endsWith('_total')) refuseDeclaration(`${subject} needs a name that ends with _total: ${name}_total`);
   if (event?.kind !== 'event') refuseDeclaration(`${subject} needs an event`);
   const doubts = reviewOptions(subject, options, { help: 'plain', by: 'plain' });
   const { help = `Events ${nameOf(event)}.`, by } = options;

@@ -1,3 +1,4 @@
+import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { AppendEffects } from '@tradewind/event-store/port.ts';
 import type { Contract, EventIn } from '@tradewind/messages/contract.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
@@ -40,7 +41,7 @@ export type Reply<Given = Answers> = {
     : { body?: undefined });
 }[keyof Given];
 
-type DeepReadonly<Value> = Value extends string | number | Date
+type DeepReadonly<Value> = Value extends string | number | Date | Uint8Array
   ? Value
   : Value extends object
     ? { readonly [Field in keyof Value]: DeepReadonly<Value[Field]> }
@@ -110,6 +111,8 @@ export interface Lookups<Used = Usable> {
   newId(): string;
   /** The time in epoch milliseconds. */
   now(): number;
+  /** The service's logger. Its lines name the request and its trace. */
+  readonly logger: Logger;
 }
 
 type Deciding<C extends Contract, State, Decides> = {
@@ -202,13 +205,13 @@ export interface OwnRouteDefinition<
   answer?(
     written: ResultOf<Used, Write>,
     request: Request,
-    context: Pick<Lookups<Extract<Used, { kind: 'settings' }>>, 'use'>,
+    context: Pick<Lookups<Extract<Used, { kind: 'settings' }>>, 'use' | 'logger'>,
   ): Answered;
   /** Answers from what it looks up. After a `write`, views and queries show that write, and `answer` counts if this fails or returns nothing. */
-  read?(request: Request, context: Lookups<Used> & { written: WrittenBy<Write> }): Read | Promise<Read>;
+  read?(request: Request, context: Lookups<Used> & { written: WrittenBy<Used, Write> }): Read | Promise<Read>;
 }
 
-type WrittenBy<Write> = Write extends PartWrite ? undefined : Write extends object ? Written : undefined;
+type WrittenBy<Used, Write> = Write extends PartWrite ? undefined : ResultOf<Used, Write>;
 
 /** A route of `route(…)`, with its options checked. */
 export interface OwnRoute extends OwnRouteDefinition<OwnRequest, Usable, Answers, object | undefined> {

@@ -1,4 +1,5 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { nameOf } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { z } from 'zod';
@@ -21,6 +22,7 @@ import type {
   Usable,
   WriteTo,
 } from './own-route-types.ts';
+import { findDefault, findDefaultOfPartial, findUnsendable } from './json-schemas.ts';
 import { operationIdOf, toRouteSpec, type RouteSpec } from './route.ts';
 
 type Empty = z.ZodObject<Record<never, never>>;
@@ -96,8 +98,7 @@ export function route<
     Answered,
     Read
   >,
-): Part<undefined, EmitsOf<Uses[number]>> &
-  OwnOffering<
+): Part<undefined, EmitsOf<Uses[number]>> & { readonly kind: 'route' } & OwnOffering<
     Verb,
     Path,
     { params: PathParams<Path, InputOf<Params>>; query: InputOf<Query>; body: z.input<Body>; answers: Given }
@@ -113,19 +114,33 @@ export function route(method: Method, path: string, definition: OwnRouteOptions)
   const spec = toRouteSpec('get', path, { ...options, shared: shared === true });
   const operationId = operationIdOf(method, path);
   const declared = { operationId, uses: [], answers: {}, ...definition, method, path, roles: spec.roles } as OwnRoute;
-  const fault = findFault(declared) ?? findWrongSchema(declared, spec.params) ?? findWrongStatus(declared);
+  const fault =
+    findFault(declared) ??
+    findWrongSchema(declared, spec.params) ??
+    findWrongStatus(declared) ??
+    findWrongFields(declared);
   if (fault) refuseDeclaration(`${subject} ${fault}`);
   checkOwners(subject, declared);
   const { uses } = declared;
   checkReach(spec, declared);
   const queries = uses.filter(({ kind }) => kind === 'query').map(({ name }) => `the query ${name}`);
-  return {
+  const part: OwnRoutePart = {
     kind: 'route',
+    route: declared,
     uses: uses.flatMap(partsOf),
     unplayed: queries.join(', ') || undefined,
     warnings: () => doubts,
     create: (context) => engine().createOwnRoute(declared, context),
   };
+  return part;
+}
+
+export interface OwnRoutePart extends Part {
+  readonly route: OwnRoute;
+}
+
+export function isOwnRoute(part: { kind: string }): part is OwnRoutePart {
+  return part.kind === 'route' && 'route' in part;
 }
 
 /** A route that uses only settings reaches no data. One that uses only ports or questions can have no `owner`. */
@@ -156,6 +171,27 @@ function findWrongSchema({ method, params, query, body }: OwnRoute, inPath: stri
     return 'needs a schema as its "body", and no GET has one';
   const stray = Object.keys(params?.shape ?? {}).find((name) => !inPath.includes(name));
   return stray && `has ${stray} in its "params", which its path lacks`;
+}
+
+function findWrongFields(own: OwnRoute): string | undefined {
+  const unsendable = [own.params, own.query, own.body].map((each) => each && findUnsendable(each)).find(Boolean);
+  return unsendable ?? (own.method === 'PATCH' && own.write ? findOverwritten(own) : undefined);
+}
+
+/** A field that a patch does not name must stay as it is (RFC 5789). */
+function findOverwritten({ body, uses }: OwnRoute): string | undefined {
+  const messages = uses
+    .filter(isAggregate)
+    .flatMap(({ commands, contract }) => [...commands, ...Object.values(contract.events)]);
+  const [place, field] =
+    [
+      ['its body', body && findDefault(body)],
+      ...messages.map((each) => [nameOf(each), findDefaultOfPartial(each.definition.schema)]),
+    ].find(([, found]) => found) ?? [];
+  return (
+    field &&
+    `would reset ${field} when a client leaves it out, since it has a default in ${place}, which partial() keeps: give the default only to the schema that creates`
+  );
 }
 
 /** The gateway takes a 401 for distrust, and repeats what has failed with 5xx. Only a refusal may have 401. */

@@ -1,3 +1,4 @@
+import { parametersOf } from '@tradewind/chassis/http/path-template.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
@@ -96,7 +97,8 @@ export function declareRoute(
 
 /** Makes the id of a user's operation, such as `getRoomsByRoomId`. The ids of the runtime's own routes have a slash. */
 export function operationIdOf(method: string, path: string): string {
-  return method.toLowerCase() + pascalCase(path.slice(1).replaceAll('{', 'by-'));
+  const end = path === '/' ? 'Root' : path.endsWith('/') ? 'Slash' : '';
+  return method.toLowerCase() + pascalCase(path.slice(1).replaceAll('{', 'by-')) + end;
 }
 
 /** Refuses options that a kind of route could not keep. */
@@ -112,16 +114,27 @@ export function toTenantedSpec(verb: 'get' | 'post', path: string, options: Rout
   return { ...toRouteSpec(verb, path, options), tenanted: true };
 }
 
+const SEGMENT = /^[\w.~@-]*(\{[A-Za-z_][\w-]*\}[\w.~@-]*)?(:[\w-]+)?$/;
+
+function checkPath(path: string): void {
+  const [first, ...segments] = String(path).split('/');
+  const isValid = (each: string, at: number) =>
+    each === '' ? at === segments.length - 1 : SEGMENT.test(each) && !/^(:|\.\.?$)/.test(each);
+  if (first !== '' || segments.length === 0 || !segments.every(isValid))
+    refuseDeclaration(
+      `${JSON.stringify(path)} is not a valid path of a route: write it like /rooms/{roomId}. A segment may have letters, digits, . _ ~ @ -, one {parameter}, and a :verb at its end`,
+    );
+}
+
 export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec {
-  if (!/^(\/([\w.~-]+|\{[A-Za-z_]\w*\}))+$/.test(path))
-    refuseDeclaration(`${JSON.stringify(path)} is not a valid path of a route: write it like /rooms/{roomId}`);
+  checkPath(path);
   const { owner, roles = owner === undefined ? ['operator'] : ['customer', 'operator'] } = options;
   const unusable = roles.find((role) => role !== 'customer' && role !== 'operator' && BUILT_IN_ROLES.includes(role));
   if (unusable)
     refuseDeclaration(`${path} has the role ${unusable}: there are customer, operator and the system's own`);
   if (owner !== undefined && roles.length === 0) refuseDeclaration(`${path} has an owner, so it needs roles`);
   if (owner !== undefined && options.shared) refuseDeclaration(`${path} has an owner and is shared: choose one`);
-  const params = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name);
+  const params = parametersOf(path);
   return { ...options, path, params, roles: [...roles], operationId: verb + pascalCase(path.replaceAll('{', 'by-')) };
 }
 

@@ -16,6 +16,7 @@ import type { Closures } from '../tenants/closures.ts';
 export interface ServicePorts {
   /** Set by a simulation, which checks the limits of workers. */
   watchCall?: PartContext['watchCall'];
+  reportBug?: PartContext['reportBug'];
   rebuildsChanged?: PartContext['rebuildsChanged'];
   store?: (EventStore & Outbox) | undefined;
   /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */

@@ -19,6 +19,7 @@ export interface AggregateRules {
   leavesSealed?: boolean;
   correlatedBy?: string;
   closed?(state: unknown, world: { now: number }): boolean;
+  gone?(state: unknown): boolean;
 }
 
 /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */

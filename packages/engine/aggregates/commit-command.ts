@@ -26,7 +26,7 @@ interface RequestedCommand {
    * Makes the response, and what is stored of it with the events.
    * @param decided `hasNoPeople` is set if the state before is known to have no sealed person.
    */
-  respond(decided: { before: State; after: State; events: Named[]; hasNoPeople: boolean }): {
+  respond(decided: { before: State; opened: State; after: State; events: Named[]; hasNoPeople: boolean }): {
     response: RouteResponse;
     stored: StoredResponse | undefined;
   };
@@ -50,10 +50,16 @@ export async function commitCommand(
     });
     const opened = before && (await executor.open(before));
     if (opened) check(opened);
-    if (refusal || !write || !before || !after) fail(refusal);
+    if (refusal || !write || !opened || !after) fail(refusal);
     if (context.personal) await checkNobodyErased(context, events);
     const hasNoPeople = isWithoutPeople(before, opened);
-    const { response, stored } = respond({ before, after: await executor.open(after), events, hasNoPeople });
+    const { response, stored } = respond({
+      before,
+      opened,
+      after: await executor.open(after),
+      events,
+      hasNoPeople,
+    });
     const effects = { ...(stored && { response: stored }), ...(levels && { levels }) };
     await commitStep(context, { store: context.store, writes: [write], effects, committed });
     return response;
@@ -80,6 +86,11 @@ export function checkOwned(
 ): void {
   if (version > 0 && !isOwnedBy(caller, guard, { ...asRecord(state), [rules.id]: unscopedId(id) }))
     throw aggregateUnknown(rules.name);
+}
+
+/** Whether an aggregate has events, and is not `gone`. */
+export function exists({ rules }: AggregatePart, { version, state }: Pick<State, 'version' | 'state'>): boolean {
+  return version > 0 && !rules.gone?.(state);
 }
 
 export function aggregateUnknown(name: string): Problem {

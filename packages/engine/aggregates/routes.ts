@@ -30,7 +30,7 @@ import { nameOf, type CommandType, type Named } from '@tradewind/messages/contra
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
-import { aggregateUnknown, checkOwned, commitCommand } from './commit-command.ts';
+import { aggregateUnknown, checkOwned, commitCommand, exists } from './commit-command.ts';
 
 export const aggregateProblems: ProblemKinds = {
   'aggregate-unknown': {
@@ -68,7 +68,7 @@ export function createStateRoute(
       const { stream, version, state, hasExpired } = await context.use(aggregate).load(id);
       if (hasExpired) refuseExpired();
       dependOn(() => [stream]);
-      if (version === 0 || !isOwnedBy(caller, route, { ...asRecord(state), [idField]: id }))
+      if (!exists(aggregate, { version, state }) || !isOwnedBy(caller, route, { ...asRecord(state), [idField]: id }))
         throw aggregateUnknown(name);
       if (!isAllowed(caller, route, state)) throw aggregateUnknown(name);
       return { status: 200, body: { id, version, state: toShown(route, toShownState(state)) } };

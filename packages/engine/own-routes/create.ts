@@ -1,12 +1,15 @@
+import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Route, RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
+import { within } from '@tradewind/chassis/tracer.ts';
 import type { CreatedPart, PartContext } from '@tradewind/declaration/part.ts';
-import type { OwnRequest, OwnRoute } from '@tradewind/declaration/routes/own-route-types.ts';
+import type { OwnRequest, OwnRoute, Written } from '@tradewind/declaration/routes/own-route-types.ts';
 import { toRuleCaller } from '@tradewind/declaration/routes/write-request.ts';
 import { AFTER_HEADER } from '@tradewind/declaration/routes/write-token.ts';
 import { ValueTaken } from '@tradewind/declaration/unique/rule.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
+import { checkDeletions } from './check-deletions.ts';
 import { describeOwnRoute } from './describe.ts';
 import { awaitReadModels, createLookups } from './lookups.ts';
 import { toResponse } from './replies.ts';
@@ -17,6 +20,7 @@ const DEADLINE_MARGIN_MS = 250;
 
 /** Creates the route of `route(…)`. */
 export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart<undefined> {
+  checkDeletions(own, context.parts);
   const described = describeOwnRoute(own, context);
   const writes = own.write && new RouteWrites(own, context, described.ownProblems ?? {});
   const answer = async (request: RouteRequest): Promise<RouteResponse> => {
@@ -24,20 +28,26 @@ export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart
     if (!writes) {
       const { after } = (own.query?.shape['after'] ? {} : request.query) as { after?: string };
       const lookups = createLookups(own, context, request, { after });
-      return toResponse(own, await own.read?.(asked, { ...lookups, written: undefined }));
+      return toResponse(own, await own.read?.(asked, Object.assign(lookups, { written: undefined })));
     }
-    const written = await writes.respond(request, asked);
-    return own.read ? readAfter(written, request, asked) : written;
+    const { response, written } = await writes.respond(request, asked);
+    return own.read ? readAfter(response, written, request, asked) : response;
   };
 
   /** The write has been committed, so nothing that happens here may look like its failure. */
-  const readAfter = async (first: RouteResponse, request: RouteRequest, asked: OwnRequest): Promise<RouteResponse> => {
+  const readAfter = async (
+    first: RouteResponse,
+    made: Written | undefined,
+    request: RouteRequest,
+    asked: OwnRequest,
+  ): Promise<RouteResponse> => {
     const { clock, logger } = context.runtime;
     const { [AFTER_HEADER]: after, 'idempotent-replay': replay } = first.headers ?? {};
     const deadline = request.deadline - DEADLINE_MARGIN_MS;
     const read = async () => {
       const lookups = createLookups(own, context, { ...request, deadline }, { after });
-      const reply = await own.read?.(asked, { ...lookups, written: writes?.nameOf(after) });
+      const written = made ?? (await writes?.load(after));
+      const reply = await own.read?.(asked, Object.assign(lookups, { written }));
       if (reply === undefined) return awaitReadModels(own, context, { after, deadline }).then(() => first);
       const { headers, ...rest } = toResponse(own, reply);
       const kept = { ...(after && { [AFTER_HEADER]: after }), ...(replay && { 'idempotent-replay': replay }) };
@@ -46,15 +56,17 @@ export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart
     const { promise, resolve } = Promise.withResolvers<RouteResponse>();
     const cancel = clock.after(Math.max(deadline - clock.now(), 0), () => resolve(first));
     void read().then(resolve, (err: unknown) => {
+      const subject = `the read of ${own.method} ${own.path}`;
       if (!(err instanceof CodedError && err.canRetry))
-        logger.warn({ err }, `the read of ${own.method} ${own.path} has failed after its write, whose answer is sent`);
+        logger.warn({ err }, `${subject} has failed after its write, whose answer is sent`);
+      if (mapErrorToProblem(err, described.ownProblems).unexpected) context.reportBug?.(subject, err);
       resolve(first);
     });
     return promise.finally(cancel);
   };
 
   const handle = (request: RouteRequest) =>
-    answer(request).catch((error: unknown) => {
+    within(context.runtime.tracer, request.traceparent, () => answer(request)).catch((error: unknown) => {
       throw toProblem(error, described.ownProblems, request);
     });
   return { routes: [{ ...described, handle }] };

@@ -1,3 +1,4 @@
+import { parametersOf } from '@tradewind/chassis/http/path-template.ts';
 import { REFUSED } from '@tradewind/chassis/http/map-error.ts';
 import { generalProblems, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import type { ResponseSpec, Route } from '@tradewind/chassis/http/route.ts';
@@ -13,7 +14,7 @@ import { viewProblems } from '@tradewind/views/problems.ts';
 import { after } from '@tradewind/views/reading/paging.ts';
 import { z } from 'zod';
 import { aggregateProblems } from '../aggregates/routes.ts';
-import { detailsOf } from './replies.ts';
+import { describeAnswer } from './replies.ts';
 
 const KNOWN: ProblemKinds = {
   ...generalProblems,
@@ -26,7 +27,7 @@ const KNOWN: ProblemKinds = {
 /** Describes a route of `route(…)`: everything but its `handle`. */
 export function describeOwnRoute(own: OwnRoute, context: PartContext): Omit<Route, 'handle'> {
   const { method, path, operationId, roles, summary, bodyLimit, tag, priority, headers, body } = own;
-  const names = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name);
+  const names = parametersOf(path);
   const spec = { path, params: names, operationId, roles, summary, bodyLimit, tenanted: true };
   const ownProblems = problemsOf(own);
   return {
@@ -90,11 +91,7 @@ function withoutTokens(given: unknown): unknown {
 }
 
 function responsesOf({ answers, write }: OwnRoute): Route['responses'] {
-  const own = Object.entries(answers).map(([status, spec]): [string, ResponseSpec] => {
-    const { body: schema, text, description = 'The answer.', headers } = detailsOf(spec);
-    const contentTypes = text && [...(schema ? ['application/json'] : []), text];
-    return [status, withoutAbsent({ description, schema, contentTypes, headers }) as ResponseSpec];
-  });
+  const own = Object.entries(answers).map(([status, spec]): [string, ResponseSpec] => [status, describeAnswer(spec)]);
   const refused = { description: 'Refused; `code` says why.', contentTypes: ['application/problem+json'] };
   return Object.fromEntries(write ? [[409, refused], ...own] : own);
 }

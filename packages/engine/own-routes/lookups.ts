@@ -1,5 +1,6 @@
 import type { Caller, RouteRequest } from '@tradewind/chassis/http/route.ts';
 import { validate } from '@tradewind/chassis/http/validation.ts';
+import { traceFields, withLogger } from '@tradewind/chassis/log-fields.ts';
 import { isStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { isAggregate, type Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
@@ -24,6 +25,7 @@ import { snapshotFor } from '@tradewind/tables/query/snapshot.ts';
 import { isView, type ReadOptions, type ViewReader } from '@tradewind/views/declared-view.ts';
 import { DEFAULT_PAGE_SIZE } from '@tradewind/views/reading/paging.ts';
 import { refuseQuery, restrict } from '@tradewind/views/reading/routes.ts';
+import { exists } from '../aggregates/commit-command.ts';
 
 interface Timing {
   /** The writes that views and queries must show. */
@@ -63,7 +65,19 @@ export function createLookups(
     if (typeof reader === 'function') return inOrder(reader as Lookup);
     return Object.fromEntries(Object.entries(reader).map(([name, each]: [string, Lookup]) => [name, inOrder(each)]));
   };
-  return { use: use as Lookups['use'], newId: () => random.id(), now: () => clock.now() };
+  return withRequestLogger(
+    { use: use as Lookups['use'], newId: () => random.id(), now: () => clock.now() },
+    context,
+    request,
+  );
+}
+
+export function withRequestLogger<Given extends object>(
+  given: Given,
+  { runtime }: PartContext,
+  { requestId, traceparent }: RouteRequest,
+): Given & Pick<Lookups, 'logger'> {
+  return withLogger(given, runtime.logger, () => ({ requestId, ...traceFields(traceparent) }));
 }
 
 /** Waits until each view and query that a route uses shows the writes of `after`. */
@@ -91,7 +105,9 @@ function readAggregate(aggregate: Aggregate, { context, caller, owner }: Scope):
     if (!isStreamId(id)) return undefined;
     const { version, state, hasExpired } = await running.load(id);
     if (hasExpired) refuseExpired();
-    const isShown = version > 0 && isOwnedBy(caller, { owner }, { ...asRecord(state), [aggregate.rules.id]: id });
+    const isShown =
+      exists(aggregate, { version, state }) &&
+      isOwnedBy(caller, { owner }, { ...asRecord(state), [aggregate.rules.id]: id });
     return isShown ? { id, version, state: isolate(state) } : undefined;
   };
   return {

@@ -1,14 +1,37 @@
-import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { ResponseSpec, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import type { AnswerSpec, OwnRoute } from '@tradewind/declaration/routes/own-route-types.ts';
+import { isPlainJson } from '@tradewind/declaration/routes/json-schemas.ts';
+import { toShownState } from '@tradewind/declaration/state/snapshot.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import { z } from 'zod';
 
 const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/;
 const HEADER_VALUE = /^[\t -~]*$/;
+const ENTITY_TAG = /^(W\/)?"[!#-~]*"$/;
+const MEDIA_TYPE = /^[\w.+-]+\/[\w.+-]+\s*(;|$)/;
 
 export function detailsOf(spec: AnswerSpec): Exclude<AnswerSpec, z.ZodType | null> {
   return spec instanceof z.ZodType ? { body: spec } : (spec ?? {});
+}
+
+/** Describes an answer for OpenAPI, which ignores a header named `Content-Type`, and wants its media types as `content`. */
+export function describeAnswer(spec: AnswerSpec): ResponseSpec {
+  const { body: schema, text, description = 'The answer.', headers: declared = {} } = detailsOf(spec);
+  const [name, said] = Object.entries(declared).find(([each]) => each.toLowerCase() === 'content-type') ?? [];
+  const headers = Object.entries(declared).filter(([each]) => each !== name);
+  return {
+    description,
+    ...(schema && { schema }),
+    ...(headers.length > 0 && { headers: Object.fromEntries(headers) }),
+    contentTypes: [...(schema ? [mediaTypeOf(schema, said)] : []), ...(text ? [text] : [])],
+  };
+}
+
+/** @param said what the declaration says of the header `Content-Type`. */
+function mediaTypeOf(schema: z.ZodType, said: string | undefined): string {
+  if (said !== undefined) return MEDIA_TYPE.test(said) ? said : '*/*';
+  return schema.def.type === 'custom' && schema.safeParse(Buffer.alloc(0)).success ? '*/*' : 'application/json';
 }
 
 /**
@@ -23,6 +46,7 @@ export function toResponse({ method, path, answers }: OwnRoute, reply: unknown):
   if (typeof status !== 'number' || !Object.hasOwn(answers, status))
     return refuse(`the status ${String(status)}, and its "answers" have ${Object.keys(answers).join(', ')}`);
   const headers = toHeaders({ ...(typeof version === 'number' && { etag: `"${version}"` }), ...asRecord(own) }, refuse);
+  if (!ENTITY_TAG.test(headers['etag'] ?? '""')) refuse('an ETag that lacks its double quotes');
   return { status, ...toContent(answers[status] ?? null, { body: given, headers }, refuse) };
 }
 
@@ -41,9 +65,17 @@ function toContent(
     return refuse(
       `a body that does not fit: ${error.issues.map((each) => `${each.path.join('.')}: ${each.message}`).join('; ')}`,
     );
+  return toSendable(body, headers, isPlainJson(schema));
+}
+
+/** Gives a body the form in which it is both sent and stored, so that nothing can fail after the commit. */
+function toSendable(body: unknown, headers: Record<string, string>, isPlain: boolean) {
+  if (body instanceof Uint8Array)
+    return { headers: { 'content-type': 'application/octet-stream', ...headers }, body: Buffer.from(body) };
+  const json = isPlain ? body : toShownState(body);
   // The handler sends a text as it is, which is right only if the route names its type.
-  if (typeof body !== 'string' || 'content-type' in headers) return { headers, body };
-  return { headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) };
+  if (typeof json !== 'string' || 'content-type' in headers) return { headers, body: json };
+  return { headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(json) };
 }
 
 /** A header that Node.js cannot send is refused here, before the commit. `Location` often has a user's id, and is encoded. */

@@ -119,6 +119,6 @@ function overlap(one: PublicRoute, other: PublicRoute): boolean {
   const shorter = ours.length <= theirs.length ? ours : theirs;
   const fitsInLength = ours.length === theirs.length || shorter.at(-1)?.endsWith('+}') === true;
   const mayEqual = (_: string, at: number) =>
-    ours[at] === theirs[at] || [ours[at], theirs[at]].some((each) => each?.startsWith('{'));
+    ours[at] === theirs[at] || [ours[at], theirs[at]].some((each) => each?.includes('{'));
   return one.method === other.method && fitsInLength && shorter.every(mayEqual);
 }

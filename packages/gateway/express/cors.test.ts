@@ -7,7 +7,8 @@ const SHOP = 'https://shop.example';
 const open: ListeningServer[] = [];
 
 async function serving(origins: string[]): Promise<string> {
-  const api = () => Promise.resolve({ status: 202, headers: { location: '/orders/o-1', vary: 'accept' }, body: '{}' });
+  const headers = { location: '/orders/o-1', vary: 'accept', 'x-total-count': '7' };
+  const api = () => Promise.resolve({ status: 202, headers, body: '{}' });
   const server = await listen(api, {
     port: 0,
     clock,
@@ -54,6 +55,7 @@ test('a front end of an allowed origin may send requests with token and key, and
     'Origin, accept',
   ]);
   expect(headers.get('access-control-expose-headers')).toContain('Location');
+  expect(headers.get('access-control-expose-headers')).toContain('x-total-count');
   expect(headers.get('access-control-allow-credentials')).toBeNull();
 });
 

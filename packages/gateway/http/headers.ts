@@ -13,6 +13,7 @@ const FORWARDED_HEADERS = [
   'idempotency-key',
   'if-match',
   'if-none-match',
+  'if-unmodified-since',
   'prefer',
   'user-agent',
 ];

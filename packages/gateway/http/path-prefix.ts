@@ -72,7 +72,7 @@ function mayBeginWith(template: string, prefix: string): boolean {
   const tail = template.endsWith('+}') ? '{}' : undefined;
   return prefix.split('/').every((wanted, at) => {
     const segment = segments[at] ?? tail;
-    return segment === wanted || segment?.startsWith('{');
+    return segment === wanted || segment?.includes('{');
   });
 }
 

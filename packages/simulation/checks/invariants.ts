@@ -6,7 +6,7 @@ const INVARIANTS: Record<string, string> = {
   'visits-succeed': 'no visit throws',
   'webhooks-are-taken': 'each webhook that a simulated port sends is taken in the end',
   'checks-succeed': 'no check throws',
-  'no-internal-error': 'no request is answered with a status of 500',
+  'no-internal-error': 'no request is answered with a status of 500, and no read fails after its write',
   'no-uncaught-error': 'no error goes unhandled',
   'workers-keep-their-limits': 'no worker has more calls at once or in a second than its limits allow',
   'no-dead-letters': 'each command is handled in the end',

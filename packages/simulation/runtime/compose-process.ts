@@ -1,3 +1,4 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { signCallers, verifyCallers } from '@tradewind/chassis/http/caller-proof.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
@@ -59,6 +60,8 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
     tasks: access.tasks && tasks,
     sharedCommits: sharedCommitsOf(simulation, process, declared),
     http: access.calls.length > 0 ? http : undefined,
+    reportBug: (subject, error) =>
+      simulation.breaches.push({ invariant: 'no-internal-error', subject, detail: errorMessage(error) }),
   };
   const service = createService(
     declared,

@@ -1,3 +1,4 @@
+import { PATH_PARAMETER } from '@tradewind/chassis/http/path-template.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
 import type { System } from '@tradewind/declaration/system.ts';
@@ -100,7 +101,7 @@ class GuessedRequest {
     const options = { random: visitor.random, numberOf };
     const params = asRecord(this.#params?.(options));
     const known = typeof id === 'string' || typeof id === 'number' ? [String(id)] : [];
-    const filled = template.replaceAll(/\{(\w+)\}/g, (_, name: string) =>
+    const filled = template.replaceAll(PATH_PARAMETER, (_, name: string) =>
       encodeURIComponent(known.shift() ?? String(params[name] ?? numberOf(name))),
     );
     const path = filled + toQueryString(this.#query?.(options));

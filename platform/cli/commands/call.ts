@@ -65,7 +65,7 @@ function withOutput(request: ClientRequest, { output, json }: Options): ClientRe
 function examplesOf({ routes }: SystemNames): string[] {
   const example = (method: string, more: string) => {
     const { path = '/PATH' } = routes.find((route) => route.method === method) ?? {};
-    return `call ${method} ${path.replaceAll(/\{(\w+)\+?\}/g, (_, name: string) => name.toUpperCase())}${more}`;
+    return `call ${method} ${path.replaceAll(/\{([\w-]+)\+?\}/g, (_, name: string) => name.toUpperCase())}${more}`;
   };
   return [example('GET', ''), example('POST', ' NAME=TEXT NAME:=JSON')];
 }

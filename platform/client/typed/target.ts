@@ -7,7 +7,7 @@ export type Fields = Record<string, unknown>;
  */
 export function fillPath(template: string, fields: Fields): { path: string; rest: Fields } {
   const used = new Set<string>();
-  const path = template.replace(/\{(\w+)\}/g, (_, name: string) => {
+  const path = template.replace(/\{([\w-]+)\}/g, (_, name: string) => {
     const text = String(fields[name] ?? '');
     if (/^\.{0,2}$/.test(text)) throw new TypeError(`${template} needs ${name}, which must not be empty, . or ..`);
     used.add(name);

@@ -43,7 +43,7 @@ function backoffMs(doublings, firstMs, maxMs = Infinity) {
 // platform/client/typed/target.ts
 function fillPath(template, fields) {
   const used = /* @__PURE__ */ new Set();
-  const path = template.replace(/\{(\w+)\}/g, (_, name) => {
+  const path = template.replace(/\{([\w-]+)\}/g, (_, name) => {
     const text = String(fields[name] ?? "");
     if (/^\.{0,2}$/.test(text)) throw new TypeError(`${template} needs ${name}, which must not be empty, . or ..`);
     used.add(name);

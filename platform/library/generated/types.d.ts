@@ -1354,7 +1354,11 @@ declare module 'tradewind/internal/chassis/tracer.ts' {
     start(name: string, start?: SpanStart): Span;
     /** Whether a span under this parent may be recorded, so that a caller can skip expensive preparation. */
     mayRecord(parent: string | undefined): boolean;
+    /** Runs the user's code, so that the spans which that code makes are children of `parent`. */
+    within?<Result>(parent: string | undefined, work: () => Result): Result;
   }
+  /** Works like `Tracer.within`, with any tracer or none. */
+  export function within<Result>(tracer: Tracer | undefined, parent: string | undefined, work: () => Result): Result;
 }
 
 declare module 'tradewind/internal/chassis/wakeup.ts' {
@@ -1955,6 +1959,8 @@ declare module 'tradewind/internal/declaration/part.ts' {
     readonly expiries?: Expiries | undefined;
     /** Set by a simulation, which checks the limits of workers. */
     readonly watchCall?: WatchCall | undefined;
+    /** Set by a simulation, which fails a seed for an error in the user's code that no answer shows. */
+    readonly reportBug?: ((subject: string, error: unknown) => void) | undefined;
     /** Set by `tradewind start`, which builds a changed view or projection again. Any other start refuses it. */
     readonly rebuildsChanged?: boolean | undefined;
     /** Tells whether a tenant is deleted, for a part that reads tenants from its input. The first tenant is undefined. */
@@ -2107,6 +2113,8 @@ declare module 'tradewind/internal/declaration/parts/aggregate.ts' {
     closed?(state: NoInfer<State>, world: {
       now: number;
     }): boolean;
+    /** Whether the aggregate is deleted. Routes then treat it as one that has never existed. Its commands are still decided. */
+    gone?(state: NoInfer<State>): boolean;
     /**
      * Says that a hand-written handler had the aggregate's commands and streams before, and has committed its `inbox`. The aggregate
      * then repeats none of its commands, and undoes its steps.
@@ -2644,12 +2652,13 @@ declare module 'tradewind/internal/declaration/routes/error-shape.ts' {
 }
 
 declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
+  import type { Logger } from 'tradewind/internal/chassis/logger.ts';
   import type { AppendEffects } from 'tradewind/event-store/port.ts';
   import type { Contract, EventIn } from 'tradewind/internal/messages/contract.ts';
   import type { Envelope, Lineage } from 'tradewind/internal/messages/envelope.ts';
   import type { z } from 'zod';
   import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import type { RouteOptions, RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
+  import type { RouteOptions, RouteSpec, RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
   export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** What a route can name in `uses`: any part, or a query. */
   export type Usable = Part | {
@@ -2693,7 +2702,7 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
       body?: undefined;
     });
   }[keyof Given];
-  type DeepReadonly<Value> = Value extends string | number | Date ? Value : Value extends object ? {
+  type DeepReadonly<Value> = Value extends string | number | Date | Uint8Array ? Value : Value extends object ? {
     readonly [Field in keyof Value]: DeepReadonly<Value[Field]>;
   } : Value;
   export type ParamsIn<Path> = Path extends `${string}{${infer Param}}${infer Rest}` ? Param | ParamsIn<Rest> : never;
@@ -2764,6 +2773,8 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     newId(): string;
     /** The time in epoch milliseconds. */
     now(): number;
+    /** The service's logger. Its lines name the request and its trace. */
+    readonly logger: Logger;
   }
   type Deciding<C extends Contract, State, Decides> = {
     kind: 'aggregate';
@@ -2845,13 +2856,24 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     /** Makes the answer to a write. It must be pure: it runs before the commit, and may run again for a repeated request. */
     answer?(written: ResultOf<Used, Write>, request: Request, context: Pick<Lookups<Extract<Used, {
       kind: 'settings';
-    }>>, 'use'>): Answered;
+    }>>, 'use' | 'logger'>): Answered;
     /** Answers from what it looks up. After a `write`, views and queries show that write, and `answer` counts if this fails or returns nothing. */
     read?(request: Request, context: Lookups<Used> & {
-      written: WrittenBy<Write>;
+      written: WrittenBy<Used, Write>;
     }): Read | Promise<Read>;
   }
-  type WrittenBy<Write> = Write extends PartWrite ? undefined : Write extends object ? Written : undefined;
+  type WrittenBy<Used, Write> = Write extends PartWrite ? undefined : ResultOf<Used, Write>;
+  /** A route of `route(…)`, with its options checked. */
+  export interface OwnRoute extends OwnRouteDefinition<OwnRequest, Usable, Answers, object | undefined> {
+    method: Method;
+    path: string;
+    operationId: string;
+    roles: RouteSpec['roles'];
+    uses: readonly Usable[];
+    params?: z.ZodObject | undefined;
+    query?: z.ZodObject | undefined;
+    body?: z.ZodType | undefined;
+  }
   export {};
 }
 
@@ -2859,7 +2881,7 @@ declare module 'tradewind/internal/declaration/routes/own-route.ts' {
   import { z } from 'zod';
   import type { Part } from 'tradewind/internal/declaration/part.ts';
   import type { OwnOffering } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import type { Answers, Method, OwnRequest, OwnRouteDefinition, ParamsIn, PartWrite, Reply, Usable, WriteTo } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  import type { Answers, Method, OwnRequest, OwnRoute, OwnRouteDefinition, ParamsIn, PartWrite, Reply, Usable, WriteTo } from 'tradewind/internal/declaration/routes/own-route-types.ts';
   type Empty = z.ZodObject<Record<never, never>>;
   type PathParams<Path, Given> = Record<Exclude<ParamsIn<Path>, keyof Given>, string> & Given;
   type OutputOf<Schema extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Schema['shape'] extends never ? unknown : z.output<Schema>;
@@ -2878,12 +2900,17 @@ declare module 'tradewind/internal/declaration/routes/own-route.ts' {
     params?: Params;
     query?: Query;
     body?: Body;
-  } & OwnRouteDefinition<NoInfer<OwnRequest<PathParams<Path, OutputOf<Params>>, OutputOf<Query>, z.output<Body>>>, Uses[number], Given, Write, Answered, Read>): Part<undefined, EmitsOf<Uses[number]>> & OwnOffering<Verb, Path, {
+  } & OwnRouteDefinition<NoInfer<OwnRequest<PathParams<Path, OutputOf<Params>>, OutputOf<Query>, z.output<Body>>>, Uses[number], Given, Write, Answered, Read>): Part<undefined, EmitsOf<Uses[number]>> & {
+    readonly kind: 'route';
+  } & OwnOffering<Verb, Path, {
     params: PathParams<Path, InputOf<Params>>;
     query: InputOf<Query>;
     body: z.input<Body>;
     answers: Given;
   }>;
+  export interface OwnRoutePart extends Part {
+    readonly route: OwnRoute;
+  }
   export {};
 }
 
@@ -3119,6 +3146,7 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   export interface ServicePorts {
     /** Set by a simulation, which checks the limits of workers. */
     watchCall?: PartContext['watchCall'];
+    reportBug?: PartContext['reportBug'];
     rebuildsChanged?: PartContext['rebuildsChanged'];
     store?: (EventStore & Outbox) | undefined;
     /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */
@@ -3445,6 +3473,7 @@ declare module 'tradewind/internal/declaration/state/fold.ts' {
     closed?(state: unknown, world: {
       now: number;
     }): boolean;
+    gone?(state: unknown): boolean;
   }
 }
 
@@ -3814,7 +3843,7 @@ declare module 'tradewind/internal/declaration/workload.ts' {
     readonly random: Choices;
     get(path: string, options?: RequestOptions): Promise<Answer>;
     post(path: string, body?: object, options?: RequestOptions): Promise<Answer>;
-    send(method: 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
+    send(method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
     /** Posts to a webhook as its provider does: these bytes and headers, without a token or an idempotency key. */
     deliver(path: string, body: string | Uint8Array, headers?: Record<string, string>): Promise<Answer>;
     /** Writes a record to the topic of a source, sometimes twice. An object is written as JSON. */
@@ -6057,12 +6086,19 @@ declare module 'tradewind/internal/platform/simulator/given.ts' {
   import { type Projection } from 'tradewind/internal/tables/projection/definition.ts';
   import { given as givenInMemory } from 'tradewind/internal/testing/given.ts';
   import { ProjectionScenario } from 'tradewind/internal/platform/simulator/projections/scenario.ts';
+  import { RouteScenario } from 'tradewind/internal/platform/simulator/route-scenario.ts';
   interface GivenProjection {
     /** Begins a scenario of a projection that has folded these events. Its assertions run on a real PostgreSQL. */
     (projection: Projection, ...events: Named[]): ProjectionScenario;
   }
-  /** Begins a given-when-then test of an aggregate, a saga, a view or a projection. */
-  export const given: GivenProjection & typeof givenInMemory;
+  interface GivenRoute {
+    /** Begins a test of a `route`, whose aggregates and views have had these events. */
+    (route: {
+      readonly kind: 'route';
+    }, ...events: Named[]): RouteScenario;
+  }
+  /** Begins a given-when-then test of an aggregate, a saga, a view, a projection or a route. */
+  export const given: GivenProjection & GivenRoute & typeof givenInMemory;
   export {};
 }
 
@@ -6099,6 +6135,38 @@ declare module 'tradewind/internal/platform/simulator/projections/scenario.ts' {
     }): Promise<void>;
     /** Asserts that the rows depend neither on repeats nor on the order of a log's streams, and that erasures leave nothing. */
     thenSound(): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/platform/simulator/route-scenario.ts' {
+  import type { OwnRoutePart } from 'tradewind/internal/declaration/routes/own-route.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
+  /** A request to the route of a test. */
+  export interface RouteTestRequest {
+    params?: Record<string, string | number>;
+    query?: Record<string, string | number | boolean | readonly (string | number)[]>;
+    body?: unknown;
+    headers?: Record<string, string>;
+    /** The id of a customer, with the roles of the system's own; `null` for nobody. Default: an operator. */
+    customer?: string | {
+      id: string;
+      roles: readonly string[];
+    } | null;
+  }
+  /** What the route has answered, and the events that the request has stored. */
+  export interface RouteTestResult {
+    status: number;
+    headers: Record<string, string>;
+    /** JSON is parsed. Any other body is a text. */
+    body: unknown;
+    events: Named[];
+  }
+  /** A test of one route, whose aggregates and views have had some events. Each request begins with those alone. */
+  export class RouteScenario {
+    #private;
+    constructor(part: OwnRoutePart, history: readonly Named[]);
+    /** Sends a request. @throws what a function of the route throws, unless that is a refusal */
+    request(request?: RouteTestRequest): Promise<RouteTestResult>;
   }
 }
 

@@ -28,7 +28,20 @@ export class Components {
 const converted = new WeakMap<z.ZodType, string>();
 
 function toJsonSchema(schema: z.ZodType): JsonSchema {
-  const text = converted.get(schema) ?? JSON.stringify(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }));
+  const text =
+    converted.get(schema) ?? JSON.stringify(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any', override }));
   converted.set(schema, text);
   return JSON.parse(text.replaceAll('"#/$defs/', '"#/components/schemas/')) as JsonSchema;
+}
+
+/** The form in which values travel that JSON does not have. */
+const AS_JSON: Record<string, JsonSchema> = {
+  date: { type: 'string', format: 'date-time' },
+  bigint: { type: 'string', pattern: '^-?[0-9]+$' },
+  set: { type: 'array', uniqueItems: true },
+  map: { type: 'array', items: { type: 'array', minItems: 2, maxItems: 2 } },
+};
+
+function override({ zodSchema, jsonSchema }: { zodSchema: z.core.$ZodType; jsonSchema: object }): void {
+  Object.assign(jsonSchema, AS_JSON[zodSchema._zod.def.type]);
 }
