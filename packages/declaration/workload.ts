@@ -12,13 +12,15 @@ export interface Answer {
   headers: Record<string, string>;
   /** The parsed JSON body; an empty object if the response has none. */
   body: ReturnType<typeof JSON.parse>;
+  /** The `Cookie` header with which a browser would send back the cookies of this answer. */
+  cookie: string;
   /** The raw response body. */
   text: string;
 }
 
 export interface RequestOptions {
-  /** Sends the request as the customer with this id. Default: as an operator. */
-  customer?: string;
+  /** Sends the request as the customer with this id, or with `null` without a token. Default: as an operator. */
+  customer?: string | null;
   /** The roles of that user. Default: `customer`. */
   roles?: readonly string[];
   /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */

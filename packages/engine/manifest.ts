@@ -5,6 +5,8 @@ import { hasTail } from '@tradewind/chassis/http/router.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { accessOf, taskTopologyOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
+import { identificationOf } from '@tradewind/declaration/identify/identify.ts';
+import type { Identification } from '@tradewind/declaration/identify/protocol.ts';
 import { programsOf, type Program } from '@tradewind/declaration/programs/program.ts';
 import { toPublicRoute, type PublicRoute } from '@tradewind/declaration/public-route.ts';
 import { checkRoles } from '@tradewind/declaration/routes/roles.ts';
@@ -29,6 +31,7 @@ export interface Manifest extends Pick<
   routes: PublicRoute[];
   /** The programs of remote services and upstreams, if there are any. */
   programs?: Program[];
+  identify?: Identification;
 }
 
 export interface ServiceManifest extends ServiceAccess {
@@ -91,7 +94,13 @@ function buildManifest(system: System): Manifest {
     services: services.map(toServiceManifest),
     routes: offered,
     ...programFieldsOf(system),
+    ...identifyFieldsOf(system),
   };
+}
+
+function identifyFieldsOf({ services }: System): Pick<Manifest, 'identify'> {
+  const identify = identificationOf(services);
+  return identify ? { identify } : {};
 }
 
 function programFieldsOf(system: System): Pick<Manifest, 'programs' | 'upstreams'> {

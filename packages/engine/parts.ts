@@ -14,6 +14,7 @@ import { createStateRoute, createCommandRoute } from './aggregates/routes.ts';
 import { consumeCommands } from './commands/consume.ts';
 import { createDispatcher } from './commands/dispatcher.ts';
 import { createCounter } from './counter.ts';
+import { createIdentify } from './identify/create.ts';
 import { createOwnRoute } from './own-routes/create.ts';
 import { readOwnEvent } from './programs/messages.ts';
 import { openRemote } from './programs/open.ts';
@@ -32,6 +33,7 @@ export const partsEngine = {
   createStateRoute,
   createCommandRoute,
   createOwnRoute,
+  createIdentify,
   createWorker,
   createCounter,
   createReaction,

@@ -228,6 +228,7 @@ export function toGatewaySettings(config: AdmissionConfig): Omit<GatewaySettings
     proxies: config.TRUSTED_PROXIES,
     clientHeader: config.CLIENT_ADDRESS_HEADER.toLowerCase(),
     pathPrefix: config.PATH_PREFIX ?? '',
+    origins: config.CORS_ORIGINS ?? [],
     rate: { perSecond: config.RATE_PER_SECOND, burst: config.RATE_BURST },
   };
 }

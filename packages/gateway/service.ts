@@ -17,6 +17,9 @@ import type { Manifest, PublicRoute, ServiceManifest } from '@tradewind/engine/m
 import { privacyProblems } from '@tradewind/privacy/errors.ts';
 import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
+import type { CallerOptions } from './callers/find-caller.ts';
+import { limitGuesses } from './callers/guesses.ts';
+import { Sessions } from './callers/sessions.ts';
 import type { Directory, FoundRoute } from './directory/route-directory.ts';
 import { createAdmission } from './http/admission.ts';
 import { describeCalls } from './http/calls.ts';
@@ -88,12 +91,16 @@ export interface GatewaySettings {
   clientHeader: string;
   /** The path under which clients reach the gateway, such as `/shop`; empty for none. */
   pathPrefix?: string;
+  /** The other origins whose pages may write with the user's cookies. */
+  origins?: readonly string[];
 }
 
 export type Gateway = Service & {
   handler: Handler;
   bodies: BodyRules;
   prefix: PathPrefix;
+  /** Whether a caller may be named by a cookie. */
+  takesCookies: boolean;
   /** Whether a request may be held while a database is away, and sent again. */
   mayWait(raw: RawRequest): boolean;
 };
@@ -137,7 +144,8 @@ export function gateway(
   const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
   const { clock } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
-  const admit = createAdmission({ tokens, limiter, rate, bodyLimit });
+  const own = openSessions(manifest, { http, limiter, timeoutMs }, runtime);
+  const admit = createAdmission({ tokens, own, origins: settings.origins ?? [], limiter, rate, bodyLimit });
   const requests = new RequestsInFlight(maxInFlight);
   const prepare = createPrepare(admit, createClientAddress(proxies, clientHeader));
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
@@ -159,7 +167,10 @@ export function gateway(
     const refusal = isErasure(entry)
       ? await checkErasure(asked.request, routes(), (each) => http.send(each))
       : undefined;
-    return toClientResponse(refusal ?? (await forward(entry, asked)), prefix.of(raw), entry);
+    const answer = refusal ?? (await forward(entry, asked));
+    // This may be a logout, which should count at once.
+    if (answer.cookies) asked.session?.forget();
+    return toClientResponse(answer, prefix.of(raw), entry);
   };
 
   const route = (raw: RawRequest): RoutedRequest => {
@@ -204,6 +215,7 @@ export function gateway(
       onRefused: refusals.noteProblem,
     },
     prefix,
+    takesCookies: Boolean(manifest.identify?.cookies.length),
     mayWait: (raw) => mayWaitAt(find(raw), raw),
     start: () => Promise.resolve(),
     stop,
@@ -215,6 +227,20 @@ export function gateway(
       ...(tokens.keys && { keys: tokens.keys() }),
     }),
   };
+}
+
+function openSessions(
+  manifest: GatewayManifest,
+  { http, limiter, timeoutMs }: { http: HttpClient; limiter: RateLimiter; timeoutMs: number },
+  runtime: ServiceRuntime,
+): CallerOptions['own'] {
+  const { identify: named } = manifest;
+  if (!named) return undefined;
+  const { clock } = runtime;
+  const sendLogged = createLoggedSend(runtime);
+  const ask = (request: HttpRequest, caller: Caller) => sendLogged(http, request, caller);
+  const sessions = new Sessions({ service: named.service, declared: manifest, ask, clock, timeoutMs });
+  return { named, sessions, findSession: limitGuesses(sessions, limiter, clock) };
 }
 
 /** Creates the function that gets the answer to an admitted request. Whatever waits, waits here without a slot. */
@@ -272,11 +298,11 @@ function createPrepare(
   admit: ReturnType<typeof createAdmission>,
   clientAddress: ReturnType<typeof createClientAddress>,
 ) {
-  return async (entry: FoundRoute, raw: RawRequest, { trace, deadline, limits }: Arrival) => {
-    const client = clientNetwork(clientAddress(raw));
-    const caller = await admit(entry, raw, { client, limits });
+  return async (entry: FoundRoute, given: RawRequest, { trace, deadline, limits }: Arrival): Promise<Admitted> => {
+    const client = clientNetwork(clientAddress(given));
+    const { raw, caller, session } = await admit(entry, given, { client, limits, traceparent: trace.traceparent });
     const headers = toServiceHeaders(raw.headers, caller, trace, entry.headers);
-    return { raw, caller, request: toServiceRequest(entry, raw, { headers, deadline, client }) };
+    return { raw, caller, session, request: toServiceRequest(entry, raw, { headers, deadline, client }) };
   };
 }
 

@@ -52,6 +52,7 @@ export interface RunningSystem {
   /** The gateway. While the services are stopped for a command, it answers 503. */
   handler: Handler;
   bodies: BodyRules;
+  takesCookies: boolean;
   prefix: PathPrefix;
   /** Serves `/status` and `/log-levels`. */
   admin: Handler;
@@ -120,6 +121,7 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
   const { gateway: first } = await untilStarted(supervisor.start(), stop, signal);
   return {
     // The limits and the prefix depend on settings and routes alone, so those of the first start hold during a pause and after it.
+    takesCookies: first.takesCookies,
     bodies: { ...first.bodies, onRefused: (...refused) => supervisor.services?.gateway.bodies.onRefused?.(...refused) },
     prefix: first.prefix,
     handler: withRestartWaits((request) => supervisor.services?.gateway.handler(request) ?? refuse(), {

@@ -1,7 +1,9 @@
+import { isIdentify, type Identify } from '@tradewind/declaration/identify/identify.ts';
 import { isOwnRoute } from '@tradewind/declaration/routes/own-route.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { isProjection, type Projection } from '@tradewind/tables/projection/definition.ts';
 import { given as givenInMemory } from '@tradewind/testing/given.ts';
+import { IdentifyScenario } from './identify-scenario.ts';
 import { ProjectionScenario } from './projections/scenario.ts';
 import { RouteScenario } from './route-scenario.ts';
 
@@ -13,11 +15,13 @@ interface GivenProjection {
 interface GivenRoute {
   /** Begins a test of a `route`, whose aggregates and views have had these events. */
   (route: { readonly kind: 'route' }, ...events: Named[]): RouteScenario;
+  (identify: Identify, ...events: Named[]): IdentifyScenario;
 }
 
 /** Begins a given-when-then test of an aggregate, a saga, a view, a projection or a route. */
 export const given = ((part: { kind: string }, ...history: Named[]): unknown => {
   if (part && isOwnRoute(part)) return new RouteScenario(part, history);
+  if (part && isIdentify(part)) return new IdentifyScenario(part, history);
   return isProjection(part)
     ? history.reduce((each, event) => each.when(event), ProjectionScenario.of(part))
     : givenInMemory(part as never, ...history);

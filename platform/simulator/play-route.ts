@@ -9,9 +9,9 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger, type LogEntry } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { Part } from '@tradewind/declaration/part.ts';
 import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import type { OwnRoute } from '@tradewind/declaration/routes/own-route-types.ts';
-import type { OwnRoutePart } from '@tradewind/declaration/routes/own-route.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
@@ -25,16 +25,19 @@ import { isView } from '@tradewind/views/declared-view.ts';
 import { Registry } from 'prom-client';
 import type { RouteTestRequest, RouteTestResult } from './route-scenario.ts';
 
+type Played = Pick<OwnRoute, 'method' | 'path' | 'uses'>;
+
 const LINEAGE = { correlationid: 'given', causationid: 'given' };
 const CAUGHT_UP_WITHIN_MS = 5_000;
 
 /** Runs a service of one route and the parts that it uses, on the adapters in memory, for one request. */
 export async function playRoute(
-  part: OwnRoutePart,
+  part: Part,
+  route: Played,
   history: readonly Named[],
   request: RouteTestRequest,
 ): Promise<RouteTestResult> {
-  const declared = service(contractOf(part.route), [part]);
+  const declared = service(contractOf(route), [part]);
   const errors: unknown[] = [];
   const observe = ({ fields }: LogEntry) => void errors.push(fields['err']);
   const logger = systemLogger({ level: 'error', file: devNull, observe });
@@ -45,12 +48,12 @@ export async function playRoute(
   const running = createService(declared, ports, runtime);
   try {
     await declareBrokers(declared, ports, (_, step) => step());
-    for (const event of history) await store(event, part.route, { declared, ports, runtime });
+    for (const event of history) await store(event, route, { declared, ports, runtime });
     await running.start();
     await untilCaughtUp(declared, ports);
     const { events } = memory.of(declared.name).store;
     const before = events.length;
-    const { status, headers, body } = await createServiceHandler(running, runtime)(toRaw(part.route, request));
+    const { status, headers, body, cookies = [] } = await createServiceHandler(running, runtime)(toRaw(route, request));
     if (status === 500 || bugs.length > 0) throw bugs[0] ?? errors.at(-1);
     const decoder = new Decoder(Object.values(declared.contract.events));
     const written = events.slice(before).flatMap(({ event }) => (decoder.find(event) ? decoder.decode(event) : []));
@@ -58,6 +61,7 @@ export async function playRoute(
     return {
       status,
       headers,
+      cookies,
       body: headers['content-type']?.includes('json') ? JSON.parse(text) : text,
       events: written.map(({ type, data }) => ({ type, data })),
     };
@@ -68,7 +72,7 @@ export async function playRoute(
 }
 
 /** A route does not know its service, but its aggregates and sagas do. */
-function contractOf({ uses }: OwnRoute): Contract {
+function contractOf({ uses }: Played): Contract {
   return uses.find(isAggregate)?.contract ?? uses.find(isSaga)?.definition.contract ?? contract('given');
 }
 
@@ -79,7 +83,7 @@ interface Bed {
 }
 
 /** Appends an event to the stream of its aggregate. If the route uses none for it, the event goes to the views alone. */
-async function store(event: Named, { method, path, uses }: OwnRoute, { declared, ports, runtime }: Bed): Promise<void> {
+async function store(event: Named, { method, path, uses }: Played, { declared, ports, runtime }: Bed): Promise<void> {
   const idIn = (field: string) => asRecord(event.data)[field];
   const owners = uses
     .filter(isAggregate)
@@ -111,7 +115,7 @@ async function untilCaughtUp({ needs }: DeclaredService, { store: own, log }: Se
     if (clock.elapsed() > end) throw new Error('a view of the route has not folded the given events');
 }
 
-function toRaw({ method, path }: OwnRoute, request: RouteTestRequest): RawRequest {
+function toRaw({ method, path }: Played, request: RouteTestRequest): RawRequest {
   const { params = {}, query = {}, body, headers = {} } = request;
   const filled = path.replaceAll(PATH_PARAMETER, (_, name: string) => encodeURIComponent(params[name] ?? ''));
   const pairs = Object.entries(query).flatMap(([name, each]) =>

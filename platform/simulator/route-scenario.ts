@@ -15,6 +15,8 @@ export interface RouteTestRequest {
 export interface RouteTestResult {
   status: number;
   headers: Record<string, string>;
+  /** The values of `Set-Cookie`. */
+  cookies: string[];
   /** JSON is parsed. Any other body is a text. */
   body: unknown;
   events: Named[];
@@ -34,6 +36,6 @@ export class RouteScenario {
   async request(request: RouteTestRequest = {}): Promise<RouteTestResult> {
     // The tests of other parts need no runtime, and so do not load it.
     const { playRoute } = await import('./play-route.ts');
-    return playRoute(this.#part, this.#history, request);
+    return playRoute(this.#part, this.#part.route, this.#history, request);
   }
 }

@@ -12,6 +12,7 @@ const RUNTIME_DEPENDENCIES = [
   'acorn',
   'chardet',
   'commander',
+  'cookie',
   'cors',
   'croner',
   'eslint-scope',

@@ -195,7 +195,7 @@ describe('a declaration', () => {
       }),
     ]);
 
-  test.each(['X-Caller', 'x-caller-actor', 'x-caller-proof', 'x-deadline', 'Authorization', 'cookie', 'host', 'a b'])(
+  test.each(['X-Caller', 'x-caller-actor', 'x-caller-proof', 'x-deadline', 'Authorization', 'host', 'a b'])(
     'cannot name the header %s',
     (name) => expect(() => manifestOf(systemOf(declare({ headers: [name] })))).toThrow('does not take from a client'),
   );

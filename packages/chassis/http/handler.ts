@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream';
 import type { Service, ServiceRuntime } from '../service.ts';
 import { createBaseHandler } from './base-handler.ts';
+import { COOKIE_BREAK } from './cookies.ts';
 import { invoke, type Invoked } from './invoke.ts';
 import { generateOpenApi } from './openapi.ts';
 import { applyPreconditions } from './preconditions.ts';
@@ -53,7 +54,14 @@ function renderStreamed(method: string, response: RouteResponse, rest: Readable)
   return { ...renderResponse(response), body: '' };
 }
 
-function renderResponse({ status, body, headers = {} }: RouteResponse): RawResponse {
+function renderResponse(response: RouteResponse): RawResponse {
+  const cookies = response.headers?.['set-cookie'];
+  if (cookies === undefined) return renderContent(response);
+  const { 'set-cookie': _, ...headers } = { ...response.headers };
+  return { ...renderContent({ ...response, headers }), cookies: cookies.split(COOKIE_BREAK) };
+}
+
+function renderContent({ status, body, headers = {} }: RouteResponse): RawResponse {
   if (body === undefined) return { status, headers, body: '' };
   return typeof body === 'string' || Buffer.isBuffer(body)
     ? { status, headers: { 'content-type': 'text/plain; charset=utf-8', ...headers }, body }

@@ -1,6 +1,6 @@
-/** Matches the headers with a caller's identity or credentials, and those that a gateway or proxy writes itself. */
+/** Matches the headers with a caller's identity or token, and those that a gateway or proxy writes itself. */
 const RESERVED =
-  /^(x-(caller|forwarded|console)(-.*)?|x-deadline|x-depends-on|x-read-wait|x-request-id|x-real-ip|authorization|cookie|forwarded|via|trace(parent|state)|host|content-length|expect|connection|keep-alive|proxy-.*|te|trailer|transfer-encoding|upgrade)$/;
+  /^(x-(caller|forwarded|console)(-.*)?|x-deadline|x-depends-on|x-read-wait|x-request-id|x-real-ip|authorization|forwarded|via|trace(parent|state)|host|content-length|expect|connection|keep-alive|proxy-.*|te|trailer|transfer-encoding|upgrade)$/;
 
 /** Whether a route may have the gateway forward the client's header of this lower-case name. Some servers read `_` as `-`. */
 export function mayNameHeader(name: string): boolean {

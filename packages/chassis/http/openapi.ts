@@ -103,12 +103,14 @@ function describeParameters(route: Route, components: Components, keysKept: stri
 function describeHeaders(route: Route, keysKept: string | undefined): Parameter[] {
   const { headers = [], optionalHeaders = [], idempotent = false, keyOptional } = route;
   return [
-    ...[...headers, ...optionalHeaders].map((name): Parameter => ({
-      name,
-      in: 'header',
-      required: headers.includes(name),
-      schema: { type: 'string' },
-    })),
+    ...[...headers, ...optionalHeaders]
+      .filter((name) => name.toLowerCase() !== 'cookie')
+      .map((name): Parameter => ({
+        name,
+        in: 'header',
+        required: headers.includes(name),
+        schema: { type: 'string' },
+      })),
     ...(idempotent || keyOptional ? [describeIdempotencyKey(idempotent, keysKept)] : []),
   ];
 }

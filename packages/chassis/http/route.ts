@@ -82,7 +82,7 @@ export interface RouteResponse {
   body?: unknown;
   /** The streamed remainder of a text or a Buffer in `body`. Such a response has no entity tag. */
   rest?: Readable;
-  /** The response headers. Put the state's version in `etag`, such as `"7"`: the handler adds a digest of the body. */
+  /** The response headers. Put the state's version in `etag`, such as `"7"`: the handler adds a digest of the body. Each line of `set-cookie` is a cookie. */
   headers?: Record<string, string>;
 }
 

@@ -18,6 +18,8 @@ interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
   uses?: readonly Part[];
   /** Says that the router keeps tenants apart, by the `tenant` of `callerOf(request)`. Views and aggregates do so by themselves. */
   tenanted?: boolean;
+  /** Further request headers that the gateway passes on, such as `cookie`. */
+  headers?: readonly string[];
   /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
   problems?: ProblemKinds;
 }
@@ -32,6 +34,7 @@ const OPTIONS: KnownOptions<RouterOptions> = {
   bodyLimit: 'plain',
   uses: 'plain',
   problems: 'plain',
+  headers: 'plain',
 };
 
 type CreateRouter = (context: PartContext) => RequestHandler;
@@ -50,6 +53,7 @@ export function router(path: string, create: CreateRouter, options: RouterOption
     roles: given,
     tenanted = false,
     bodyLimit,
+    headers,
     shared = false,
     checksCaller,
     ...needs
@@ -82,6 +86,7 @@ export function router(path: string, create: CreateRouter, options: RouterOption
         roles,
         tenanted,
         ...(bodyLimit !== undefined && { bodyLimit }),
+        ...(headers && { optionalHeaders: headers }),
         raw: true,
         responses: { 200: { description: 'What the router answers.' } },
         problems: Object.keys(problems),

@@ -29,7 +29,8 @@ export type BodySchemaOf<Spec> = Spec extends z.ZodType ? Spec : Spec extends { 
 export type Reply<Given = Answers> = {
   [Status in keyof Given]: {
     status: Status;
-    headers?: Record<string, string>;
+    /** `set-cookie` takes a list too. */
+    headers?: Record<string, string | readonly string[]>;
     /** The version of the aggregate that the body shows. It goes into the `ETag`, which `If-Match` can then name. */
     version?: number;
   } & (BodySchemaOf<Given[Status]> extends z.ZodType
@@ -56,6 +57,8 @@ export interface OwnRequest<Params = unknown, Query = unknown, Body = unknown> {
   body: Body;
   /** The usual headers and those that the route names, in lower case. */
   headers: Record<string, string | undefined>;
+  /** The cookies by their names, if the route names `cookie` in its `headers`. */
+  cookies: Record<string, string | undefined>;
   caller: RuleCaller;
   /** When the caller stops waiting, in epoch milliseconds. */
   deadline: number;

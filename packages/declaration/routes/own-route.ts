@@ -123,12 +123,11 @@ export function route(method: Method, path: string, definition: OwnRouteOptions)
   checkOwners(subject, declared);
   const { uses } = declared;
   checkReach(spec, declared);
-  const queries = uses.filter(({ kind }) => kind === 'query').map(({ name }) => `the query ${name}`);
   const part: OwnRoutePart = {
     kind: 'route',
     route: declared,
     uses: uses.flatMap(partsOf),
-    unplayed: queries.join(', ') || undefined,
+    unplayed: unplayedIn(uses),
     warnings: () => doubts,
     create: (context) => engine().createOwnRoute(declared, context),
   };
@@ -241,7 +240,13 @@ function fieldsOf(used: Usable): string[] | undefined {
 }
 
 /** A query is no part of its service, but its tables and projections are. */
-function partsOf(used: Usable): Part[] {
+export function partsOf(used: Usable): Part[] {
   const { tables, projections } = asRecord(used);
   return (used.kind === 'query' ? [tables, projections].flat() : [used]) as Part[];
+}
+
+/** Names the queries, since a simulation runs no SQL. */
+export function unplayedIn(uses: readonly Usable[]): string | undefined {
+  const queries = uses.filter(({ kind }) => kind === 'query').map(({ name }) => `the query ${name}`);
+  return queries.join(', ') || undefined;
 }

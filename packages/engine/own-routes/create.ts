@@ -1,3 +1,4 @@
+import { readCookies } from '@tradewind/chassis/http/cookies.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Route, RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
@@ -82,7 +83,8 @@ function toOwnRequest({
   requestId,
   traceparent,
 }: RouteRequest): OwnRequest {
-  return { params, query, body, headers, caller: toRuleCaller(caller), deadline, requestId, traceparent };
+  const cookies = readCookies(headers['cookie']);
+  return { params, query, body, headers, cookies, caller: toRuleCaller(caller), deadline, requestId, traceparent };
 }
 
 function toProblem(error: unknown, kinds: Route['ownProblems'], { caller }: RouteRequest): unknown {

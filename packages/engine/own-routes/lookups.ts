@@ -40,16 +40,17 @@ interface Scope extends Pick<RouteRequest, 'caller' | 'tenant' | 'deadline'>, Pi
   owner: string | undefined;
 }
 
+type Looking = Pick<OwnRoute, 'method' | 'path' | 'uses' | 'owner' | 'shared'>;
 type Lookup = (...given: never[]) => Promise<unknown>;
 
 /** Returns the field that binds customers to their own data in a used part; undefined if the route shares that part. */
-export function ownerOf(own: OwnRoute, used: Usable): string | undefined {
+export function ownerOf(own: Looking, used: Usable): string | undefined {
   return isSharedIn(own, used) ? undefined : own.owner;
 }
 
 /** Creates what the functions of a route get for one request. */
 export function createLookups(
-  own: OwnRoute,
+  own: Looking,
   context: PartContext,
   request: RouteRequest,
   { after, before }: Timing,

@@ -1,3 +1,4 @@
+import { COOKIE_BREAK } from '@tradewind/chassis/http/cookies.ts';
 import type { ResponseSpec, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import type { AnswerSpec, OwnRoute } from '@tradewind/declaration/routes/own-route-types.ts';
 import { isPlainJson } from '@tradewind/declaration/routes/json-schemas.ts';
@@ -82,15 +83,14 @@ function toSendable(body: unknown, headers: Record<string, string>, isPlain: boo
 function toHeaders(given: Record<string, unknown>, refuse: (what: string) => never): Record<string, string> {
   const entries = Object.entries(given).map(([spelled, value]) => {
     const name = spelled.toLowerCase();
-    const text =
-      name === 'location'
-        ? String(value)
-            .toWellFormed()
-            .replaceAll(/[^!-~]+/g, encodeURIComponent)
-        : String(value);
-    return HEADER_NAME.test(name) && HEADER_VALUE.test(text)
-      ? ([name, text] as const)
+    const lines = [value].flat().map((each) => (name === 'location' ? toUrl(String(each)) : String(each)));
+    return HEADER_NAME.test(name) && lines.every((each) => HEADER_VALUE.test(each))
+      ? ([name, lines.join(name === 'set-cookie' ? COOKIE_BREAK : ', ')] as const)
       : refuse(`the header ${JSON.stringify(name)}, which must be printable ASCII`);
   });
   return Object.fromEntries(entries);
+}
+
+function toUrl(text: string): string {
+  return text.toWellFormed().replaceAll(/[^!-~]+/g, encodeURIComponent);
 }

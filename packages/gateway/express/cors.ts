@@ -17,13 +17,15 @@ const EXPOSED_HEADERS = [
 ];
 
 /**
- * Allows front ends of these origins to call the API. Tokens are in a header, so cookies are not allowed. Pages that are
+ * Allows front ends of these origins to call the API.  Pages that are
  * mounted, such as the console with its operator tokens, stay closed to other origins.
  * @param origins such as `https://shop.example`; `*` allows all
+ * @param takesCookies whether the pages may send the user's cookies. With `*` they never may.
  */
-export function createCors(origins: string[]): Middleware[] {
+export function createCors(origins: string[], takesCookies = false): Middleware[] {
   if (origins.length === 0) return [];
-  const options = { origin: origins.includes('*') ? '*' : origins, exposedHeaders: EXPOSED_HEADERS, maxAge: 600 };
+  const allowed = origins.includes('*') ? { origin: '*' } : { origin: origins, credentials: takesCookies };
+  const options = { ...allowed, exposedHeaders: EXPOSED_HEADERS, maxAge: 600 };
   const [answering, passing] = [cors(options), cors({ ...options, preflightContinue: true })];
   // An `OPTIONS` that is no preflight may be for an upstream, as in WebDAV.
   return [

@@ -10,7 +10,7 @@ import { findSwagger, mountDocs } from './docs.ts';
  * @param mountPages adds the further pages of this kind of process
  */
 export function frontOf(
-  { bodies, prefix }: Pick<Gateway, 'bodies' | 'prefix'>,
+  { bodies, prefix, takesCookies }: Pick<Gateway, 'bodies' | 'prefix' | 'takesCookies'>,
   { CORS_ORIGINS = [], KEEP_ALIVE_TIMEOUT_MS }: AdmissionConfig,
   mountPages?: ListenOptions['mounts'],
 ): Partial<ListenOptions> {
@@ -23,7 +23,7 @@ export function frontOf(
     lightSignals: true,
     keepAliveTimeoutMs: KEEP_ALIVE_TIMEOUT_MS,
     rewrite: prefix.strip,
-    middleware: createCors(CORS_ORIGINS),
+    middleware: createCors(CORS_ORIGINS, takesCookies),
     // A port without pages does not load Express.
     ...((mountPages ?? findSwagger()) && { mounts }),
   };

@@ -4,6 +4,7 @@ import type { JsonSchema, OpenApiDocument, Operation } from '@tradewind/chassis/
 import { describeProblems } from '@tradewind/chassis/http/openapi/problems.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Manifest, PublicRoute } from '@tradewind/engine/manifest.ts';
+import { schemesOf, withSchemes } from '../callers/security-schemes.ts';
 import { describeShapedErrors } from './error-shape.ts';
 
 const FETCH_TIMEOUT_MS = 2_000;
@@ -15,7 +16,7 @@ const REFERENCE = /"#\/components\/schemas\/([^"]+)"/g;
 
 const ABOUT_ERRORS = 'Errors are problem details (RFC 9457) with a stable `code`.';
 
-export type PublicApi = Pick<Manifest, 'name' | 'title' | 'version' | 'description' | 'routes' | 'errors'>;
+export type PublicApi = Pick<Manifest, 'name' | 'title' | 'version' | 'description' | 'routes' | 'errors' | 'identify'>;
 
 interface ServiceDocument {
   service: string;
@@ -96,11 +97,12 @@ async function fetchDocument(
 /** Merges the operations that are public and have a route in the gateway. */
 export function mergeDocuments(sources: ServiceDocument[], api: PublicApi): OpenApiDocument {
   const { routes, errors } = api;
+  const own = schemesOf(api.identify);
   const merged: OpenApiDocument = {
     openapi: '3.1.0',
     info: infoOf(api),
     paths: {},
-    components: { schemas: {}, securitySchemes: {} },
+    components: { schemas: {}, securitySchemes: { ...own } },
   };
   for (const { service, document } of sources) {
     const { paths, components } = renameClashingSchemas(service, document, merged.components.schemas);
@@ -110,7 +112,7 @@ export function mergeDocuments(sources: ServiceDocument[], api: PublicApi): Open
       const [path, method] = [route.path, route.method.toLowerCase()];
       const operation = paths[path]?.[method];
       if (operation?.['x-audience'] === 'public')
-        merged.paths[path] = { ...merged.paths[path], [method]: asOffered(operation, route, errors) };
+        merged.paths[path] = { ...merged.paths[path], [method]: withSchemes(asOffered(operation, route, errors), own) };
     }
   }
   const tags = Object.values(merged.paths)

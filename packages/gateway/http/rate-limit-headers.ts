@@ -1,3 +1,4 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Rate, RateLimit } from '@tradewind/resilience/token-buckets.ts';
 
 const NAME = '"caller"';
@@ -12,4 +13,10 @@ export function createRateLimitHeaders({ perSecond, burst }: Rate): (limit: Rate
     'ratelimit-policy': policy,
     ratelimit: `${NAME};r=${remaining};t=${Math.ceil(resetMs / 1000)}`,
   });
+}
+
+/** @throws Problem `rate-limited` */
+export function refuseRate(retryAfterMs: number): never {
+  const headers = { 'retry-after': String(Math.ceil(retryAfterMs / 1000)) };
+  throw new Problem('rate-limited', 'You sent too many requests.', { headers });
 }

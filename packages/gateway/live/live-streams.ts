@@ -1,6 +1,4 @@
-import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
-import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
-import type { Caller } from '@tradewind/chassis/http/route.ts';
+import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { DEPENDS_ON } from '@tradewind/declaration/runtime/live/protocol.ts';
@@ -9,6 +7,7 @@ import { Gauge } from 'prom-client';
 import type { LogReadersOptions } from '../http/log-readers.ts';
 import type { ReadWaits } from '../http/read-waits.ts';
 import { partyOf, type Party } from '../http/shares.ts';
+import type { Admitted } from '../upstreams/request.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { EventStream, toEvent } from './event-stream.ts';
 import { EVENT_STREAM, expiryOf, withoutAfter } from './request.ts';
@@ -41,10 +40,7 @@ type Options = Omit<LogReadersOptions, 'clock'> & {
 };
 
 /** A request for an event stream, as the client has sent it and as the service would get it. */
-interface Asked {
-  raw: RawRequest;
-  request: HttpRequest;
-  caller: Caller;
+interface Asked extends Admitted {
   /** The route's source of changes. */
   source: string;
 }
@@ -119,7 +115,8 @@ export class LiveStreams {
     const ageMs = Math.min((MAX_AGE_MS * (1 + random.next())) / 2, expiryOf(asked.raw.headers) - clock.now());
     const cancelEnd = clock.after(Math.max(ageMs, 0), () => this.#end(stream));
     const leaveRead = this.#join(stream, asked);
-    this.#open.set(stream, () => [cancelEnd, leaveRead, leavePlace].forEach((release) => release()));
+    const unwatch = asked.session?.watch(() => this.#end(stream));
+    this.#open.set(stream, () => [cancelEnd, unwatch, leaveRead, leavePlace].forEach((release) => release?.()));
     this.#cancelHeartbeat ??= clock.after(HEARTBEAT_MS, () => this.#beat());
     stream.once('close', () => this.#release(stream));
   }

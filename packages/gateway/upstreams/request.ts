@@ -5,6 +5,7 @@ import { endToEndHeaders } from '@tradewind/chassis/http/end-to-end.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
+import type { Identified } from '../callers/find-caller.ts';
 import { prefixOf } from './routes.ts';
 
 /** Matches the headers by which a client could pose as somebody else, reach another path, or confuse the next hop. */
@@ -13,9 +14,7 @@ const NOT_FROM_CLIENTS =
 const TOKEN_LIFE_S = 60;
 
 /** An admitted request, with what a service of ours would get of it. */
-export interface Admitted {
-  raw: RawRequest;
-  caller: Caller;
+export interface Admitted extends Identified {
   request: HttpRequest;
 }
 

@@ -30,6 +30,8 @@ export interface GatewayReply {
   headers: Record<string, string>;
   body: Record<string, unknown>;
   text: string;
+  /** The `Cookie` header that a browser would send back. */
+  cookie: string;
 }
 
 const REQUEST_TIMEOUT_MS = 10_000;
@@ -129,7 +131,7 @@ export class GatewayClient {
     return chance(this.#random, probability);
   }
 
-  #toReply(path: string, { status, headers, body }: HttpResponse): GatewayReply {
+  #toReply(path: string, { status, headers, body, cookies = [] }: HttpResponse): GatewayReply {
     const text = body.toString();
     this.#note(`gets ${status} from ${path}`, text);
     if (status >= 500 && !RETRYABLE_STATUSES.has(status))
@@ -139,7 +141,8 @@ export class GatewayClient {
         detail: `${status}: ${text.slice(0, 300)}`,
       });
     const json = (headers['content-type'] ?? '').includes('json') && text !== '';
-    return { status, headers, text, body: json ? (JSON.parse(text) as Record<string, unknown>) : {} };
+    const cookie = cookies.map((each) => each.split(';', 1)).join('; ');
+    return { status, headers, text, cookie, body: json ? (JSON.parse(text) as Record<string, unknown>) : {} };
   }
 
   #note(what: string, text = ''): void {

@@ -151,7 +151,11 @@ class WorkloadRun implements DriverRun<Visit> {
   ): Promise<Breach[]> {
     const inspector: Inspector = {
       tenant,
-      get: (path, options) => this.#send({ method: 'GET', path, as: callerOf(tenant, options) }, tenant),
+      get: (path, options) =>
+        this.#send(
+          { method: 'GET', path, ...callerOf(tenant, options), ...(options?.headers && { headers: options.headers }) },
+          tenant,
+        ),
       now: () => this.#simulation.clock.now(),
       use: (port) => this.#adapterOf(port),
     };
@@ -192,14 +196,14 @@ class WorkloadRun implements DriverRun<Visit> {
       const name = `${id}.${(sent += 1)}`;
       if (this.#clients.omits(scopedId(tenant, name))) return id === SET_UP ? NOT_SENT : Promise.reject(OMITTED);
       const request = { method, path: encodePath(path), who: scopedId(tenant, id), ...content(name) };
-      const { status, headers, body: answered, text } = await this.#send(request, tenant);
+      const { status, headers, body: answered, text, cookie } = await this.#send(request, tenant);
       if (id === SET_UP && status >= 400 && !this.#workload.isGuessed)
         throw new Error(`${method} ${path} is answered with ${status}: ${describeProblem(asRecord(answered), text)}`);
-      return { status, headers, body: answered, text };
+      return { status, headers, body: answered, text, cookie };
     };
     const send = (method: GatewayRequest['method'], path: string, body?: object, options?: RequestOptions) =>
       ask(method, path, (name) => ({
-        as: callerOf(tenant, options),
+        ...callerOf(tenant, options),
         ...(method !== 'GET' && { key: options?.key ?? toKey(name) }),
         ...(body && { body }),
         ...(options?.headers && { headers: options.headers }),
@@ -245,12 +249,13 @@ class WorkloadRun implements DriverRun<Visit> {
 }
 
 /** The placeholder response that the set-up gets for a request that shrinking has left out. */
-const NOT_SENT: Answer = { status: 200, headers: {}, body: {}, text: '' };
+const NOT_SENT: Answer = { status: 200, headers: {}, body: {}, text: '', cookie: '' };
 
-function callerOf(tenant: string | undefined, { customer, roles }: RequestOptions = {}): string {
+function callerOf(tenant: string | undefined, { customer, roles }: RequestOptions = {}): Pick<Content, 'as'> {
+  if (customer === null) return {};
   if (roles && customer === undefined) throw new TypeError('a request with roles needs customer, the id of the user');
   const user = customer === undefined ? OPERATOR : `customer:${customer}`;
-  return user + (tenant ? `;tenant=${tenant}` : '') + (roles ? `;roles=${roles.join(',')}` : '');
+  return { as: user + (tenant ? `;tenant=${tenant}` : '') + (roles ? `;roles=${roles.join(',')}` : '') };
 }
 
 function toKey(name: string): string {

@@ -45,6 +45,7 @@ export type {
   Lookups as RouteContext,
   OwnRequest as RouteRequest,
 } from '@tradewind/declaration/routes/own-route-types.ts';
+export { identify } from '@tradewind/declaration/identify/identify.ts';
 export { webhook } from '@tradewind/declaration/webhooks/webhook.ts';
 export { source } from '@tradewind/declaration/sources/source.ts';
 export { remote } from '@tradewind/declaration/programs/remote.ts';

@@ -5,6 +5,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import type Express from 'express';
 import type { Request, RequestHandler, Response } from 'express';
 import type { Clock } from '../../clock.ts';
+import { COOKIE_BREAK } from '../cookies.ts';
 import { endToEndHeaders } from '../end-to-end.ts';
 import { Problem } from '../problem.ts';
 import type { RawRequest, RawResponse } from '../raw.ts';
@@ -98,9 +99,10 @@ async function readResponse(response: IncomingMessage): Promise<RawResponse> {
     if (size > MAX_RESPONSE_BYTES) throw new Error(`a router's response is larger than ${MAX_RESPONSE_BYTES} bytes`);
     pieces.push(piece);
   }
-  // Headers with a list of values are dropped. That is only `set-cookie`, which the gateway would not pass on anyway.
-  const headers = Object.entries(endToEndHeaders(response.headers)).filter(
-    (header): header is [string, string] => typeof header[1] === 'string',
-  );
+  // Node.js gives only `set-cookie` as a list.
+  const headers = Object.entries(endToEndHeaders(response.headers)).map(([name, value]): [string, string] => [
+    name,
+    [value].flat().join(COOKIE_BREAK),
+  ]);
   return { status: response.statusCode ?? 500, headers: Object.fromEntries(headers), body: Buffer.concat(pieces) };
 }

@@ -21,15 +21,13 @@ test('a client that reads nothing of a large answer is cut off, and its source e
   server.close();
 });
 
-test.each([{ headers: { 'set-cookie': 'ours=1' } }, { headers: {}, cookies: ['ours=1'] }])(
-  "a cookie of the application's middleware stays beside that of the answer (%#)",
-  async (answer) => {
-    const server = createServer((_, response) =>
-      sendResponse(response.setHeader('set-cookie', 'theirs=1'), { status: 200, body: '', ...answer } as never, true),
-    );
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const { headers } = await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
-    expect(headers.getSetCookie()).toEqual(['theirs=1', 'ours=1']);
-    server.close();
-  },
-);
+test("a cookie of the application's middleware stays beside those of the answer", async () => {
+  const answer = { status: 200, headers: {}, body: '', cookies: ['ours=1'] };
+  const server = createServer((_, response) =>
+    sendResponse(response.setHeader('set-cookie', 'theirs=1'), answer, true),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { headers } = await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  expect(headers.getSetCookie()).toEqual(['theirs=1', 'ours=1']);
+  server.close();
+});

@@ -6,7 +6,7 @@ import { switchToWebSocket } from './upgrade.ts';
 /** Up to this size, head and body go out in one piece. */
 const ONE_WRITE_BYTES = 8 * 1024;
 const EXPOSE = 'access-control-expose-headers';
-const ALWAYS_READABLE = /^(access-control-.*|cache-control|content-(type|length)|x-content-type-options|set-cookie)$/;
+const ALWAYS_READABLE = /^(access-control-.*|cache-control|content-(type|length)|x-content-type-options)$/;
 
 /**
  * Writes a response.
@@ -17,18 +17,13 @@ export function sendResponse(response: ServerResponse, answer: RawResponse, last
   const { status, body, rest } = answer;
   if (response.destroyed || response.headersSent) return void rest?.destroy();
   // An application's middleware may have set cookies of its own.
-  const cookies = cookiesOf(answer);
-  if (cookies) response.appendHeader('set-cookie', cookies);
+  if (answer.cookies) response.appendHeader('set-cookie', answer.cookies);
   if (status === 101 && rest instanceof Duplex) return switchToWebSocket(response, answer.headers, rest);
   response.writeHead(status, toLines(toHeaders(response, answer, last), answer.repeated));
   if (rest) {
     response.setTimeout(patienceMs, () => response.destroy());
     sendPieces(response, body, rest);
   } else sendWhole(response, body);
-}
-
-function cookiesOf({ cookies, headers: { 'set-cookie': own } }: RawResponse): string[] | undefined {
-  return cookies ?? (own === undefined ? undefined : [own]);
 }
 
 function sendWhole(response: ServerResponse, body: RawResponse['body']): void {
@@ -39,10 +34,6 @@ function sendWhole(response: ServerResponse, body: RawResponse['body']): void {
 function toHeaders(response: ServerResponse, answer: RawResponse, last: boolean): Record<string, string> {
   const { headers } = answer;
   let all: Record<string, string> = last ? { ...headers, connection: 'close' } : headers;
-  if (headers['set-cookie'] !== undefined) {
-    all = { ...all };
-    delete all['set-cookie'];
-  }
   const varies = response.getHeader('vary'); // Middleware such as CORS may already have set `Vary`.
   if (typeof varies === 'string' && headers['vary'] !== undefined)
     all = { ...all, vary: `${varies}, ${headers['vary']}` };
@@ -53,7 +44,7 @@ function toHeaders(response: ServerResponse, answer: RawResponse, last: boolean)
   return all;
 }
 
-/** Lets the scripts of an origin that CORS allows read each header of the answer. Browsers never show them `Set-Cookie`. */
+/** Lets the scripts of an origin that CORS allows read each header of the answer. */
 function exposeAll(exposed: string, headers: Record<string, string>): string {
   const names = [exposed, headers[EXPOSE] ?? '', ...Object.keys(headers).filter((name) => !ALWAYS_READABLE.test(name))];
   const listed = names

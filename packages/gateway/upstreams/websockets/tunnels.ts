@@ -33,13 +33,16 @@ export class Tunnels {
    * Passes a handshake on. An answer that refuses it is returned as it is.
    * @throws Problem `rate-limited` · `overloaded`, or as `send`
    */
-  open({ raw, caller, request }: Admitted, send: (raw: RawRequest) => Promise<HttpResponse>): Promise<HttpResponse> {
+  open(
+    { raw, caller, request, session }: Admitted,
+    send: (raw: RawRequest) => Promise<HttpResponse>,
+  ): Promise<HttpResponse> {
     // The credential of an anonymous caller is the program's own.
     const isKnown = caller.role !== 'anonymous';
     const shakeHands = async () => {
       const answer = await send(isKnown ? withoutCopies(raw) : raw);
       if (!(answer.rest instanceof Duplex)) return answer;
-      const rest = this.#join(answer.rest, isKnown ? expiryOf(raw.headers) : Infinity);
+      const rest = this.#join(answer.rest, isKnown ? expiryOf(raw.headers) : Infinity, session);
       return { ...answer, headers: withChosenProtocol(raw, answer.headers), rest };
     };
     return releaseAfter(shakeHands, this.#counted.enter(partyOf(caller, request.client)));
@@ -51,7 +54,7 @@ export class Tunnels {
   }
 
   /** Returns the client's end of a tunnel to the program's socket. */
-  #join(socket: Duplex, expiresAt: number): Duplex {
+  #join(socket: Duplex, expiresAt: number, session: Admitted['session']): Duplex {
     const [toProgram, toClient] = [new FrameRelay(), new FrameRelay()];
     const tunnel = Duplex.from({ writable: toProgram, readable: toClient }).on('error', () => undefined);
     // The program's last frames must reach the client, also if a write to the program fails after them.
@@ -71,6 +74,7 @@ export class Tunnels {
       cutSoon();
     };
     if (expiresAt < Infinity) timers.push(this.#clock.after(expiresAt - this.#clock.now(), expire));
+    if (session) timers.push(session.watch(expire));
     // The client's Pong passes on to the program, which must ignore one that it has not asked for (RFC 6455, 5.5.3).
     const pingLater = (): (() => void) =>
       this.#clock.after(PING_EVERY_MS, () => {

@@ -1,0 +1,35 @@
+import { readCookies, withoutCookies } from '@tradewind/chassis/http/cookies.ts';
+import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
+import type { Identification } from '@tradewind/declaration/identify/protocol.ts';
+
+/** What a request has of the headers and cookies that `identify` reads. */
+export interface Credentials {
+  /** The body of the question to `identify`. */
+  json: string;
+  /** Whether a header is among them. A client has then chosen to send them, where a browser sends cookies by itself. */
+  hasHeader: boolean;
+}
+
+/** @returns undefined if the request has none of them */
+export function readCredentials(named: Identification, given: RawRequest['headers']): Credentials | undefined {
+  const headers = pick(given, named.headers);
+  const cookies = named.cookies.length > 0 ? pick(readCookies(given['cookie']), named.cookies) : [];
+  if (headers.length + cookies.length === 0) return undefined;
+  const json = JSON.stringify({ headers: Object.fromEntries(headers), cookies: Object.fromEntries(cookies) });
+  return { json, hasHeader: headers.length > 0 };
+}
+
+function pick(values: Record<string, string | undefined>, names: readonly string[]): [string, string][] {
+  return names.flatMap((name) => (Object.hasOwn(values, name) && values[name] ? [[name, values[name]]] : []));
+}
+
+/** Returns a request without what would let its receiver act as the caller. */
+export function withoutCredentials(named: Identification, raw: RawRequest): RawRequest {
+  const kept = Object.entries(raw.headers).filter(([name]) => name !== 'cookie' && !named.headers.includes(name));
+  const cookie = withoutCookies(raw.headers['cookie'] ?? '', named.cookies);
+  return { ...raw, headers: { ...Object.fromEntries(kept), ...(cookie && { cookie }) } };
+}
+
+export function withoutCookieHeader({ cookie: _, ...others }: RawRequest['headers']): RawRequest['headers'] {
+  return others;
+}

@@ -1,0 +1,92 @@
+import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
+import type { Caller } from '@tradewind/chassis/http/route.ts';
+import type { Identification } from '@tradewind/declaration/identify/protocol.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import type { FoundRoute } from '../directory/route-directory.ts';
+import { authenticate } from '../http/authenticate.ts';
+import { readCredentials, withoutCookieHeader, withoutCredentials, type Credentials } from './credentials.ts';
+import { isForged } from './cross-site.ts';
+import type { limitGuesses, Sender } from './guesses.ts';
+import type { Session, Sessions } from './sessions.ts';
+
+const NOBODY: Caller = { role: 'anonymous' };
+
+/** Who calls, and the request as far as its receiver may see it. */
+export interface Identified {
+  caller: Caller;
+  raw: RawRequest;
+  /** Set if `identify` has named the caller. */
+  session?: { forget(): void; watch(end: () => void): () => void } | undefined;
+}
+
+export interface CallerOptions {
+  tokens: TokenVerifier;
+  /** Set if the system has an `identify`. */
+  own?: { named: Identification; sessions: Sessions; findSession: ReturnType<typeof limitGuesses> } | undefined;
+  /** The other origins whose pages may write with the user's cookies. */
+  origins: readonly string[];
+}
+
+/**
+ * Finds a request's caller: by a token of the platform or its provider, or else by the system's `identify`.
+ * @throws Problem `token-invalid` · `forbidden`, or as `own.findSession`
+ */
+export function findCaller(
+  options: CallerOptions,
+  entry: FoundRoute,
+  given: RawRequest,
+  sender: Sender,
+): Promise<Identified> {
+  const isCrossSite = given.headers['cookie'] !== undefined && isForged(given, options.origins);
+  // An upstream has cookies of its own, and guards them itself.
+  const raw = isCrossSite && !entry.upstream ? { ...given, headers: withoutCookieHeader(given.headers) } : given;
+  const finding = find(options, { entry, raw, given, isCrossSite }, sender);
+  // An upstream that is open to all may have a login of its own, so a credential that is not ours counts as none.
+  if (entry.upstream?.roles.length !== 0) return finding;
+  return finding.catch((error: unknown) => (isInvalid(error) ? { caller: NOBODY, raw } : Promise.reject(error)));
+}
+
+interface Asked {
+  entry: FoundRoute;
+  raw: RawRequest;
+  given: RawRequest;
+  isCrossSite: boolean;
+}
+
+async function find({ tokens, own }: CallerOptions, asked: Asked, sender: Sender): Promise<Identified> {
+  const { entry, raw, given, isCrossSite } = asked;
+  const caller = await authenticate(raw.headers['authorization'], tokens).catch((error: unknown) =>
+    isInvalid(error) && own?.named.headers.includes('authorization') ? NOBODY : Promise.reject(error),
+  );
+  if (!own || caller.role !== 'anonymous') return { caller, raw };
+  const credentials = readCredentials(own.named, isCrossSite ? withoutCookieHeader(given.headers) : given.headers);
+  if (credentials) return toIdentified(await own.findSession(credentials, sender), credentials, asked, own);
+  if (!entry.tokenOptional && readCredentials(own.named, given.headers))
+    throw new Problem('forbidden', 'A page of another origin may not write with a cookie, unless CORS_ORIGINS has it.');
+  return { caller, raw };
+}
+
+function toIdentified(
+  found: Session,
+  credentials: Credentials,
+  { entry, raw }: Asked,
+  { named, sessions }: NonNullable<CallerOptions['own']>,
+): Identified {
+  const { caller } = found;
+  if (!caller) {
+    // An outdated cookie must not keep its browser from logging in again.
+    if (entry.tokenOptional && !credentials.hasHeader) return { caller: NOBODY, raw };
+    throw new Problem('token-invalid', found.reason);
+  }
+  return {
+    caller,
+    raw: entry.upstream && !entry.upstream.passToken ? withoutCredentials(named, raw) : raw,
+    session: { forget: () => sessions.forget(credentials), watch: (end) => sessions.watch(credentials, caller, end) },
+  };
+}
+
+function isInvalid(error: unknown): boolean {
+  return asRecord(error).code === 'token-invalid';
+}
