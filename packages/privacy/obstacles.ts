@@ -1,19 +1,8 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { z } from 'zod';
-import { subjectSchema } from './subject.ts';
 
 /** The harm that an erasure may do, each of which an operator can accept. */
 export const harms = ['open-sagas', 'namesakes'] as const;
 export type Harm = (typeof harms)[number];
-
-export const erasureRequestSchema = z.strictObject({
-  subject: subjectSchema.meta({ description: 'The id of the person.' }),
-  copies: z
-    .array(z.string())
-    .default([])
-    .meta({ description: 'The ids of events with copies that stay, to keep on record.' }),
-  accept: z.array(z.enum(harms)).default([]).meta({ description: 'The harm that is not to stop the erasure.' }),
-});
 
 /** What a search has found out about one event of a person. */
 export interface Finding {
