@@ -1010,7 +1010,7 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
     body?: unknown;
     /** The streamed remainder of a text or a Buffer in `body`. Such a response has no entity tag. */
     rest?: Readable;
-    /** The response headers. Put the state's version in `etag`, such as `"7"`: the handler adds a digest of the body. */
+    /** The response headers. Put the state's version in `etag`, such as `"7"`: the handler adds a digest of the body. Each line of `set-cookie` is a cookie. */
     headers?: Record<string, string>;
   }
   /** One operation: its request, its responses, and who may call it. OpenAPI is generated from it. */
@@ -1577,6 +1577,8 @@ declare module 'tradewind/internal/declaration/express/router.ts' {
     uses?: readonly Part[];
     /** Says that the router keeps tenants apart, by the `tenant` of `callerOf(request)`. Views and aggregates do so by themselves. */
     tenanted?: boolean;
+    /** Further request headers that the gateway passes on, such as `cookie`. */
+    headers?: readonly string[];
     /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
     problems?: ProblemKinds;
   }
@@ -1617,6 +1619,58 @@ declare module 'tradewind/internal/declaration/handled-events.ts' {
     [F in keyof Data & string]: Data[F] extends Value ? F : never;
   }[keyof Data & string];
   export {};
+}
+
+declare module 'tradewind/internal/declaration/identify/identify.ts' {
+  import type { Part } from 'tradewind/internal/declaration/part.ts';
+  import type { Lookups, Usable } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  import type { Identification } from 'tradewind/internal/declaration/identify/protocol.ts';
+  /** The values that a request has for the headers and cookies that `identify` names. It has at least one of them. */
+  export interface Credentials<Header extends string = string, Cookie extends string = string> {
+    headers: Partial<Record<Lowercase<Header>, string>>;
+    cookies: Partial<Record<Cookie, string>>;
+  }
+  /** A user of the product. */
+  export interface User {
+    /** The id that `owner` compares. */
+    customer: string;
+    /** Default: `customer`. The system lists any other role in its `roles`. */
+    roles?: readonly string[] | undefined;
+    tenant?: string | undefined;
+  }
+  export interface IdentifyDefinition<Given = Credentials, Used = Usable> {
+    /** Names the tenant in whose data `caller` looks things up. The user then belongs to it. */
+    tenantOf?(credentials: Given): string | undefined;
+    /** Returns the user, or nothing if the credentials name nobody. It must have no effect. */
+    caller(credentials: Given, context: Lookups<Used>): User | undefined | Promise<User | undefined>;
+  }
+  export interface Identify extends Part<undefined, never> {
+    readonly kind: 'identify';
+    readonly definition: IdentifyDefinition & Omit<Identification, 'service'> & {
+      uses: readonly Usable[];
+    };
+  }
+  /**
+   * Declares how the gateway learns who calls from a session cookie, an API key or a token of the product's own.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function identify<const Header extends string = never, const Cookie extends string = never, const Uses extends readonly Usable[] = []>(given: {
+    /** The headers that `caller` reads, such as `authorization` or `x-api-key`. */
+    headers?: readonly Header[];
+    /** The cookies that `caller` reads. */
+    cookies?: readonly Cookie[];
+    uses?: Uses;
+  } & IdentifyDefinition<NoInfer<Credentials<Header, Cookie>>, Uses[number]>): Identify;
+}
+
+declare module 'tradewind/internal/declaration/identify/protocol.ts' {
+  /** What the gateway knows of a system's `identify`: where it runs, and what it reads of a request. */
+  export interface Identification {
+    service: string;
+    /** In lower case. */
+    headers: string[];
+    cookies: string[];
+  }
 }
 
 declare module 'tradewind/internal/declaration/objective.ts' {
@@ -2691,7 +2745,8 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
   export type Reply<Given = Answers> = {
     [Status in keyof Given]: {
       status: Status;
-      headers?: Record<string, string>;
+      /** `set-cookie` takes a list too. */
+      headers?: Record<string, string | readonly string[]>;
       /** The version of the aggregate that the body shows. It goes into the `ETag`, which `If-Match` can then name. */
       version?: number;
     } & (BodySchemaOf<Given[Status]> extends import('tradewind/internal/schema.ts').Schema ? {
@@ -2713,6 +2768,8 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     body: Body;
     /** The usual headers and those that the route names, in lower case. */
     headers: Record<string, string | undefined>;
+    /** The cookies by their names, if the route names `cookie` in its `headers`. */
+    cookies: Record<string, string | undefined>;
     caller: RuleCaller;
     /** When the caller stops waiting, in epoch milliseconds. */
     deadline: number;
@@ -3812,12 +3869,14 @@ declare module 'tradewind/internal/declaration/workload.ts' {
     headers: Record<string, string>;
     /** The parsed JSON body; an empty object if the response has none. */
     body: ReturnType<typeof JSON.parse>;
+    /** The `Cookie` header with which a browser would send back the cookies of this answer. */
+    cookie: string;
     /** The raw response body. */
     text: string;
   }
   export interface RequestOptions {
-    /** Sends the request as the customer with this id. Default: as an operator. */
-    customer?: string;
+    /** Sends the request as the customer with this id, or with `null` without a token. Default: as an operator. */
+    customer?: string | null;
     /** The roles of that user. Default: `customer`. */
     roles?: readonly string[];
     /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */
@@ -3907,6 +3966,7 @@ declare module 'tradewind/internal/declaration/workload.ts' {
 
 declare module 'tradewind/internal/engine/manifest.ts' {
   import { type ServiceAccess } from 'tradewind/internal/declaration/access.ts';
+  import type { Identification } from 'tradewind/internal/declaration/identify/protocol.ts';
   import { type Program } from 'tradewind/internal/declaration/programs/program.ts';
   import { type PublicRoute } from 'tradewind/internal/declaration/public-route.ts';
   import { type Source } from 'tradewind/internal/declaration/sources/source.ts';
@@ -3919,6 +3979,7 @@ declare module 'tradewind/internal/engine/manifest.ts' {
     routes: PublicRoute[];
     /** The programs of remote services and upstreams, if there are any. */
     programs?: Program[];
+    identify?: Identification;
   }
   export interface ServiceManifest extends ServiceAccess {
     name: string;
@@ -6055,6 +6116,7 @@ declare module 'tradewind/internal/platform/library/declare/index.ts' {
   export { get } from 'tradewind/internal/declaration/routes/route.ts';
   export { route } from 'tradewind/internal/declaration/routes/own-route.ts';
   export type { Lookups as RouteContext, OwnRequest as RouteRequest } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  export { identify } from 'tradewind/internal/declaration/identify/identify.ts';
   export { webhook } from 'tradewind/internal/declaration/webhooks/webhook.ts';
   export { source } from 'tradewind/internal/declaration/sources/source.ts';
   export { remote } from 'tradewind/internal/declaration/programs/remote.ts';
@@ -6082,9 +6144,11 @@ declare module 'tradewind/internal/platform/library/declare/index.ts' {
 }
 
 declare module 'tradewind/internal/platform/simulator/given.ts' {
+  import { type Identify } from 'tradewind/internal/declaration/identify/identify.ts';
   import type { Named } from 'tradewind/internal/messages/contract.ts';
   import { type Projection } from 'tradewind/internal/tables/projection/definition.ts';
   import { given as givenInMemory } from 'tradewind/internal/testing/given.ts';
+  import { IdentifyScenario } from 'tradewind/internal/platform/simulator/identify-scenario.ts';
   import { ProjectionScenario } from 'tradewind/internal/platform/simulator/projections/scenario.ts';
   import { RouteScenario } from 'tradewind/internal/platform/simulator/route-scenario.ts';
   interface GivenProjection {
@@ -6096,10 +6160,26 @@ declare module 'tradewind/internal/platform/simulator/given.ts' {
     (route: {
       readonly kind: 'route';
     }, ...events: Named[]): RouteScenario;
+    (identify: Identify, ...events: Named[]): IdentifyScenario;
   }
   /** Begins a given-when-then test of an aggregate, a saga, a view, a projection or a route. */
   export const given: GivenProjection & GivenRoute & typeof givenInMemory;
   export {};
+}
+
+declare module 'tradewind/internal/platform/simulator/identify-scenario.ts' {
+  import type { Identify, User } from 'tradewind/internal/declaration/identify/identify.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
+  /** A test of an `identify`, whose aggregates and views have had some events. */
+  export class IdentifyScenario {
+    #private;
+    constructor(part: Identify, history: readonly Named[]);
+    /** Returns the user whom these credentials name, if any. @throws what `caller` throws, unless that is a refusal */
+    caller(body: {
+      headers?: Record<string, string>;
+      cookies?: Record<string, string>;
+    }): Promise<User | undefined>;
+  }
 }
 
 declare module 'tradewind/internal/platform/simulator/projections/scenario.ts' {
@@ -6157,6 +6237,8 @@ declare module 'tradewind/internal/platform/simulator/route-scenario.ts' {
   export interface RouteTestResult {
     status: number;
     headers: Record<string, string>;
+    /** The values of `Set-Cookie`. */
+    cookies: string[];
     /** JSON is parsed. Any other body is a text. */
     body: unknown;
     events: Named[];
@@ -8306,6 +8388,8 @@ declare module 'tradewind/internal/simulation/client/gateway-client.ts' {
     headers: Record<string, string>;
     body: Record<string, unknown>;
     text: string;
+    /** The `Cookie` header that a browser would send back. */
+    cookie: string;
   }
   /** A simulated external client, which sends requests to the gateway and retries them until they are answered. */
   export class GatewayClient {
