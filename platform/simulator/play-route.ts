@@ -23,7 +23,7 @@ import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import { isView } from '@tradewind/views/declared-view.ts';
 import { Registry } from 'prom-client';
-import type { RouteTestRequest, RouteTestResult } from './route-scenario.ts';
+import type { RouteTestRequest, RouteTestResult } from './route-test.ts';
 
 type Played = Pick<OwnRoute, 'method' | 'path' | 'uses'>;
 

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { Problem } from './problem.ts';
 import type { RawRequest, RawResponse } from './raw.ts';
-import type { Route } from './route.ts';
 
 /**
  * Checks the request's `If-Match` and `If-None-Match` against a resource's current version.
@@ -65,12 +64,12 @@ function answerRead(conditions: Record<string, string>, { headers, ...rest }: Ra
  * @throws Problem `precondition-failed` if `If-Match` has entity tags, and the route cannot check them
  */
 export function readVersionCheck(
-  route: Pick<Route, 'method' | 'conditional' | 'optionalHeaders'>,
+  route: { method: string; conditional?: boolean; optionalHeaders?: readonly string[] },
   headers: Record<string, string>,
 ): { checkVersion?: VersionCheck } {
   const [wanted, unwanted] = [parseCondition(headers['if-match']), parseCondition(headers['if-none-match'])];
   if (route.method === 'GET') return {};
-  if (!wanted) refuseDate(route, headers['if-unmodified-since']);
+  if (!wanted) refuseDate(headers['if-unmodified-since'], route.optionalHeaders);
   if (!wanted && !unwanted) return {};
   if (!route.conditional && Array.isArray(wanted))
     throw new Problem('precondition-failed', 'This operation does not support If-Match with an entity tag.');
@@ -85,9 +84,9 @@ export function readVersionCheck(
 }
 
 /** No commit knows the date that a route has sent as `Last-Modified`, so only a route that names the header can obey it. */
-function refuseDate({ optionalHeaders = [] }: Pick<Route, 'optionalHeaders'>, date: string | undefined): void {
+function refuseDate(date: string | undefined, named: readonly string[] = []): void {
   if (date === undefined || Number.isNaN(Date.parse(date))) return;
-  if (!optionalHeaders.some((name) => name.toLowerCase() === 'if-unmodified-since'))
+  if (!named.some((name) => name.toLowerCase() === 'if-unmodified-since'))
     throw new Problem('precondition-failed', 'This operation does not support If-Unmodified-Since. Send If-Match.');
 }
 

@@ -68,7 +68,10 @@ async function open(more: t.Part[] = [], options: { tenants?: true } = {}) {
   questions = 0;
 }
 const logIn = (body: object, query = '') =>
-  bed.send(`POST /sessions${query}`, { body, headers: { 'idempotency-key': JSON.stringify(body).replaceAll('"', '') } });
+  bed.send(`POST /sessions${query}`, {
+    body,
+    headers: { 'idempotency-key': JSON.stringify(body).replaceAll('"', '') },
+  });
 const end = () => bed.send('POST /sessions/s1/end', { body: {}, headers: { 'idempotency-key': 'end' } });
 const ask = (line: string, headers: Record<string, string> = {}) => bed.send(line, { as: '', headers });
 const raw = (line: string, headers: Record<string, string>) => {

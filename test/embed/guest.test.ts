@@ -4,10 +4,10 @@ import { startNodeSdk } from '@opentelemetry/sdk-node';
 import { NoopSpanProcessor, type ReadableSpan } from '@opentelemetry/sdk-trace';
 import { pino } from 'pino';
 import { contract, post, saga, service, system, worker, z } from 'tradewind';
-import { testDatabase } from '../../test/harness/database.ts';
-import { waitUntil } from '../../test/harness/wait-until.ts';
-import { embed } from './embed.ts';
-import type { Embedded } from './types.ts';
+import { testDatabase } from '../harness/database.ts';
+import { waitUntil } from '../harness/wait-until.ts';
+import { embed } from '@tradewind/embed/embed.ts';
+import type { Embedded } from '@tradewind/embed/types.ts';
 
 // An application that has its own OpenTelemetry and its own logger embeds a system.
 

@@ -6,7 +6,7 @@ import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { contract, route, service, system, z } from 'tradewind';
-import { SystemOnPostgres } from '../../test/harness/system-on-postgres.ts';
+import { SystemOnPostgres } from '../harness/system-on-postgres.ts';
 
 const me = route('GET', '/me', {
   roles: ['customer'],
