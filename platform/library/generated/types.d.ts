@@ -6221,6 +6221,18 @@ declare module 'tradewind/internal/platform/simulator/projections/scenario.ts' {
 declare module 'tradewind/internal/platform/simulator/route-scenario.ts' {
   import type { OwnRoutePart } from 'tradewind/internal/declaration/routes/own-route.ts';
   import type { Named } from 'tradewind/internal/messages/contract.ts';
+  import type { RouteTestRequest, RouteTestResult } from 'tradewind/internal/platform/simulator/route-test.ts';
+  /** A test of one route, whose aggregates and views have had some events. Each request begins with those alone. */
+  export class RouteScenario {
+    #private;
+    constructor(part: OwnRoutePart, history: readonly Named[]);
+    /** Sends a request. @throws what a function of the route throws, unless that is a refusal */
+    request(request?: RouteTestRequest): Promise<RouteTestResult>;
+  }
+}
+
+declare module 'tradewind/internal/platform/simulator/route-test.ts' {
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
   /** A request to the route of a test. */
   export interface RouteTestRequest {
     params?: Record<string, string | number>;
@@ -6242,13 +6254,6 @@ declare module 'tradewind/internal/platform/simulator/route-scenario.ts' {
     /** JSON is parsed. Any other body is a text. */
     body: unknown;
     events: Named[];
-  }
-  /** A test of one route, whose aggregates and views have had some events. Each request begins with those alone. */
-  export class RouteScenario {
-    #private;
-    constructor(part: OwnRoutePart, history: readonly Named[]);
-    /** Sends a request. @throws what a function of the route throws, unless that is a refusal */
-    request(request?: RouteTestRequest): Promise<RouteTestResult>;
   }
 }
 
