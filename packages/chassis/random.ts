@@ -5,8 +5,8 @@ export interface Random {
   /** Returns a new UUID. Later ids sort after earlier ones, if the adapter supports it. */
   id(): string;
   /**
-   * Returns random bytes for a key or a nonce, unpredictable outside the simulation. Only encryption of personal data
-   * needs this method.
+   * Returns random bytes for a key or a nonce, unpredictable outside the simulation. Only the encryption of personal
+   * data and the secrets of routes need this method.
    */
   bytes?(count: number): Uint8Array;
 }

@@ -1,5 +1,5 @@
 import { MAX_BODY_LIMIT } from '@tradewind/chassis/http/body-rules.ts';
-import { mayNameHeader } from '@tradewind/chassis/http/named-headers.ts';
+import { CLIENT_ADDRESS, mayNameHeader } from '@tradewind/chassis/http/named-headers.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Service } from '@tradewind/chassis/service.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
@@ -51,7 +51,7 @@ export function toPublicRoute({ service, route }: { service: string; route: Rout
 function toHeaderFields({ method, path, headers: needed, optionalHeaders }: Route): Pick<PublicRoute, 'headers'> {
   if (!needed && !optionalHeaders) return {};
   const headers = [needed ?? [], optionalHeaders ?? []].flat().map((name) => name.toLowerCase());
-  const refused = headers.find((name) => !mayNameHeader(name));
+  const refused = headers.find((name) => name !== CLIENT_ADDRESS && !mayNameHeader(name));
   if (refused !== undefined)
     refuseDeclaration(`${method} ${path} names the header "${refused}", which the gateway does not take from a client`);
   return { headers };

@@ -6,6 +6,7 @@ import { authorize } from '@tradewind/chassis/http/caller.ts';
 import type { HttpClient, HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { endToEndHeaders } from '@tradewind/chassis/http/end-to-end.ts';
 import { hasKey } from '@tradewind/chassis/http/idempotency.ts';
+import { CLIENT_ADDRESS } from '@tradewind/chassis/http/named-headers.ts';
 import { applyPreconditions } from '@tradewind/chassis/http/preconditions.ts';
 import type { Handler, RawRequest, RawResponse, RoutedRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
@@ -140,8 +141,7 @@ export function gateway(
 ): Gateway {
   const chosen = { ...DEFAULTS, ...settings };
   const { timeoutMs, rate, maxInFlight, bodyLimit, unfinishedBytes, proxies, clientHeader } = chosen;
-  const { services } = manifest;
-  const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
+  const correlators = new Map(manifest.services.map(({ name, correlatedBy }) => [name, correlatedBy]));
   const { clock } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
   const own = openSessions(manifest, { http, limiter, timeoutMs }, runtime);
@@ -168,8 +168,7 @@ export function gateway(
       ? await checkErasure(asked.request, routes(), (each) => http.send(each))
       : undefined;
     const answer = refusal ?? (await forward(entry, asked));
-    // This may be a logout, which should count at once.
-    if (answer.cookies) asked.session?.forget();
+    if (answer.cookies) asked.session?.forget(); // This may be a logout, which should count at once.
     return toClientResponse(answer, prefix.of(raw), entry);
   };
 
@@ -299,9 +298,11 @@ function createPrepare(
   clientAddress: ReturnType<typeof createClientAddress>,
 ) {
   return async (entry: FoundRoute, given: RawRequest, { trace, deadline, limits }: Arrival): Promise<Admitted> => {
-    const client = clientNetwork(clientAddress(given));
+    const address = clientAddress(given);
+    const client = clientNetwork(address);
     const { raw, caller, session } = await admit(entry, given, { client, limits, traceparent: trace.traceparent });
     const headers = toServiceHeaders(raw.headers, caller, trace, entry.headers);
+    if (address && entry.headers?.includes(CLIENT_ADDRESS)) headers[CLIENT_ADDRESS] = address;
     return { raw, caller, session, request: toServiceRequest(entry, raw, { headers, deadline, client }) };
   };
 }

@@ -475,6 +475,24 @@ test('an answer that the step does not list cancels the saga, is named, and coun
   expect(bed.happened('bank')).toEqual(['screened', 'refunded']);
 });
 
+test("a rejection that the step has forgotten to list is not undone, so another's seat stays taken", async () => {
+  const forgetful = saga(trips, 'trip', {
+    input: ride,
+    id: 'tripId',
+    confirmed: trips.Booked,
+    cancelled: (given, { reason }) => trips.Dropped({ ...given, reason }),
+  })
+    .step(seats.Hold, { done: seats.Held })
+    .undo(seats.Release, { done: seats.Released });
+  await startAll(tripService(forgetful));
+  await book('first', 'a1');
+  await until('ended', 'first');
+  await book('second', 'a1');
+  expect(await until('ended', 'second')).toMatchObject({ outcome: 'cancelled' });
+  expect(bed.happened('seats')).toEqual(['held', 'refused']);
+  await expectLedgerToHold(tripService(forgetful));
+});
+
 test('sagas whose timers cannot be handled hold up no others', async () => {
   const data = ({ tripId }: { tripId: string }) => ({ tripId, price: tripId === 'good' ? 1 : 0.5 });
   await startAll(tripService(holding.wait('1s').step(bank.Charge, { data, done: bank.Charged, mayStay: true })));

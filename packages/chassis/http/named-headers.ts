@@ -6,3 +6,6 @@ const RESERVED =
 export function mayNameHeader(name: string): boolean {
   return /^[a-z][a-z0-9_-]*$/.test(name) && !RESERVED.test(name.replaceAll('_', '-'));
 }
+
+/** A route may name this header too. It then gets the client's address as the gateway has found it, and never the client's own text. */
+export const CLIENT_ADDRESS = 'x-forwarded-for';

@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { Service } from '../service.ts';
+import { CLIENT_ADDRESS } from './named-headers.ts';
 import { DEFAULT_KEYS_KEPT } from './idempotency.ts';
 import { Components } from './openapi/components.ts';
 import type {
@@ -104,7 +105,7 @@ function describeHeaders(route: Route, keysKept: string | undefined): Parameter[
   const { headers = [], optionalHeaders = [], idempotent = false, keyOptional } = route;
   return [
     ...[...headers, ...optionalHeaders]
-      .filter((name) => name.toLowerCase() !== 'cookie')
+      .filter((name) => !['cookie', CLIENT_ADDRESS].includes(name.toLowerCase()))
       .map((name): Parameter => ({
         name,
         in: 'header',

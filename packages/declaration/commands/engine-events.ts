@@ -54,6 +54,8 @@ export interface UndoAttributes {
   undoestype?: string;
   /** Wire types of the events that mean the original command had no effect, without versions, separated by spaces. */
   undoesunless?: string;
+  /** Wire types of the events that mean it was done, in the same form. */
+  undoesdone?: string;
   /** Set if an operator has ended the original command's step by hand: what the operator says of its effect. */
   undoeseffect?: Withdrawal['effect'];
 }

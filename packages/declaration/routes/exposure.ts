@@ -57,7 +57,8 @@ export function checkOwnCode(
 function missingReach({ owner, allow, shared, roles }: Exposed, { reach, guards }: Exposure): string | undefined {
   if (owner !== undefined || allow || shared === true) return undefined;
   // A caller without a token owns nothing.
-  const binding = roles.length === 0 ? '' : `${guards ?? `${ONLY_OWNER} or allow`}, or `;
+  const ofAnybody = guards?.includes(OWN_CHECK) ? `${OWN_CHECK}, or ` : '';
+  const binding = roles.length === 0 ? ofAnybody : `${guards ?? `${ONLY_OWNER} or allow`}, or `;
   return `whose data it reaches: add ${binding}shared: true if each caller may reach ${reach}`;
 }
 

@@ -60,6 +60,8 @@ export interface OwnRequest<Params = unknown, Query = unknown, Body = unknown> {
   /** The cookies by their names, if the route names `cookie` in its `headers`. */
   cookies: Record<string, string | undefined>;
   caller: RuleCaller;
+  /** Returns 256 random bits for a new session or key, the same in all functions of this request. It needs `key: 'none'`. */
+  secret(): string;
   /** When the caller stops waiting, in epoch milliseconds. */
   deadline: number;
   /** The ids to pass on with a call of another system. */
@@ -110,7 +112,7 @@ export type ReaderOf<Used> = Used extends { kind: 'aggregate'; types?: { state: 
 
 export interface Lookups<Used = Usable> {
   use<Wanted extends Used>(part: Wanted): ReaderOf<Wanted>;
-  /** Makes a random UUID, which a simulation can replay. */
+  /** Makes a UUID, which a simulation can replay. It begins with the time, so it is no secret. */
   newId(): string;
   /** The time in epoch milliseconds. */
   now(): number;

@@ -45,6 +45,7 @@ type Loaded = { id: string; before: VersionedState<unknown> } | Refusal;
 /** Loads aggregates and decides their commands. The user's code cannot change a cached state: see isolation.ts. */
 export class AggregateExecutor implements Executor, RunningAggregate {
   readonly actsOutside = false;
+  readonly unfolded: readonly string[];
   readonly #rules: AggregateRules;
   readonly #context: PartContext;
   readonly #states: Aggregates<unknown, Named>;
@@ -67,7 +68,9 @@ export class AggregateExecutor implements Executor, RunningAggregate {
     this.#unique = unique;
     this.#rules = rules;
     this.#context = context;
-    const decoder = new Decoder(Object.values(context.contract.events));
+    const events = Object.values(context.contract.events);
+    this.unfolded = events.filter(({ type }) => !rules.evolve[type]).map(({ definition }) => definition.type);
+    const decoder = new Decoder(events);
     this.#states = new Aggregates({
       store: this.#sealing?.leaveSealed(context.store) ?? context.store,
       ...context.runtime,

@@ -88,12 +88,17 @@ export function toDelivered(
     undoes !== undefined && service.executors.has(undoestype)
       ? {
           receiptId: undoes,
-          compensation: { id, unless: undoesunless.split(' ') },
+          compensation: { id, unless: undoesunless.split(' '), inert: inertEventsOf(service, envelope) },
           undone: { type: undoestype, source },
         }
       : { receiptId: id };
   const oldSince = isOld(service.context, causedat) ? causedat : undefined;
   return complete(service, { ...decoded, wire: toWire(envelope), time, oldSince, ...receipt });
+}
+
+function inertEventsOf({ executors }: DispatchContext, { undoestype = '', undoesdone }: UndoAttributes) {
+  const done = undoesdone?.split(' ');
+  return done && executors.get(undoestype)?.executor.unfolded?.filter((type) => !done.includes(type));
 }
 
 /** Describes the command that a compensation has found begun in its receipt. */

@@ -12,6 +12,8 @@ export interface Executor {
   readonly actsOutside: boolean;
   /** For a worker: whether its calls can be confined, so that they take effect only in the commit of their answers. */
   isConfined?(): boolean;
+  /** For an aggregate: the wire types of the events that leave its state as it is. */
+  readonly unfolded?: readonly string[];
   /** For a worker with limits: its limiter, and the function that finds a command's key. */
   readonly limited?: Limited | undefined;
   /** For a worker: the retries that replace those of its queue. */

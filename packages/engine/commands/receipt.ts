@@ -46,6 +46,8 @@ export interface Compensation {
   id: string;
   /** Wire types of the events that mean the original command had no effect, so that nothing needs undoing. */
   unless: string[];
+  /** Wire types of the events that change no state, and that the step does not take for done. They alone need no undo either. */
+  inert?: string[] | undefined;
 }
 
 export type ReceiptDecision =
@@ -68,13 +70,19 @@ export function decideCommand({ answer, undone }: Receipt): ReceiptDecision {
 
 export function decideCompensation(
   { begun, confined, answer, undone }: Receipt,
-  { id, unless }: Compensation,
+  { id, unless, inert = [] }: Compensation,
 ): ReceiptDecision {
   const earlier = undone?.[id];
   if (earlier) return { type: 'answer', answer: earlier };
   if (confined) return { type: 'answer', answer: { outcome: 'done' } };
   if (begun) return { type: 'finish', command: begun };
-  return answer && hadEffect(answer, unless) ? { type: 'execute' } : { type: 'answer', answer: { outcome: 'done' } };
+  const needsUndo = answer && hadEffect(answer, unless) && !isInert(answer, inert);
+  return needsUndo ? { type: 'execute' } : { type: 'answer', answer: { outcome: 'done' } };
+}
+
+/** Such an answer is usually a rejection that its step has forgotten to list. An undo would then take what another has got. */
+function isInert(answer: Answer, inert: string[]): boolean {
+  return answer.outcome === 'events' && answer.events.every(({ type }) => inert.includes(parseWireType(type).type));
 }
 
 export function hadEffect(answer: Answer, unless: string[]): boolean {

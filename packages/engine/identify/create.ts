@@ -28,7 +28,8 @@ export function createIdentify(definition: Identify['definition'], context: Part
     return found ? { user: toUser(found, named) } : {};
   };
   const route = defineRoute({
-    ...own,
+    method: own.method,
+    path: own.path,
     operationId: 'identifyCaller',
     summary: 'Says whom the credentials of a request name.',
     tag: 'service',

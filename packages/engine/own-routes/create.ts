@@ -2,6 +2,7 @@ import { readCookies } from '@tradewind/chassis/http/cookies.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Route, RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { Random } from '@tradewind/chassis/random.ts';
 import { within } from '@tradewind/chassis/tracer.ts';
 import type { CreatedPart, PartContext } from '@tradewind/declaration/part.ts';
 import type { OwnRequest, OwnRoute, Written } from '@tradewind/declaration/routes/own-route-types.ts';
@@ -25,7 +26,7 @@ export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart
   const described = describeOwnRoute(own, context);
   const writes = own.write && new RouteWrites(own, context, described.ownProblems ?? {});
   const answer = async (request: RouteRequest): Promise<RouteResponse> => {
-    const asked = toOwnRequest(request);
+    const asked = toOwnRequest(request, createSecret(own, context.runtime.random));
     if (!writes) {
       const { after } = (own.query?.shape['after'] ? {} : request.query) as { after?: string };
       const lookups = createLookups(own, context, request, { after });
@@ -73,18 +74,33 @@ export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart
   return { routes: [{ ...described, handle }] };
 }
 
-function toOwnRequest({
-  params,
-  query,
-  body,
-  headers,
-  caller,
-  deadline,
-  requestId,
-  traceparent,
-}: RouteRequest): OwnRequest {
+/** The answer to a key is stored, or made again. Neither may happen to a secret. */
+function createSecret({ method, path, write, key }: OwnRoute, random: Random): () => string {
+  let secret: string | undefined;
+  return () => {
+    if (write && key !== 'none') throw new TypeError(`${method} ${path} makes a secret, so it needs key: 'none'`);
+    if (!random.bytes) throw new TypeError('a secret needs a runtime with random bytes');
+    return (secret ??= Buffer.from(random.bytes(32)).toString('base64url'));
+  };
+}
+
+function toOwnRequest(
+  { params, query, body, headers, caller, deadline, requestId, traceparent }: RouteRequest,
+  secret: () => string,
+): OwnRequest {
   const cookies = readCookies(headers['cookie']);
-  return { params, query, body, headers, cookies, caller: toRuleCaller(caller), deadline, requestId, traceparent };
+  return {
+    params,
+    query,
+    body,
+    headers,
+    cookies,
+    secret,
+    caller: toRuleCaller(caller),
+    deadline,
+    requestId,
+    traceparent,
+  };
 }
 
 function toProblem(error: unknown, kinds: Route['ownProblems'], { caller }: RouteRequest): unknown {

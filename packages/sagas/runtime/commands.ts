@@ -223,6 +223,7 @@ export class SagaCommands {
       undoes: this.idOf(id, saga, { step: undone, resumed: 0 }),
       undoestype: step.send.definition.type,
       undoesunless: withoutEffect(step).join(' '),
+      undoesdone: step.done.map(({ definition }) => definition.type).join(' '),
     };
   }
 }

@@ -6,7 +6,7 @@ const ESCAPES: Record<Escape['kind'], { does: string; cure: string }> = {
   clock: { does: 'reads the real clock', cure: 'take `now` of decide, `time` of an event, or `runtime.clock.now()`' },
   randomness: {
     does: 'draws real randomness',
-    cure: 'take `key` of a worker, `runtime.random`, or `random` of a visit; decide takes ids from its command',
+    cure: 'take `key` of a worker, `newId()` or `secret()` of a route, `runtime.random`, or `random` of a visit; decide takes ids from its command',
   },
   timer: { does: 'waits in real time', cure: 'take `runtime.clock.sleep`, or `sleep` of a visit' },
   network: { does: 'uses the real network', cure: "move it into a port's `open`, and leave it out of `simulate`" },

@@ -26,7 +26,7 @@ const whoCalls = t.identify({
   tenantOf: ({ headers }) => headers['x-tenant'],
   async caller({ cookies, headers }, { use }) {
     questions += 1;
-    const id = headers.authorization?.replace(/^\w+ /, '') ?? headers['x-api-key'] ?? cookies.session ?? '';
+    const id = [headers.authorization?.replace(/^\w+ /, ''), headers['x-api-key'], cookies.session].find(Boolean)!;
     if (id === 'bug') throw new TypeError('a bug in identify');
     if (id === 'root') return { operator: 'root' } as never;
     const { state } = (await use(session).load(id)) ?? {};
@@ -76,7 +76,7 @@ const end = () => bed.send('POST /sessions/s1/end', { body: {}, headers: { 'idem
 const ask = (line: string, headers: Record<string, string> = {}) => bed.send(line, { as: '', headers });
 const raw = (line: string, headers: Record<string, string>) => {
   const [method = '', path = ''] = line.split(' ');
-  return bed.door({ method, path, headers, body: Buffer.alloc(0) });
+  return bed.door({ method, path, headers, body: Buffer.alloc(0), remote: '192.0.2.7' });
 };
 const cookie = 'theme=dark; session=s1';
 
@@ -93,6 +93,7 @@ describe('identify', () => {
     await open();
     expect((await bed.send('GET /me', { headers: { cookie } })).body).toMatchObject({ id: 'olga' });
     expect([(await ask('GET /me', { cookie: 'theme=dark' })).status, questions]).toEqual([401, 0]);
+    expect(bed.warnings).toEqual([]);
   });
 
   test('refuses what names nobody, but lets an outdated cookie reach an open route', async () => {
@@ -213,4 +214,32 @@ test('a router reads cookies if it names the header, and sets several', async ()
   const { body, cookies } = await raw('GET /named', { cookie });
   expect([JSON.parse(body.toString()), cookies]).toEqual([{ cookie }, ['a=1; Path=/', 'b=2; Path=/']]);
   expect((await ask('GET /plain', { cookie })).body).toEqual({});
+});
+
+test("a route that names x-forwarded-for gets the client's address, and not what the client claims", async () => {
+  const from = t.route('GET', '/from', {
+    roles: [],
+    headers: ['X-Forwarded-For'],
+    answers: { 200: z.string().optional() },
+    read: ({ headers }) => ({ status: 200, body: headers['x-forwarded-for'] }),
+  });
+  await open([from]);
+  expect((await raw('GET /from', { 'x-forwarded-for': '10.0.0.1' })).body.toString()).toBe('"192.0.2.7"');
+});
+
+test('a secret is the same in write and answer, new for each request, and never kept for a key', async () => {
+  const issuing = (path: string, key: 'none' | 'optional') =>
+    t.route('POST', path, {
+      key,
+      uses: [session],
+      answers: { 201: z.string() },
+      write: ({ secret }) => people.Open({ id: `k${secret()}`, userId: 'bob' }),
+      answer: (_, { secret }) => ({ status: 201, body: `k${secret()}` }),
+    });
+  await open([issuing('/keys', 'none'), issuing('/kept-keys', 'optional')]);
+  const [first, second] = [(await bed.send('POST /keys')).body, (await bed.send('POST /keys')).body];
+  expect([first.length, first === second]).toEqual([44, false]);
+  expect((await ask('GET /me', { 'x-api-key': first })).body).toMatchObject({ id: 'bob' });
+  expect((await bed.send('POST /kept-keys')).status).toBe(500);
+  expect(bed.logged.join()).toContain("needs key: 'none'");
 });

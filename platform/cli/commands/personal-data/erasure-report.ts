@@ -47,6 +47,7 @@ export interface ErasureReport {
 const OUT_OF_REACH = [
   'backups of the keys from before the erasure: take a new one, and delete them',
   'what listeners, workers and exports have copied elsewhere',
+  "a port's own database, such as that of a login",
   'the id itself, and every field that is not marked as personal',
 ];
 
