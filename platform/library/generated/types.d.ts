@@ -1252,8 +1252,8 @@ declare module 'tradewind/internal/chassis/random.ts' {
     /** Returns a new UUID. Later ids sort after earlier ones, if the adapter supports it. */
     id(): string;
     /**
-     * Returns random bytes for a key or a nonce, unpredictable outside the simulation. Only encryption of personal data
-     * needs this method.
+     * Returns random bytes for a key or a nonce, unpredictable outside the simulation. Only the encryption of personal
+     * data and the secrets of routes need this method.
      */
     bytes?(count: number): Uint8Array;
   }
@@ -2771,6 +2771,8 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
     /** The cookies by their names, if the route names `cookie` in its `headers`. */
     cookies: Record<string, string | undefined>;
     caller: RuleCaller;
+    /** Returns 256 random bits for a new session or key, the same in all functions of this request. It needs `key: 'none'`. */
+    secret(): string;
     /** When the caller stops waiting, in epoch milliseconds. */
     deadline: number;
     /** The ids to pass on with a call of another system. */
@@ -2826,7 +2828,7 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
   } ? QueryReader<Input, Single extends true ? Row | undefined : Row[]> : Used extends Part<infer Value> ? Value : never;
   export interface Lookups<Used = Usable> {
     use<Wanted extends Used>(part: Wanted): ReaderOf<Wanted>;
-    /** Makes a random UUID, which a simulation can replay. */
+    /** Makes a UUID, which a simulation can replay. It begins with the time, so it is no secret. */
     newId(): string;
     /** The time in epoch milliseconds. */
     now(): number;
