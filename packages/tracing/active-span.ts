@@ -1,8 +1,12 @@
-import { isSpanContextValid, trace } from '@opentelemetry/api';
+import type { ContextManager, Span } from '@opentelemetry/api';
+import { globalRegistry } from './application.ts';
+
+/** The key under which OpenTelemetry's API keeps the active span. The package for production does not have that API. */
+const SPAN = Symbol.for('OpenTelemetry Context Key SPAN');
 
 /** Returns the `traceparent` of the span that is active in the application's code, if it has one. */
 export function activeTraceparent(): string | undefined {
-  const active = trace.getActiveSpan()?.spanContext();
-  if (!active || !isSpanContextValid(active)) return undefined;
-  return `00-${active.traceId}-${active.spanId}-${active.traceFlags.toString(16).padStart(2, '0')}`;
+  const context = (globalRegistry().context as ContextManager | undefined)?.active();
+  const active = (context?.getValue(SPAN) as Span | undefined)?.spanContext();
+  return active && `00-${active.traceId}-${active.spanId}-${active.traceFlags.toString(16).padStart(2, '0')}`;
 }

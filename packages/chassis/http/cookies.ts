@@ -1,8 +1,5 @@
 import { parse } from 'cookie';
 
-/** Parts the values of a response's `set-cookie`, the one header whose lines cannot be joined by commas. */
-export const COOKIE_BREAK = '\n';
-
 /** Returns the cookies of a request by their names. Of two with one name, the first counts. */
 export function readCookies(header: string | undefined): Record<string, string | undefined> {
   return header === undefined ? {} : parse(header);

@@ -1,13 +1,12 @@
 import type { Readable } from 'node:stream';
 import type { Service, ServiceRuntime } from '../service.ts';
 import { createBaseHandler } from './base-handler.ts';
-import { COOKIE_BREAK } from './cookies.ts';
 import { invoke, type Invoked } from './invoke.ts';
 import { generateOpenApi } from './openapi.ts';
 import { applyPreconditions } from './preconditions.ts';
 import type { Handler, RawResponse } from './raw.ts';
 import { answerUnrouted, createRouter, splitTarget } from './router.ts';
-import { defineRoute, type RouteResponse, type Route } from './route.ts';
+import { COOKIE_BREAK, defineRoute, type RouteResponse, type Route } from './route.ts';
 
 type ServedService = Pick<Service, 'name' | 'routes' | 'problems' | 'correlatedBy' | 'keysKept'>;
 

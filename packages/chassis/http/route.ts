@@ -73,6 +73,9 @@ export interface IdempotencyKey {
   fingerprint: string;
 }
 
+/** Parts the values of a response's `set-cookie`, the one header whose lines cannot be joined by commas. */
+export const COOKIE_BREAK = '\n';
+
 export interface RouteResponse {
   status: number;
   /**

@@ -1,5 +1,4 @@
-import { COOKIE_BREAK } from '@tradewind/chassis/http/cookies.ts';
-import type { ResponseSpec, RouteResponse } from '@tradewind/chassis/http/route.ts';
+import { COOKIE_BREAK, type ResponseSpec, type RouteResponse } from '@tradewind/chassis/http/route.ts';
 import type { AnswerSpec, OwnRoute } from '@tradewind/declaration/routes/own-route-types.ts';
 import { isPlainJson } from '@tradewind/declaration/routes/json-schemas.ts';
 import { toShownState } from '@tradewind/declaration/state/snapshot.ts';

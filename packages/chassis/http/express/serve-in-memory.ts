@@ -5,11 +5,10 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import type Express from 'express';
 import type { Request, RequestHandler, Response } from 'express';
 import type { Clock } from '../../clock.ts';
-import { COOKIE_BREAK } from '../cookies.ts';
 import { endToEndHeaders } from '../end-to-end.ts';
 import { Problem } from '../problem.ts';
 import type { RawRequest, RawResponse } from '../raw.ts';
-import type { Caller, RouteRequest } from '../route.ts';
+import { COOKIE_BREAK, type Caller, type RouteRequest } from '../route.ts';
 
 const require = createRequire(import.meta.url);
 
