@@ -37,7 +37,7 @@ export async function openTracer({
   collect,
 }: TracerOptions): Promise<OpenTracer> {
   const settings = readTracingSettings(env);
-  const hasOwnSdk = globalRegistry().trace !== undefined;
+  const hasOwnSdk = await canBorrow();
   if (settings.disabled || !(settings.exports || collect || hasOwnSdk))
     return { tracer: noTracer, close: () => Promise.resolve() };
   const { OpenTelemetryTracer, borrowTracer } = await import('./open-telemetry.ts');
@@ -54,4 +54,10 @@ export async function openTracer({
       : (await import('./sdk/few-requests.ts')).traceFewRequests(clock);
   const { tracer, close } = hasOwnSdk ? borrowTracer(service) : await startOurs();
   return { tracer: new OpenTelemetryTracer({ service, tracer, collect, obeysParent: settings.obeysParent }), close };
+}
+
+/** Whether the application has started an SDK. The package for production lacks what our adapter imports, and then leaves it alone. */
+async function canBorrow(): Promise<boolean> {
+  if (globalRegistry().trace === undefined) return false;
+  return import('./open-telemetry.ts').then(Boolean, () => false);
 }
