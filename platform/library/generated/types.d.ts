@@ -780,7 +780,7 @@ declare module 'tradewind/internal/chassis/hints/outlet.ts' {
 
 declare module 'tradewind/internal/chassis/http/express/serve-in-memory.ts' {
   import type { IncomingMessage } from 'node:http';
-  import type { Caller } from 'tradewind/internal/chassis/http/route.ts';
+  import { type Caller } from 'tradewind/internal/chassis/http/route.ts';
   /**
    * Returns the caller of a request that a service's Express router handles. Token and role have been checked by then.
    */
