@@ -19,7 +19,7 @@ test('two hosts on one PostgreSQL share the limits of a worker', async () => {
     limits: { atOnce: 3, perSecond: 20, each: { by: 'tenant', atOnce: 2 } },
     async run(data, { runtime }) {
       running.push(data.tenant);
-      calls.push({ ...data, host: runtime, at: performance.now(), running: [...running] });
+      calls.push({ ...data, host: runtime.metrics, at: performance.now(), running: [...running] });
       const isFirst = calls.length === 1;
       await sleep(60);
       running.splice(running.indexOf(data.tenant), 1);

@@ -88,7 +88,7 @@ export const clinicWorkload = workload({
       await send('/patients', { patientId, name: given, mail: 'a@b.example' });
       await send('/visits', { visitId: patientId, wardId: 'w', patientId, name: given });
       const isErased = random.chance(0.5);
-      if (isErased) await send('/personal-data/patients/erasures', { subject: patientId });
+      if (isErased) await send('/personal-data/patients/erasures', { subject: patientId, accept: ['open-sagas'] });
       await sleep('5001ms');
       const shown = (await read(`/patients/${patientId}`)).body.state.name;
       if (shown !== (isErased ? '[erased]' : given)) throw new Error(`${patientId} is shown as ${shown}`);

@@ -232,7 +232,8 @@ test('a recover is refused while another holds the Lease, and makes no Job', asy
   if ('holder' in other) throw new Error('the Lease is taken');
   try {
     expect(await recover()).toMatchObject({ code: 2, err: expect.stringContaining(`process ${process.pid}`) });
-    expect(calls().filter((call) => !call.includes('lease') && !call.includes('--filename'))).toEqual([]);
+    const others = calls().filter((call) => !call.includes('lease') && !call.includes('--filename'));
+    expect(others.map((call) => call.slice(2, 4))).toEqual([['get', 'clusters.postgresql.cnpg.io']]);
     expect((await recover('--dry-run')).code).toBe(0);
   } finally {
     await other.release();
