@@ -5,12 +5,12 @@ const TESTS = '\\.(test|conformance)\\.ts$|/conformance/';
 /**
  * The project that `tradewind new` writes. It counts as a user's code, not as part of the workspace that stores it.
  */
-const TEMPLATE = '^platform/new-project/template/';
+const TEMPLATE = '^platform/deploy/new-project/template/';
 const WORKSPACE = '^((?:packages|services|platform)/[^/]+|operator)/';
 
 const DECLARING = /^packages\/(declaration|sagas|views|tables)\//;
 /** The declarations know the type of the engine. */
-const JOINT = '^packages/declaration/engine\\.ts$';
+const JOINT = '^packages/core/engine\\.ts$';
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 
@@ -32,7 +32,7 @@ function forbidCirclesOfWorkspaces() {
       ? forbid(
           'no-circles-of-workspaces',
           { path: `^${workspace.folder}/` },
-          { path: folders, ...(DECLARING.test(`${workspace.folder}/`) && { pathNot: '^packages/engine/' }) },
+          { path: folders, ...(DECLARING.test(`${workspace.folder}/`) && { pathNot: '^packages/core/' }) },
         )
       : [];
   });
@@ -58,7 +58,7 @@ module.exports = {
     forbid(
       'declarations-import-no-engine',
       { path: DECLARING.source, pathNot: [JOINT, TESTS] },
-      { path: '^packages/engine/' },
+      { path: '^packages/core/' },
     ),
     ...forbidCirclesOfWorkspaces(),
     forbid(

@@ -15,7 +15,7 @@ FAVOUR_PROXY = kubectl --context $(KUBE_CONTEXT) --namespace kube-system set res
 INTO ?= .packages
 IMAGES := gateway orders customers inventory payments notifications order-history platform
 CHART ?= charts/platform
-# ONLY=packages/sagas selects that package's folder of test/ too.
+# ONLY=packages/core/sagas selects that package's folder of test/ too.
 TESTED = $(ONLY) $(wildcard $(patsubst packages/%,test/%/,$(patsubst platform/%,packages/%,$(filter packages/% platform/%,$(ONLY:/=)))))
 export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
@@ -90,7 +90,7 @@ up-compose: ## start Kafka, RabbitMQ and PostgreSQL in containers, and each serv
 
 down-compose: ## remove the containers of up-compose and their data (PROJECT=name)
 	@./scripts/install production
-	@$(NODE) $(SMALL) platform/compose/down.ts
+	@$(NODE) $(SMALL) platform/run/compose/down.ts
 
 demo-crash: ## kill -9 the platform at random moments under load, and check the ledger (ROUNDS=n SEED=n PORT=n DATA=folder)
 	@./scripts/install production

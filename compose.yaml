@@ -71,7 +71,7 @@ services:
     ports: ["127.0.0.1:${RABBITMQ_PORT:-25671}:5671", "127.0.0.1:${RABBITMQ_MANAGEMENT_PORT:-25673}:15671"]
     volumes:
       - rabbitmq:/var/lib/rabbitmq
-      - { type: bind, source: ./platform/compose/servers/rabbitmq.conf, target: /etc/rabbitmq/conf.d/20-tradewind.conf, read_only: true, bind: { create_host_path: false } }
+      - { type: bind, source: ./platform/run/compose/servers/rabbitmq.conf, target: /etc/rabbitmq/conf.d/20-tradewind.conf, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/definitions.json", target: /etc/tradewind/definitions.json, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/ca.pem", target: /etc/tradewind/ca.pem, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/rabbitmq.pem", target: /etc/tradewind/rabbitmq.pem, read_only: true, bind: { create_host_path: false } }
@@ -99,7 +99,7 @@ services:
       -c hba_file=/etc/tradewind/pg_hba.conf -c shared_buffers=96MB -c max_connections=1000
     volumes:
       - postgres:/var/lib/postgresql/data
-      - { type: bind, source: ./platform/compose/servers/pg_hba.conf, target: /etc/tradewind/pg_hba.conf, read_only: true, bind: { create_host_path: false } }
+      - { type: bind, source: ./platform/run/compose/servers/pg_hba.conf, target: /etc/tradewind/pg_hba.conf, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/databases.sql", target: /docker-entrypoint-initdb.d/databases.sql, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/postgres-password", target: /etc/tradewind/postgres-password, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/postgres.pem", target: /etc/tradewind/postgres.pem, read_only: true, bind: { create_host_path: false } }

@@ -13,7 +13,7 @@ const adapters = [
   '**/kafka/**',
   '**/rabbitmq/**',
   '**/main.ts',
-  'packages/service-runner/**',
+  'packages/host/**',
   'packages/gateway/run.ts',
   // Entry points, and programs that use the shop from outside.
   'services/shop/{edition,start,up-compose,console-pod}.ts',
@@ -99,7 +99,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['platform/new-project/template/*.test.ts'], // node:test awaits its tests by itself.
+    files: ['platform/deploy/new-project/template/*.test.ts'], // node:test awaits its tests by itself.
     rules: { '@typescript-eslint/no-floating-promises': 'off' },
   },
   {
@@ -178,7 +178,7 @@ export default tseslint.config(
   },
   {
     files: [
-      'packages/service-runner/**/*.ts',
+      'packages/host/**/*.ts',
       'packages/*/{postgres,system,express,undici,jose,kafka,rabbitmq}/**/*.ts',
       'services/*/{postgres,system}/**/*.ts',
     ],

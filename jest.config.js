@@ -28,7 +28,7 @@ export default {
     '<rootDir>/.tradewind/',
     '\\.(brokers|scenario)\\.test\\.ts$',
     '<rootDir>/test/packages/',
-    '<rootDir>/platform/new-project/template/',
+    '<rootDir>/platform/deploy/new-project/template/',
   ],
   globalSetup: '<rootDir>/test/jest/global-setup.js',
   globalTeardown: '<rootDir>/test/jest/global-teardown.js',

@@ -1,4 +1,4 @@
-import type { PostgresServer } from '@tradewind/start/postgres/server.ts';
+import type { PostgresServer } from '@tradewind/run/start/postgres/server.ts';
 import { withBed } from '../test/bed/bed.ts';
 import { startDatabaseServer } from '../test/bed/postgres.ts';
 import type { Benchmark } from './benchmark.ts';

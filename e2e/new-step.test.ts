@@ -1,22 +1,22 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
-import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
+import { ServiceProcess } from '@tradewind/run/compose/fleet/service-process.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { embeddedDatabasesOf } from '@tradewind/run/running-system/databases.ts';
 import { acknowledgedOrders } from '@tradewind/shop/load/load-run.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
+import { say } from '../compat/harness/progress.ts';
 import { Bed } from '../test/bed/bed.ts';
 import { startDatabaseServer } from '../test/bed/postgres.ts';
 import { today } from '../test/bed/versions.ts';
 import { sql } from '../test/harness/database.ts';
 import { waitUntil } from '../test/harness/wait-until.ts';
-import { say } from '../compat/harness/progress.ts';
-import { Tree } from './new-step/tree.ts';
-import { addFraudCheck } from './new-step/fraud-check.ts';
 import { PATIENCE_MS, prepareShop } from './harness/shop-under-load.ts';
+import { addFraudCheck } from './new-step/fraud-check.ts';
+import { Tree } from './new-step/tree.ts';
 
 const RUN = 'new-step';
 const ORDERS_A_PHASE = 60;
@@ -91,7 +91,7 @@ async function createFraudProcess(folder: string): Promise<ServiceProcess> {
   return new ServiceProcess({
     service: 'fraud',
     name: 'fraud',
-    program: [tree.path('platform/compose/fleet/main.ts'), 'fraud', 'service', tree.path('services/fraud/service.ts')],
+    program: [tree.path('platform/run/compose/fleet/main.ts'), 'fraud', 'service', tree.path('services/fraud/service.ts')],
     url: `http://127.0.0.1:${port}`,
     admin: `http://127.0.0.1:${adminPort}`,
     log: path.join(folder, 'fraud-process.log'),
@@ -113,9 +113,9 @@ async function checkLedger(): Promise<CheckResult> {
   writeFileSync(ids, JSON.stringify([...acknowledgedOrders(load)]));
   const program = `
     import { readFileSync } from 'node:fs';
-    import { openLedger } from '@tradewind/running-system/ledger.ts';
+    import { openLedger } from '@tradewind/run/running-system/ledger.ts';
     import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-    import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
+    import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
     import { shop } from '@tradewind/shop/loaded.ts';
     const ledger = await openLedger(shop, JSON.parse(process.argv[1]));
     const check = () => ledger.check(() => JSON.parse(readFileSync(process.argv[2], 'utf8')));

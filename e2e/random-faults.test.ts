@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
 import { e2eConfig } from './harness/config.ts';
-import { combineTargets, type FaultTarget } from './harness/faults.ts';
+import { FaultExperiment, findProblems } from './harness/experiment.ts';
 import { planFaults, type PlannedFault } from './harness/fault-plan.ts';
+import { combineTargets, type FaultTarget } from './harness/faults.ts';
 import { openTestBed } from './harness/open-test-bed.ts';
 import type { LocalTestBed } from './harness/test-bed.ts';
-import { FaultExperiment, findProblems } from './harness/experiment.ts';
 
 const { load, faults, seed } = e2eConfig(process.env);
 const USUAL_WITHIN_MS = 300_000;

@@ -1,4 +1,4 @@
-import { logConfig, processConfig, tasksConfig } from '@tradewind/service-runner/config.ts';
+import { logConfig, processConfig, tasksConfig } from '@tradewind/host/config.ts';
 import { z } from 'zod';
 import { SHORTEST_LEASE_SECONDS } from './kubernetes/lease-times.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { createProgress } from '@tradewind/client/progress.ts';
-import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
+import { readWholeNumber } from '@tradewind/run/os/read-whole-number.ts';
 import { scenarioNames } from '@tradewind/simulation/scenario.ts';
 import { toJson, type KeptResults } from '@tradewind/simulator/mutants/results.ts';
 import { allFound, runMutants } from '@tradewind/simulator/mutants/run-mutants.ts';

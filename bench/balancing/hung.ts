@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '@tradewind/host/percentile.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
-import { Clients, failed, now, type Answer } from './load.ts';
 import { latencyPicture, type Series } from './latency-picture.ts';
+import { Clients, failed, now, type Answer } from './load.ts';
 import { startGateway } from './proxies/gateway.ts';
 import type { Proxy, ProxyOptions } from './proxies/proxy.ts';
 import { add, compare, type Found } from './rows.ts';

@@ -1,7 +1,7 @@
-import { percentile } from '@tradewind/host/percentile.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
-import { failed } from './load.ts';
 import { latencyPicture, type Series } from './latency-picture.ts';
+import { failed } from './load.ts';
 import { add, compare, type Found } from './rows.ts';
 import { findSides, withScratch } from './sides.ts';
 import { failUnderLoad, replace, untilActive, withStanding, type Standing } from './standing.ts';

@@ -1,4 +1,4 @@
-import { percentile } from '@tradewind/host/percentile.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { now, type Answer } from './load.ts';
 import { rates, ratesPicture, type Rates } from './rates-picture.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '@tradewind/host/percentile.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { failed } from './load.ts';
 import { add, compare, type Found } from './rows.ts';

@@ -1,4 +1,4 @@
-import { percentile } from '@tradewind/host/percentile.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 import { bars } from './bars.ts';

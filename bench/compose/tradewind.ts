@@ -1,4 +1,4 @@
-import { startCompose } from '@tradewind/compose/platform.ts';
+import { startCompose } from '@tradewind/run/compose/platform.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { findServerPids, prepareShopOnCompose } from '../../test/bed/shop.ts';
 import { serveMeasuredProgram, listBreaches } from '../embedded/measured-program.ts';

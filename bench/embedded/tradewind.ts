@@ -1,4 +1,4 @@
-import { startEmbedded } from '@tradewind/start/start.ts';
+import { startEmbedded } from '@tradewind/run/start/start.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { serveMeasuredProgram, listBreaches } from './measured-program.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '@tradewind/host/percentile.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import { Client, describeFailures } from '../../test/bed/client.ts';
 import type { Load, Pressure } from '../embedded/load.ts';
 

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { launch } from '../../test/bed/launch.ts';
 import { startDatabaseServer } from '../../test/bed/postgres.ts';
 import type { Project } from '../../test/bed/project.ts';

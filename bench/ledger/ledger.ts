@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
-import { openHost } from '@tradewind/start/host.ts';
+import { embeddedDatabasesOf } from '@tradewind/run/running-system/databases.ts';
+import { openHost } from '@tradewind/run/start/host.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { withBed } from '../../test/bed/bed.ts';
 import type { Benchmark } from '../benchmark.ts';

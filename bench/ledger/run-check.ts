@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Launched } from '@tradewind/host/launch.ts';
+import { Launched } from '@tradewind/run/os/launch.ts';
 import type { ShopCheckResult } from '@tradewind/shop/ledger/summary.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 

@@ -1,6 +1,6 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { startPostgres } from '@tradewind/start/postgres/server.ts';
+import { startPostgres } from '@tradewind/run/start/postgres/server.ts';
 import { isInHistory } from '../../compat/checkout.ts';
 import { releases } from '../../compat/releases.ts';
 import { measureInstallation } from '../../scripts/package/measure.ts';

@@ -10,7 +10,7 @@ import { packRelease } from '../../scripts/package/pack-release.ts';
 export type Projects = Record<'ours' | 'lean' | 'released' | 'dbos', string>;
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
-const TEMPLATE = 'platform/new-project/template';
+const TEMPLATE = 'platform/deploy/new-project/template';
 const RELEASED_TEMPLATE = 'platform/starter/template';
 const { dependencies: peers } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
   dependencies: Record<string, string>;

@@ -1,5 +1,5 @@
-import { createRequire } from 'node:module';
 import { Session } from 'node:inspector/promises';
+import { createRequire } from 'node:module';
 import type pg from 'pg';
 
 /** Loaded before the platform, this module counts its SQL statements, and profiles its CPU between two messages. */
@@ -15,7 +15,7 @@ export interface Profile {
   timeDeltas?: number[];
 }
 
-const { Client } = createRequire(new URL('../../platform/start/start.ts', import.meta.url))('pg') as typeof pg;
+const { Client } = createRequire(new URL('../../platform/run/start/start.ts', import.meta.url))('pg') as typeof pg;
 const statements: Statements = {};
 type Query = (this: pg.Client & { database?: string }, config: unknown, ...rest: unknown[]) => unknown;
 const query = Client.prototype.query as Query;

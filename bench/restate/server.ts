@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { Launched } from '@tradewind/host/launch.ts';
+import { Launched } from '@tradewind/run/os/launch.ts';
 import { Pool } from 'undici';
 
 export interface RestateConnection {

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubectl, kubectlLines, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { row } from '../result.ts';
 import { consumer, scaler } from './objects.ts';
 import { readCounters, readWorkingSet } from './operator-usage.ts';
-import { percentile } from '@tradewind/host/percentile.ts';
 import type { TestCluster } from './test-cluster.ts';
 import { withTestCluster } from './with-test-cluster.ts';
 

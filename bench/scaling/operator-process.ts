@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
-import { findFreePorts } from '@tradewind/host/ports.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 
 /** The flags for Node that charts/operator sets. */

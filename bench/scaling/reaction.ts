@@ -1,8 +1,8 @@
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { row } from '../result.ts';
 import { measureReactions } from './bursts.ts';
 import type { ScalerName } from './objects.ts';
-import { percentile } from '@tradewind/host/percentile.ts';
 import { reactionPicture } from './pictures.ts';
 import { findWorker, withTestCluster } from './with-test-cluster.ts';
 

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
-import { findFreePorts } from '@tradewind/host/ports.ts';
 import { kubectl, kubectlProcess, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { Kafka, logLevel, type Admin, type Producer } from 'kafkajs';
 import { DeploymentSizes } from '../../e2e/kind/harness/deployment-sizes.ts';
 import { applyCrd, installOperator } from '../../e2e/kind/harness/helm.ts';

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
+import { termOf } from '@tradewind/core/views/fold/terms.ts';
 import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { OrderRow } from '@tradewind/order-history/domain/order.ts';
 import { orderView } from '@tradewind/order-history/views/orders.ts';
-import { termOf } from '@tradewind/views/fold/terms.ts';
+import { requireDatabaseUrl } from '@tradewind/run/running-system/brokers.ts';
 import type { Client } from 'pg';
 import { withClient } from '../../test/harness/database.ts';
 import type { Benchmark } from '../benchmark.ts';

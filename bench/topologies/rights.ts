@@ -1,9 +1,9 @@
-import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
-import type { ComposePlatform } from '@tradewind/compose/platform.ts';
-import { composeOwnerAccess } from '@tradewind/compose/servers/owner-access.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
-import { databaseName } from '@tradewind/declaration/access.ts';
+import { databaseName } from '@tradewind/core/services/access.ts';
 import { message } from '@tradewind/log/conformance/harness.ts';
+import type { ComposePlatform } from '@tradewind/run/compose/platform.ts';
+import { composeOwnerAccess } from '@tradewind/run/compose/servers/owner-access.ts';
+import { requireDatabaseUrl } from '@tradewind/run/running-system/brokers.ts';
 import { ServerUsers } from '../../e2e/harness/users.ts';
 import { withClient } from '../../test/harness/database.ts';
 import { loadShop } from './shop/loaded.ts';

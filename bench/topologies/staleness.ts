@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '@tradewind/host/percentile.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import { startLoad } from '../../test/bed/load.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { barPicture, compare, describeLedgers, middle, toBars, toRow } from './comparison.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
+import type { ServiceProcess } from '@tradewind/run/compose/fleet/service-process.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 
 export const LIVENESS_MS = 3_000;

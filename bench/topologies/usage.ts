@@ -1,5 +1,5 @@
-import { openBrokers } from '@tradewind/running-system/brokers.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
+import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
 import { sql } from '../../test/harness/database.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 import type { Topology } from './topology.ts';

@@ -1,12 +1,12 @@
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { ViewTestBed } from '@tradewind/core/views/conformance/test-bed.ts';
+import { GenerationWriter } from '@tradewind/core/views/consumer/writer.ts';
+import { BATCH_SIZE } from '@tradewind/core/views/running-view.ts';
+import { openPostgresViewStore } from '@tradewind/core/views/store/postgres/store.ts';
+import { view } from '@tradewind/core/views/view.ts';
 import { contract } from '@tradewind/messages/contract.ts';
-import { GenerationWriter } from '@tradewind/views/consumer/writer.ts';
-import { ViewTestBed } from '@tradewind/views/conformance/test-bed.ts';
-import { BATCH_SIZE } from '@tradewind/views/running-view.ts';
-import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts';
-import { view } from '@tradewind/views/view.ts';
 import { z } from 'zod';
 
 export const [HALLS, WORDS, MAX_CENTS, SALES_OF_A_BUYER] = [50, 1_000, 100_000, 100];

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { objectivesOf, serviceLevelRules } from '@tradewind/running-system/service-levels.ts';
+import { objectivesOf, serviceLevelRules } from '@tradewind/run/running-system/service-levels.ts';
 import { shopObjectives } from '@tradewind/shop/objectives.ts';
 import { describeWith } from '../../test/harness/describe-with.ts';
 import { alertsOf, ofPod, overdue, readRules, services, up } from '../test/alert-rules.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { peerVariable } from '@tradewind/service-runner/config.ts';
-import { accessOfProcess, serviceNames } from '../../test/harness/shop-processes.ts';
+import { peerVariable } from '@tradewind/host/config.ts';
 import { describeWith } from '../../test/harness/describe-with.ts';
+import { accessOfProcess, serviceNames } from '../../test/harness/shop-processes.ts';
 import { renderManifests, valueArguments } from '../test/helm.ts';
 import { findManifest, podOf, type Manifest } from '../test/manifest.ts';
 

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { docker } from '@tradewind/compose/servers/docker.ts';
-import { waitUntil } from '../../test/harness/wait-until.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import { describeWith, describeWithImage } from '../../test/harness/describe-with.ts';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { renderManifests, valueArguments } from '../test/helm.ts';
 import { findManifest } from '../test/manifest.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { docker } from '@tradewind/compose/servers/docker.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import { describeWith } from '../../test/harness/describe-with.ts';
 import { renderManifests } from '../test/helm.ts';
 import { podOf, findManifest, type Manifest } from '../test/manifest.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 
 /** The window of a rate in seconds, where a dashboard leaves that to Grafana. It spans several scrapes. */

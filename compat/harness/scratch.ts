@@ -1,6 +1,6 @@
 import { globSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { stopOrphan } from '@tradewind/start/postgres/pid-file.ts';
+import { stopOrphan } from '@tradewind/run/start/postgres/pid-file.ts';
 
 const LOG_LINES = 8;
 const LOG_WIDTH = 300;

@@ -1,4 +1,4 @@
-import type { Launched } from '@tradewind/host/launch.ts';
+import type { Launched } from '@tradewind/run/os/launch.ts';
 import { sql, withClient } from '../../test/harness/database.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '@tradewind/host/percentile.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import { experiment } from '../../test/bed/experiment.ts';
 import { launchHosted, type Hosted } from '../../test/bed/hosted.ts';
 import { installProject } from '../../test/bed/install.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lockDataFolder, readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { forEachConcurrently } from '@tradewind/client/for-each-concurrently.ts';
+import { lockDataFolder, readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
+import { tokenIdentity } from '@tradewind/run/running-system/token-identity.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { describeFailures, isReady, type Client } from '../../test/bed/client.ts';
 import { experiment, judgeLedger, report } from '../../test/bed/experiment.ts';

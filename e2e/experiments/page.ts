@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient } from '@tradewind/client/typed/client.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import type { Page } from 'playwright-core';
 import type sales from '../../examples/tickets/sales.ts';
 import type shows from '../../examples/tickets/shows.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { forEachConcurrently } from '@tradewind/client/for-each-concurrently.ts';
-import { openBrokers } from '@tradewind/running-system/brokers.ts';
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
+import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
 import type { Client } from '../../test/bed/client.ts';
 import { experiment, judgeLedger, report } from '../../test/bed/experiment.ts';
 import { Guests } from '../../test/bed/guests.ts';

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { startServices } from '@tradewind/start/services.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { embeddedDatabasesOf } from '@tradewind/run/running-system/databases.ts';
+import { startServices } from '@tradewind/run/start/services.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
+import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
 import { withBed, type Bed } from '../../test/bed/bed.ts';
 import { report, toVerdict, type Verdict } from '../../test/bed/experiment.ts';
 import { readNumber, refuse } from '../../test/bed/settings.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { decodeWrite } from '@tradewind/declaration/routes/write-token.ts';
-import { percentile } from '@tradewind/host/percentile.ts';
+import { decodeWrite } from '@tradewind/core/http/write-token.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import { describeFailures, type RequestOptions } from '../../test/bed/client.ts';
 import { experiment } from '../../test/bed/experiment.ts';
 import { launchHosted, type Hosted } from '../../test/bed/hosted.ts';

@@ -1,12 +1,12 @@
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import { RetryingClient } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
-import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
+import { RetryingClient } from '@tradewind/client/client.ts';
+import { startCompose, type ComposePlatform } from '@tradewind/run/compose/platform.ts';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
 import { registerWorkload } from '@tradewind/shop/demo/register.ts';
 import type { Workload } from '@tradewind/shop/demo/workload.ts';
 import { findOrders } from '@tradewind/shop/load/find-orders.ts';
-import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
 import { createLocalLoad } from '@tradewind/shop/load/load-run.ts';
+import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
 import { Bed } from '../../test/bed/bed.ts';
 import { prepareShopOnCompose } from '../../test/bed/shop.ts';
 import { faultTargetsOf } from './faults.ts';

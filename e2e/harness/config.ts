@@ -1,4 +1,4 @@
-import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
+import { readWholeNumber } from '@tradewind/run/os/read-whole-number.ts';
 import { faultModes, type FaultMode } from './faults.ts';
 
 const SYSTEMS = ['shop', 'hotel'] as const;

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { asShopResult } from '@tradewind/shop/ledger/summary.ts';
-import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import { countAttempts, type AttemptCounts } from '@tradewind/shop/load/attempts.ts';
-import type { ReadCounts } from '@tradewind/shop/load/read-load.ts';
-import { longestGap } from '@tradewind/shop/load/longest-gap.ts';
-import type { TestBed } from './test-bed.ts';
 import { acknowledgedOrders, countInFlight, type LoadRun } from '@tradewind/shop/load/load-run.ts';
+import { longestGap } from '@tradewind/shop/load/longest-gap.ts';
+import type { ReadCounts } from '@tradewind/shop/load/read-load.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
+import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
+import type { TestBed } from './test-bed.ts';
 
 const POLL_INTERVAL_MS = 100;
 const SETTLE_TIMEOUT_MS = 180_000;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ComposeContainer } from '@tradewind/compose/servers/containers.ts';
-import { docker } from '@tradewind/compose/servers/docker.ts';
+import type { ComposeContainer } from '@tradewind/run/compose/servers/containers.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import type { SupervisedProcess } from '../../test/bed/topologies/compose.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 

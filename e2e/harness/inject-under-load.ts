@@ -1,9 +1,9 @@
 import { expect } from '@jest/globals';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
-import type { TestBed } from './test-bed.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
+import { FaultExperiment, findProblems, type FaultInjection } from './experiment.ts';
 import { formatRow } from './results-page.ts';
 import type { FaultRow } from './row.ts';
-import { FaultExperiment, findProblems, type FaultInjection } from './experiment.ts';
+import type { TestBed } from './test-bed.ts';
 
 export interface FaultUnderLoad extends FaultInjection {
   /** Name of the target, and of the fault, for the report. */

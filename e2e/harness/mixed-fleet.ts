@@ -5,15 +5,15 @@ import {
   serviceEnvironment,
   type FleetSettings,
   type ServerConnections,
-} from '@tradewind/compose/fleet/environment.ts';
-import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
+} from '@tradewind/run/compose/fleet/environment.ts';
+import { ServiceProcess } from '@tradewind/run/compose/fleet/service-process.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { localKeysUrl } from '@tradewind/run/running-system/personal-keys.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
+import { say } from '../../compat/harness/progress.ts';
 import type { Version } from '../../test/bed/versions.ts';
 import { compileCache } from '../../test/harness/compile-cache.ts';
 import { serviceNames } from '../../test/harness/shop-processes.ts';
-import { say } from '../../compat/harness/progress.ts';
 
 const READY_WITHIN_MS = 180_000;
 /** The drain time. As in the chart, a process that is told to stop keeps serving until its callers have noticed. */

@@ -7,7 +7,7 @@ Each server, service and node fails while orders come in. This page shows how lo
 their orders. \`make e2e\` with \`E2E_KEEP=1\` writes it; [e2e](/e2e/README.md) says how to run and extend the tests.
 
 **No acknowledged order was lost, and none was placed or charged twice.** A fault is listed only if that is true, every
-order has settled, and the [ledger](/packages/ledger/README.md) holds.
+order has settled, and the [ledger](/packages/upkeep/ledger/README.md) holds.
 
 **No fault may cancel an order either.** An order that times out fails its test.
 The column *timed out* counts such orders. The line above each table names its release. In tables of 0.7.0, a step gave up after 30 s.

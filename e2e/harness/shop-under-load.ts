@@ -1,17 +1,17 @@
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import type { ServerConnections } from '@tradewind/compose/fleet/environment.ts';
-import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
+import type { ServerConnections } from '@tradewind/run/compose/fleet/environment.ts';
+import { readWholeNumber } from '@tradewind/run/os/read-whole-number.ts';
+import { tokenIdentity } from '@tradewind/run/running-system/token-identity.ts';
 import { registerWorkload } from '@tradewind/shop/demo/register.ts';
 import { createLocalLoad } from '@tradewind/shop/load/load-run.ts';
 import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
+import { say } from '../../compat/harness/progress.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import type { Version } from '../../test/bed/versions.ts';
 import { serviceNames } from '../../test/harness/shop-processes.ts';
-import { say } from '../../compat/harness/progress.ts';
 import { MixedFleet } from './mixed-fleet.ts';
 
 export const PATIENCE_MS = 180_000;

@@ -1,6 +1,6 @@
 import type { StoredOrders } from '@tradewind/shop/load/attempts.ts';
 import type { LoadRun } from '@tradewind/shop/load/load-run.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import type { FaultTarget } from './faults.ts';
 

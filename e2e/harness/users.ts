@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { serviceEnvironment, type ServerConnections } from '@tradewind/compose/fleet/environment.ts';
-import type { ComposePlatform } from '@tradewind/compose/platform.ts';
-import { createServerAccess, toServerConnections } from '@tradewind/compose/servers/access.ts';
-import { openPasswords, userNamesOf, type Passwords } from '@tradewind/compose/servers/accounts.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import type { Log } from '@tradewind/log/port.ts';
+import { serviceEnvironment, type ServerConnections } from '@tradewind/run/compose/fleet/environment.ts';
+import type { ComposePlatform } from '@tradewind/run/compose/platform.ts';
+import { createServerAccess, toServerConnections } from '@tradewind/run/compose/servers/access.ts';
+import { openPasswords, userNamesOf, type Passwords } from '@tradewind/run/compose/servers/accounts.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
-import { shop } from '@tradewind/shop/loaded.ts';
 import { serviceNames } from '../../test/harness/shop-processes.ts';
 
 /** Connects to a platform's servers as one of their users, to test what each may not do. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { forEachConcurrently } from '@tradewind/client/for-each-concurrently.ts';
-import { postgresStore } from '@tradewind/ledger/postgres/store.ts';
+import { postgresStore } from '@tradewind/upkeep/ledger/postgres/store.ts';
 import type { Client } from '../../test/bed/client.ts';
 import type { Verdict } from '../../test/bed/experiment.ts';
 import type { Guests } from '../../test/bed/guests.ts';

@@ -1,5 +1,5 @@
-import { postgresStore } from '@tradewind/ledger/postgres/store.ts';
 import type { StoredOrders } from '@tradewind/shop/load/attempts.ts';
+import { postgresStore } from '@tradewind/upkeep/ledger/postgres/store.ts';
 import type { Verdict } from '../../test/bed/experiment.ts';
 import type { Guests } from '../../test/bed/guests.ts';
 

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from '@jest/globals';
-import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
-import { controlPlaneOf } from './harness/nodes.ts';
-import { openKindTestBed } from './harness/kind-test-bed.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import { injectUnderKindLoad } from './harness/inject-under-load.ts';
+import { openKindTestBed } from './harness/kind-test-bed.ts';
+import { controlPlaneOf } from './harness/nodes.ts';
 
 const PAUSED_MS = 30_000;
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 import { applyCrd, revision, rollback, upgrade } from './harness/helm.ts';
 import { buildPatched, loadImages } from './harness/images.ts';
@@ -11,7 +11,7 @@ import { podsOf, POLL_MS } from './harness/pods.ts';
 
 const [WRONG, RIGHT] = ['tradewind/orders:wrong', 'tradewind/orders:right'];
 const ONE_IN_TWENTY = {
-  file: 'packages/declaration/runtime/event-consumer.ts',
+  file: 'packages/core/parts/runtime/event-consumer.ts',
   find: 'const plain = ({ envelope }: LogRecord) => handle(envelope);',
   replace: `const plain = async ({ envelope, offset }: LogRecord) => {
     if (offset % 20 === 7) throw new TypeError('the mistake of this release');

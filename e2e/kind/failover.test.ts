@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { docker } from '@tradewind/compose/servers/docker.ts';
-import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
-import { percentile } from '@tradewind/host/percentile.ts';
+import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import { e2eConfig } from '../harness/config.ts';
 import { ActivePassive } from './harness/active-passive.ts';
 import { controlPlaneOf } from './harness/nodes.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
-import { percentile } from '@tradewind/host/percentile.ts';
+import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 import { e2eConfig } from '../harness/config.ts';
 import { assertsGoals } from './harness/inject-under-load.ts';

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import { revision, rollback, upgrade } from './harness/helm.ts';
 import { buildImage, loadImages } from './harness/images.ts';
-import { readyPodOf } from './harness/pods.ts';
-import { openKindTestBed, LONG_TIMEOUTS, type KindTestBed } from './harness/kind-test-bed.ts';
 import { injectUnderKindLoad } from './harness/inject-under-load.ts';
+import { openKindTestBed, LONG_TIMEOUTS, type KindTestBed } from './harness/kind-test-bed.ts';
+import { readyPodOf } from './harness/pods.ts';
 
 const NEXT = 'tradewind/orders:next';
 const MIGRATION = 'CREATE TABLE if_only_for_this_test (at timestamptz DEFAULT now());';

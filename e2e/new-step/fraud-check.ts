@@ -12,8 +12,8 @@ export const fraud = contract('fraud', { commands: { CheckFraud: order }, events
 `,
   'services/fraud/service.ts': `
 import { fraud } from '@tradewind/contracts/fraud.ts';
-import { worker } from '@tradewind/declaration/parts/worker.ts';
-import { service } from '@tradewind/declaration/service.ts';
+import { worker } from '@tradewind/core/workers/worker.ts';
+import { service } from '@tradewind/core/services/service.ts';
 
 const check = worker(fraud.CheckFraud, { run: (order) => (order.total.amount % 7 === 0 ? fraud.Suspected(order) : fraud.Cleared(order)) });
 export default service(fraud, [check]);

@@ -1,8 +1,8 @@
 import path from 'node:path';
-import { lockDataFolder } from '@tradewind/running-system/data-folder.ts';
-import { databasesOf } from '@tradewind/running-system/databases.ts';
-import { startServices, toAnnouncement } from '@tradewind/start/services.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { lockDataFolder } from '@tradewind/run/running-system/data-folder.ts';
+import { databasesOf } from '@tradewind/run/running-system/databases.ts';
+import { startServices, toAnnouncement } from '@tradewind/run/start/services.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { configure } from '../../test/harness/database.ts';

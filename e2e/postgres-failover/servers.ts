@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { FolderWriter } from '@tradewind/start/backup/folder-writer.ts';
-import { takeBaseBackup } from '@tradewind/start/postgres/base-backup.ts';
-import { postgresAccount } from '@tradewind/start/postgres/binaries.ts';
-import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
-import { isProcessAlive } from '@tradewind/host/process-alive.ts';
+import { isProcessAlive } from '@tradewind/run/os/process-alive.ts';
+import { FolderWriter } from '@tradewind/run/start/backup/folder-writer.ts';
+import { takeBaseBackup } from '@tradewind/run/start/postgres/base-backup.ts';
+import { postgresAccount } from '@tradewind/run/start/postgres/binaries.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/run/start/postgres/server.ts';
 import { withClient, configure } from '../../test/harness/database.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 

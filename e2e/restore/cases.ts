@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { databasesOf } from '@tradewind/running-system/databases.ts';
+import { databasesOf } from '@tradewind/run/running-system/databases.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { KindSite } from '../kind/harness/restore-site.ts';
 import { recoverWithRivals } from '../kind/harness/rival-recoveries.ts';

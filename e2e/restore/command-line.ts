@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { PlatformSummary } from '@tradewind/cli/platform-summary.ts';
-import { Launched } from '@tradewind/host/launch.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import { Launched } from '@tradewind/run/os/launch.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import { commandOf, today } from '../../test/bed/versions.ts';
 import { runTradewind } from '../../test/harness/run-tradewind.ts';
 

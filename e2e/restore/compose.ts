@@ -1,9 +1,9 @@
-import { openBrokers } from '@tradewind/running-system/brokers.ts';
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
-import type { ComposeContainer } from '@tradewind/compose/servers/containers.ts';
-import { composeDown, docker } from '@tradewind/compose/servers/docker.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { startCompose, type ComposePlatform } from '@tradewind/run/compose/platform.ts';
+import type { ComposeContainer } from '@tradewind/run/compose/servers/containers.ts';
+import { composeDown, docker } from '@tradewind/run/compose/servers/docker.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { prepareShopOnCompose } from '../../test/bed/shop.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
-import { IN_FLIGHT_MS } from '@tradewind/recovery/databases.ts';
-import type { SystemReport } from '@tradewind/recovery/system/report.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
+import { IN_FLIGHT_MS } from '@tradewind/upkeep/recovery/databases.ts';
+import type { SystemReport } from '@tradewind/upkeep/recovery/system/report.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 import { Orders } from '../harness/orders.ts';
 import { STORES, type Case, type Outcome } from './case.ts';

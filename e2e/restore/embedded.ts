@@ -1,8 +1,8 @@
-import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
-import type { RunningServices } from '@tradewind/running-system/platform.ts';
-import { openHost } from '@tradewind/start/host.ts';
-import { startServices, toAnnouncement } from '@tradewind/start/services.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { embeddedDatabasesOf } from '@tradewind/run/running-system/databases.ts';
+import type { RunningServices } from '@tradewind/run/running-system/platform.ts';
+import { openHost } from '@tradewind/run/start/host.ts';
+import { startServices, toAnnouncement } from '@tradewind/run/start/services.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { connectTo } from '../../test/harness/database.ts';

@@ -1,5 +1,5 @@
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { STATUS_PATH, type ProcessReport } from '@tradewind/chassis/http/status.ts';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
 import { sql } from '../../test/harness/database.ts';
 import { CommandLine } from './command-line.ts';
 

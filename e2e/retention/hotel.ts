@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PassReport } from '@tradewind/retention/pass.ts';
-import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
+import { withConnection } from '@tradewind/host/postgres/with-connection.ts';
+import type { PassReport } from '@tradewind/upkeep/retention/pass.ts';
 import { releases } from '../../compat/releases.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { judgeLedger, report } from '../../test/bed/experiment.ts';

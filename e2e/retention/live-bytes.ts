@@ -1,5 +1,5 @@
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
-import { allRows, standardSnapshot } from '@tradewind/ledger/postgres/snapshot.ts';
+import { allRows, standardSnapshot } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
 
 /** An index entry has a header and a pointer, and the pages of an index with random keys are about 70 % full. */
 const TABLES = `

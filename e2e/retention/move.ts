@@ -1,5 +1,5 @@
-import { lockDataFolder, readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
+import { lockDataFolder, readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
+import { tokenIdentity } from '@tradewind/run/running-system/token-identity.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { judgeLedger, report } from '../../test/bed/experiment.ts';
 import { Guests } from '../../test/bed/guests.ts';

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Launched } from '@tradewind/host/launch.ts';
-import { percentile } from '@tradewind/host/percentile.ts';
-import { measureLiveBytes, growthOf, askNumber } from './live-bytes.ts';
+import type { Launched } from '@tradewind/run/os/launch.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { describeFailures, type Client } from '../../test/bed/client.ts';
 import { judgeLedger, report } from '../../test/bed/experiment.ts';
@@ -10,6 +9,7 @@ import { launch } from '../../test/bed/launch.ts';
 import { startLoad } from '../../test/bed/load.ts';
 import type { Project } from '../../test/bed/project.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
+import { measureLiveBytes, growthOf, askNumber } from './live-bytes.ts';
 
 const [PERIOD_MS, PERIODS, WARM_UP_MS, SEATS_A_SHOW] = [50_000, 5, 15_000, 100];
 const BETWEEN_KILLS_MS = 8_000;

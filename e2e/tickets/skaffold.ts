@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Launched } from '@tradewind/host/launch.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
+import type { Launched } from '@tradewind/run/os/launch.ts';
 import { Bed } from '../../test/bed/bed.ts';
 import { Client } from '../../test/bed/client.ts';
 import { installProject } from '../../test/bed/install.ts';

@@ -1,12 +1,12 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { LogConfig } from '@tradewind/host/config.ts';
+import { openLog } from '@tradewind/host/open-log.ts';
+import { ServiceResources } from '@tradewind/host/resources.ts';
 import { partitionName } from '@tradewind/log/group/store.ts';
 import type { GroupInspector } from '@tradewind/log/kafka/group-inspector.ts';
 import { logErrors, type GroupLag, type Log } from '@tradewind/log/port.ts';
-import type { LogConfig } from '@tradewind/service-runner/config.ts';
-import { openLog } from '@tradewind/service-runner/open-log.ts';
-import { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import { GroupWatch } from '../plan/group-watch.ts';
 import type { Unreadable } from '../plan/plan.ts';
 import type { KafkaLagSpec } from '../resource/signals.ts';

@@ -1,5 +1,5 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
-import { requireSetting } from '@tradewind/service-runner/config.ts';
+import { requireSetting } from '@tradewind/host/config.ts';
 import { request } from 'undici';
 
 type Sample = [time: number, value: string];

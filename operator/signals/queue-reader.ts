@@ -1,6 +1,6 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { reloadingAuthority } from '@tradewind/service-runner/certificate-authority.ts';
-import { requireSetting } from '@tradewind/service-runner/config.ts';
+import { reloadingAuthority } from '@tradewind/host/certificate-authority.ts';
+import { requireSetting } from '@tradewind/host/config.ts';
 import { tasksErrors } from '@tradewind/tasks/port.ts';
 import { RabbitConnection } from '@tradewind/tasks/rabbitmq/connection.ts';
 import { ManagementApi, type ListedQueue } from '@tradewind/tasks/rabbitmq/management.ts';

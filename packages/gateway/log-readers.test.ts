@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import { manifestOf } from '@tradewind/engine/manifest.ts';
-import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { post } from '@tradewind/declaration/routes/post.ts';
-import { service } from '@tradewind/declaration/service.ts';
-import { assembleSystem, system } from '@tradewind/declaration/system.ts';
+import { aggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import { post } from '@tradewind/core/routes/post.ts';
+import { service } from '@tradewind/core/services/service.ts';
+import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
+import { assembleSystem, system } from '@tradewind/core/systems/system.ts';
 import { logErrors } from '@tradewind/log/port.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { pino } from 'pino';

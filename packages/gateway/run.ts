@@ -1,12 +1,12 @@
 import { parseAddresses } from '@tradewind/balancer/discovery/address.ts';
 import { signCallers } from '@tradewind/chassis/http/caller-proof.ts';
 import { createUndiciHttpClient } from '@tradewind/chassis/http/undici/client.ts';
+import { openPeers } from '@tradewind/host/peers.ts';
+import type { ServiceResources } from '@tradewind/host/resources.ts';
+import { runService, type RunOptions } from '@tradewind/host/run.ts';
 import { openPostgresRateLimit } from '@tradewind/resilience/postgres/rate-limiter.ts';
 import type { SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
-import { openPeers } from '@tradewind/service-runner/peers.ts';
-import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
-import { runService, type RunOptions } from '@tradewind/service-runner/run.ts';
 import type { z } from 'zod';
 import { databaseWaitOf, gatewayConfigOf, toGatewaySettings } from './config.ts';
 import { openDirectory } from './directory/system/open.ts';

@@ -1,9 +1,9 @@
 import { createRouter } from '@tradewind/chassis/http/router.ts';
-import { defaultsOf, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import type { Workload } from '@tradewind/declaration/workload.ts';
-import { manifestOf } from '@tradewind/engine/manifest.ts';
+import { defaultsOf, type SettingValues } from '@tradewind/core/services/runtime/service-ports.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
+import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import type { Workload } from '@tradewind/core/systems/workload.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
 import { PROGRAM_SECRET } from './client/outsiders.ts';

@@ -1,4 +1,4 @@
-import type { ServingProcess } from '@tradewind/running-system/one-database/admin-calls.ts';
+import type { ServingProcess } from '@tradewind/run/running-system/one-database/admin-calls.ts';
 import { withOneDatabase } from './one-database.ts';
 import type { PlatformTarget } from './target.ts';
 import { UserError, type CommandContext } from './terminal.ts';
@@ -25,7 +25,7 @@ export async function mapAdminPorts<Result>(
     case 'database':
       return withOneDatabase(context, async (database) => {
         const processes = await (
-          await import('@tradewind/running-system/one-database/admin-calls.ts')
+          await import('@tradewind/run/running-system/one-database/admin-calls.ts')
         ).findProcesses(database);
         if (processes.length === 0) throw new UserError('no process serves on this database');
         return Promise.all(processes.map(({ name, ask }) => work(name, ask)));

@@ -1,11 +1,11 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import { RECOVERY_LOCK } from '@tradewind/running-system/recovery.ts';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
+import { RECOVERY_LOCK } from '@tradewind/run/running-system/recovery.ts';
 import { createFolder } from '../../test/bed/bed.ts';
 import { connectTo } from '../../test/harness/database.ts';
 import { runTradewind } from '../../test/harness/run-tradewind.ts';

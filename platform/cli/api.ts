@@ -1,10 +1,10 @@
 import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
-import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
-import { operatorName } from '@tradewind/host/operator-name.ts';
+import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
+import { operatorName } from '@tradewind/run/os/operator-name.ts';
 import type { Command } from 'commander';
-import { openGateway, openIssuer } from './gateway.ts';
 import { ChangeOutcome } from './change-outcome.ts';
+import { openGateway, openIssuer } from './gateway.ts';
 import { resolveTarget } from './target.ts';
 import { flushOutput, UserError, type CommandContext, type Wording } from './terminal.ts';
 

@@ -1,8 +1,8 @@
-import type { BrokerConnections } from '@tradewind/running-system/brokers.ts';
+import type { BrokerConnections } from '@tradewind/run/running-system/brokers.ts';
 import type { Command } from 'commander';
+import { withConnectionInfo } from './connection-info.ts';
 import { runCommandInCluster } from './run-command-in-cluster.ts';
 import { resolveTarget } from './target.ts';
-import { withConnectionInfo } from './connection-info.ts';
 import type { CommandContext } from './terminal.ts';
 
 /**
@@ -17,7 +17,7 @@ export async function withBrokers(
   const place = resolveTarget(command, context);
   if (place.type === 'kubernetes') return runCommandInCluster(place.cluster, { cronJob: 'operator' }, context);
   // This module is slow to load, so it is imported lazily to keep `--help` fast.
-  const { openBrokers } = await import('@tradewind/running-system/brokers.ts');
+  const { openBrokers } = await import('@tradewind/run/running-system/brokers.ts');
   await withConnectionInfo(place, context, [], async (reach) => {
     const brokers = await openBrokers(reach);
     await work(brokers).finally(() => brokers.close());

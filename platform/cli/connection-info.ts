@@ -1,4 +1,4 @@
-import type { ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
+import type { ConnectionInfo } from '@tradewind/run/running-system/connection-info.ts';
 import { withOneDatabase } from './one-database.ts';
 import type { PlatformTarget } from './target.ts';
 import type { CommandContext } from './terminal.ts';

@@ -1,4 +1,4 @@
-import type { Manifest } from '@tradewind/engine/manifest.ts';
+import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 import type { AddCommand, Extension } from './extension.ts';
 import type { DefaultSystem } from './terminal.ts';
 

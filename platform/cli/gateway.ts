@@ -1,7 +1,7 @@
 import type { LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { readGatewayUrl } from '@tradewind/kubernetes/gateway-url.ts';
+import { tokenIdentity } from '@tradewind/run/running-system/token-identity.ts';
 import { findPlatformUrl } from './one-database.ts';
 import type { PlatformTarget } from './target.ts';
 import type { CommandContext } from './terminal.ts';
@@ -40,7 +40,7 @@ export async function openIssuer(place: PlatformTarget, context: CommandContext)
     case 'environment':
       return (await import('@tradewind/kubernetes/token-issuer.ts')).openIssuerFromFile(context.env);
     case 'database': {
-      const { openDatabaseIssuer } = await import('@tradewind/running-system/one-database/issuer.ts');
+      const { openDatabaseIssuer } = await import('@tradewind/run/running-system/one-database/issuer.ts');
       return openDatabaseIssuer(await findPlatformUrl(context));
     }
     case 'kubernetes':

@@ -1,7 +1,7 @@
 import path from 'node:path';
-import type { Announcement } from '@tradewind/running-system/connection-info.ts';
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import { isProcessAlive } from '@tradewind/host/process-alive.ts';
+import { isProcessAlive } from '@tradewind/run/os/process-alive.ts';
+import type { Announcement } from '@tradewind/run/running-system/connection-info.ts';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
 import type { Command } from 'commander';
 import { UserError, type Terminal } from './terminal.ts';
 

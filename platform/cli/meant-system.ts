@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import type { Manifest } from '@tradewind/engine/manifest.ts';
+import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 import type { Edition } from './edition.ts';
 import type { Extension } from './extension.ts';
 import { readLocalPlatform } from './local-platform.ts';
@@ -48,7 +48,7 @@ export class MeantSystem {
     const known = this.isDefault ? this.#edition.system.manifest?.() : undefined;
     if (known) return known;
     const system = await loadSystemAt(this.#file, this.#edition);
-    return (await import('@tradewind/engine/manifest.ts')).manifestOf(system);
+    return (await import('@tradewind/core/systems/runtime/manifest.ts')).manifestOf(system);
   }
 
   /**
@@ -70,7 +70,7 @@ export class MeantSystem {
 
 /** Turns an error of the user's code into a one-line message that starts with its file and line. */
 export async function toUsersFault(cause: unknown): Promise<UserError> {
-  return new UserError((await import('@tradewind/loader/faults/describe-fault.ts')).describeFault(cause), { cause });
+  return new UserError((await import('@tradewind/run/loader/faults/describe-fault.ts')).describeFault(cause), { cause });
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { OneDatabase } from '@tradewind/running-system/one-database/open.ts';
+import type { OneDatabase } from '@tradewind/run/running-system/one-database/open.ts';
 import { loadSystemOf, loadSystemAt, systemFileOf } from './system-file.ts';
 import type { CommandContext } from './terminal.ts';
 
@@ -34,7 +34,7 @@ export async function withOneDatabase<Result>(
 
 async function open(context: CommandContext): Promise<OneDatabase> {
   // This module is slow to load, so it is imported lazily to keep `--help` fast.
-  const { openOneDatabase } = await import('@tradewind/running-system/one-database/open.ts');
+  const { openOneDatabase } = await import('@tradewind/run/running-system/one-database/open.ts');
   return openOneDatabase(await loadSystemOf({ type: 'database' }, context), context.env);
 }
 
@@ -42,7 +42,7 @@ async function open(context: CommandContext): Promise<OneDatabase> {
 export async function findPlatformUrl(context: CommandContext): Promise<string> {
   if (uses.has(context)) return withOneDatabase(context, async ({ url }) => url);
   const { edition, env } = context;
-  const { findServedSystem } = await import('@tradewind/running-system/one-database/served-system.ts');
+  const { findServedSystem } = await import('@tradewind/run/running-system/one-database/served-system.ts');
   const system = await loadSystemAt(systemFileOf(undefined, edition), edition, { checksRoutes: false });
   return (await findServedSystem(system, env)).url;
 }

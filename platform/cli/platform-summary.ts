@@ -1,11 +1,11 @@
 import { shortenQueueName } from '@tradewind/console/queue-name.ts';
-import { describePartners, type Partners } from '@tradewind/declaration/system/partners.ts';
-import { describePending, type PendingPeriod } from '@tradewind/engine/retention/grace.ts';
+import { describePending, type PendingPeriod } from '@tradewind/core/retention/runtime/grace.ts';
+import { describePartners, type Partners } from '@tradewind/core/systems/partners.ts';
+import { describeGap, type Gap } from '@tradewind/core/views/rebuild/gap.ts';
 import { describeMissing, findMissing, type ReleasedWorkload } from '@tradewind/kubernetes/releases.ts';
 import { describeSingleNode, type SingleNode } from '@tradewind/kubernetes/single-nodes.ts';
-import type { QueueDepth } from '@tradewind/tasks/port.ts';
 import { isRetiredGroup } from '@tradewind/log/view-groups.ts';
-import { describeGap, type Gap } from '@tradewind/views/rebuild/gap.ts';
+import type { QueueDepth } from '@tradewind/tasks/port.ts';
 import { formatNeed } from './commands/sagas/format.ts';
 import { formatNumber } from './number-format.ts';
 import { formatPostgres, listPostgresTroubles, type PostgresSummary } from './postgres-summary.ts';

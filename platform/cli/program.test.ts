@@ -1,13 +1,13 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
-import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
-import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
+import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
+import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { tokenIdentity } from '@tradewind/run/running-system/token-identity.ts';
 import type { Command } from 'commander';
 import { runTradewind as onFolder, shopEdition } from '../../test/harness/run-tradewind.ts';
 import { createProgram } from './program.ts';

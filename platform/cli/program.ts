@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { Command, CommanderError, Help, Option } from 'commander';
 import { loadBuiltIns, type AddBuiltIn } from './built-in.ts';
 import type { Edition } from './edition.ts';
 import type { ExtensionDefinition } from './extension.ts';
-import { toSafeTerminal } from './safe-terminal.ts';
 import { MeantSystem, toUsersFault } from './meant-system.ts';
+import { toSafeTerminal } from './safe-terminal.ts';
 import { namesOf } from './system-names.ts';
 import { topologies } from './target.ts';
 import { UncertainOutcome, firstLine, flushOutput, type CommandContext, UserError, type Terminal } from './terminal.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { ClientRequest } from '@tradewind/client/client.ts';
-import { errorReason } from '@tradewind/host/error-text.ts';
 import { parseExactJson } from '@tradewind/messages/large-integers.ts';
+import { errorReason } from '@tradewind/run/os/error-text.ts';
 import { firstLine, UserError } from './terminal.ts';
 
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];

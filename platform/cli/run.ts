@@ -1,8 +1,8 @@
 import { Console } from 'node:console';
-import { exitOnUncaught } from '@tradewind/loader/faults/uncaught.ts';
-import { acceptUserModules } from '@tradewind/loader/user-modules.ts';
-import { waitForSignal } from '@tradewind/host/signals.ts';
-import { waitForClosedOutput } from '@tradewind/host/closed-output.ts';
+import { exitOnUncaught } from '@tradewind/run/loader/faults/uncaught.ts';
+import { acceptUserModules } from '@tradewind/run/loader/user-modules.ts';
+import { waitForClosedOutput } from '@tradewind/run/os/closed-output.ts';
+import { waitForSignal } from '@tradewind/run/os/signals.ts';
 import type { Edition } from './edition.ts';
 import { runProgram } from './program.ts';
 import { INTERRUPTED } from './terminal.ts';

@@ -1,5 +1,5 @@
-import { escapeControlsInLines } from '@tradewind/loader/escape-controls.ts';
 import { CLEAR_LINE } from '@tradewind/client/progress.ts';
+import { escapeControlsInLines } from '@tradewind/run/loader/escape-controls.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Matches text in one of the six basic ANSI colours, if the colour is reset on the same line. */

@@ -1,8 +1,8 @@
-import type { WorkerReport } from '@tradewind/engine/workers/schemas.ts';
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
+import { describeAwaited, isAlarming, isDelayed } from '@tradewind/core/sagas/inspection/describe-delays.ts';
+import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
+import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
-import { describeAwaited, isAlarming, isDelayed } from '@tradewind/sagas/inspection/describe-delays.ts';
-import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { formatNumber } from './number-format.ts';
 import { formatAge } from './process-reports.ts';
 import { formatTable } from './table.ts';

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { wouldGitTake } from '@tradewind/host/keep-from-git.ts';
+import { wouldGitTake } from '@tradewind/run/os/keep-from-git.ts';
 import { UserError } from './terminal.ts';
 
 /** @throws UserError unless a new file of keys or personal data may be written at this place */

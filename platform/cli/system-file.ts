@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
-import type { LoadOptions } from '@tradewind/loader/load-system.ts';
+import type { LoadedSystem } from '@tradewind/core/systems/load.ts';
+import type { LoadOptions } from '@tradewind/run/loader/load-system.ts';
 import type { PlatformTarget } from './target.ts';
 import { UserError, type CommandContext } from './terminal.ts';
 
@@ -87,8 +87,8 @@ export async function loadSystemAt(
   // Both modules are imported lazily to keep `--help` fast. Only a user's files need the module hooks of
   // `loadSystemFile`.
   return file === edition.system.file
-    ? (await import('@tradewind/declaration/system/load.ts')).loadSystem(file)
-    : (await import('@tradewind/loader/load-system.ts')).loadSystemFile(file, options);
+    ? (await import('@tradewind/core/systems/load.ts')).loadSystem(file)
+    : (await import('@tradewind/run/loader/load-system.ts')).loadSystemFile(file, options);
 }
 
 /** Names the release of the current folder's system. */

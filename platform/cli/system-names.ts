@@ -1,4 +1,4 @@
-import type { Manifest } from '@tradewind/engine/manifest.ts';
+import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 
 /** A route, as a manifest and the OpenAPI document both name it. */
 interface RouteName {

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import type StringWidth from 'string-width';
 
 const require = createRequire(import.meta.url);

@@ -1,6 +1,6 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Screen } from '@tradewind/client/progress.ts';
-import type { Manifest } from '@tradewind/engine/manifest.ts';
+import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { SystemNames } from './system-names.ts';
 

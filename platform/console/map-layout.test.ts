@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Link } from '@tradewind/declaration/outline-types.ts';
+import type { Link } from '@tradewind/core/parts/outline-types.ts';
 import fc from 'fast-check';
 import { layOutMap, type Box } from './page/map/layout.ts';
 

@@ -1,5 +1,5 @@
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
-import type { Outline } from '@tradewind/declaration/outline-types.ts';
+import type { Outline } from '@tradewind/core/parts/outline-types.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { Express, RequestHandler, Response } from 'express';

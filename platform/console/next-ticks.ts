@@ -1,5 +1,5 @@
-import type { Outline } from '@tradewind/declaration/outline-types.ts';
-import { describeNextTicks } from '@tradewind/sagas/schedules/ticks.ts';
+import type { Outline } from '@tradewind/core/parts/outline-types.ts';
+import { describeNextTicks } from '@tradewind/core/schedules/ticks.ts';
 
 /** Lists the next ticks of each schedule with a cron, by `SERVICE.NAME`. Those of a period depend on when it began. */
 export function nextTicksOf({ schedules }: Pick<Outline, 'schedules'>, now: number): Record<string, string[]> {

@@ -1,4 +1,4 @@
-import type { ServiceOutline } from '@tradewind/declaration/outline-types.ts';
+import type { ServiceOutline } from '@tradewind/core/parts/outline-types.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
 import { attributionOf } from '@tradewind/messages/principal.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';

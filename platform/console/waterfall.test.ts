@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { FinishedSpan } from '@tradewind/tracing/finished-span.ts';
+import type { FinishedSpan } from '@tradewind/host/tracing/finished-span.ts';
 import { layOut } from './page/traces/waterfall.ts';
 
 const span = (spanId: string, parentId: string, [startedAt, duration]: [number, number], service = 'orders') =>

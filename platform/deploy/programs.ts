@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import type { Program } from '@tradewind/declaration/programs/program.ts';
+import type { Program } from '@tradewind/core/programs/program.ts';
 import { pathInProject, type Project } from './project.ts';
 import type { Workload } from './workloads.ts';
 

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { loadSystemFile } from '@tradewind/loader/load-system.ts';
-import { manifestOf, type Manifest } from '@tradewind/engine/manifest.ts';
-import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import type { LoadedSystem } from '@tradewind/core/systems/load.ts';
+import { manifestOf, type Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
+import { loadSystemFile } from '@tradewind/run/loader/load-system.ts';
 import type { z } from 'zod';
 import { checkNames } from './chart/names.ts';
 import { deployOptions } from './options.ts';

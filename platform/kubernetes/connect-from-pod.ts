@@ -1,12 +1,12 @@
-import type { Platform } from '@tradewind/running-system/platform.ts';
-import { openBrokers } from '@tradewind/running-system/brokers.ts';
-import { openLedger } from '@tradewind/running-system/ledger.ts';
-import { openStatusReader } from '@tradewind/running-system/status-reader.ts';
-import { databasesOf } from '@tradewind/running-system/databases.ts';
-import type { System } from '@tradewind/declaration/system.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
+import { databasesOf } from '@tradewind/run/running-system/databases.ts';
+import { openLedger } from '@tradewind/run/running-system/ledger.ts';
+import type { Platform } from '@tradewind/run/running-system/platform.ts';
+import { openStatusReader } from '@tradewind/run/running-system/status-reader.ts';
+import { readConnectionInfo } from './connection-info.ts';
 import { readGatewayUrl } from './gateway-url.ts';
 import { openIssuerFromFile } from './token-issuer.ts';
-import { readConnectionInfo } from './connection-info.ts';
 
 /**
  * Connects to the platform in this process's own cluster, using its environment variables.

@@ -1,6 +1,6 @@
 import type { PlatformStatus } from '@tradewind/console/status.ts';
-import type { Platform } from '@tradewind/running-system/platform.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import type { Platform } from '@tradewind/run/running-system/platform.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import { ledgerJob } from './job/ledger.ts';
 import { runJob } from './job/run.ts';
 import type { Cluster } from './kubectl.ts';

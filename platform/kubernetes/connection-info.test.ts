@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { openBrokers } from '@tradewind/running-system/brokers.ts';
+import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
 import { readConnectionInfo } from './connection-info.ts';
 
 const servers = {

@@ -1,10 +1,10 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
+import { logConfig, requireSetting, tasksConfig } from '@tradewind/host/config.ts';
+import { databaseConfig } from '@tradewind/host/config.ts';
 import { oauthSettings } from '@tradewind/log/kafka/config.ts';
-import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
-import type { BrokerCredentials, ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
-import type { OwnerAccess } from '@tradewind/running-system/recovery.ts';
-import { logConfig, requireSetting, tasksConfig } from '@tradewind/service-runner/config.ts';
-import { databaseConfig } from '@tradewind/service-runner/config.ts';
+import type { BrokerCredentials, ConnectionInfo } from '@tradewind/run/running-system/connection-info.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/run/running-system/data-folder.ts';
+import type { OwnerAccess } from '@tradewind/run/running-system/recovery.ts';
 import { z } from 'zod';
 
 const { DATABASE_URL: databaseUrl } = databaseConfig;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { configErrors, readConfig } from '@tradewind/chassis/config.ts';
 import { createIssuerFromPem, type LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
+import { tokenIdentity } from '@tradewind/run/running-system/token-identity.ts';
 import { z } from 'zod';
 
 /** The environment variables that configure a pod's token issuer. */

@@ -4,6 +4,6 @@
 export * from './declare/index.ts';
 
 // These exports run a system inside an application.
-export { embed } from '@tradewind/embed/embed.ts';
+export { embed } from '@tradewind/run/embed/embed.ts';
 export { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
-export type { AppCaller, Embedded, Handle, Transaction } from '@tradewind/embed/types.ts';
+export type { AppCaller, Embedded, Handle, Transaction } from '@tradewind/run/embed/types.ts';

@@ -1,8 +1,8 @@
-import { isIdentify, type Identify } from '@tradewind/declaration/identify/identify.ts';
-import { isOwnRoute } from '@tradewind/declaration/routes/own-route.ts';
+import { isIdentify, type Identify } from '@tradewind/core/identify/identify.ts';
+import { isOwnRoute } from '@tradewind/core/routes/own-route.ts';
+import { isProjection, type Projection } from '@tradewind/core/tables/projection/definition.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
-import { isProjection, type Projection } from '@tradewind/tables/projection/definition.ts';
-import { given as givenInMemory } from '@tradewind/testing/given.ts';
+import { given as givenInMemory } from '@tradewind/simulation/given/given.ts';
 import { IdentifyScenario } from './identify-scenario.ts';
 import { ProjectionScenario } from './projections/scenario.ts';
 import { RouteScenario } from './route-scenario.ts';

@@ -1,5 +1,5 @@
-import type { Identify, User } from '@tradewind/declaration/identify/identify.ts';
-import { IDENTIFY_PATH, type Verdict } from '@tradewind/declaration/identify/protocol.ts';
+import type { Identify, User } from '@tradewind/core/identify/identify.ts';
+import { IDENTIFY_PATH, type Verdict } from '@tradewind/core/identify/protocol.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 
 /** A test of an `identify`, whose aggregates and views have had some events. */

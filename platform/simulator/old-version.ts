@@ -4,7 +4,7 @@ import module from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { isUsersFile } from '@tradewind/loader/user-modules.ts';
+import { isUsersFile } from '@tradewind/run/loader/user-modules.ts';
 
 /** An earlier version of a system. A file under `root` is the old form of the file at the same place under `newRoot`. */
 export interface OldVersion {

@@ -1,4 +1,4 @@
-import type { OwnRoutePart } from '@tradewind/declaration/routes/own-route.ts';
+import type { OwnRoutePart } from '@tradewind/core/routes/own-route.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { RouteTestRequest, RouteTestResult } from './route-test.ts';
 

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { progressBar, type Progress } from '@tradewind/client/progress.ts';
-import type { OutlastedOutage } from '@tradewind/sagas/outages.ts';
+import type { OutlastedOutage } from '@tradewind/core/sagas/outages.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import { SeedSummary } from './report/summary.ts';
 import type { Examined, ThreadSetup } from './threads/messages.ts';

@@ -1,12 +1,11 @@
-import { commandSettings } from '@tradewind/declaration/parts/handler.ts';
-import { orphansConfig } from '@tradewind/declaration/stored-names.ts';
+import { commandSettings } from '@tradewind/core/commands/handler.ts';
+import { orphansConfig } from '@tradewind/core/parts/stored-names.ts';
+import { keyStoreSetting } from '@tradewind/core/privacy/settings.ts';
+import { sagaSettings } from '@tradewind/core/sagas/settings.ts';
+import { viewSettings } from '@tradewind/core/views/shared-parts.ts';
 import { continuityConfig } from '@tradewind/event-store/continuity/finding.ts';
 import { pruningConfig } from '@tradewind/event-store/pruning.ts';
 import { gatewayConfigOf } from '@tradewind/gateway/config.ts';
-import { keyStoreSetting } from '@tradewind/privacy/settings.ts';
-import { oneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
-import { sagaSettings } from '@tradewind/sagas/runtime/settings.ts';
-import { serveConfig } from '@tradewind/serve/config.ts';
 import {
   logLayoutConfig,
   databaseConfig,
@@ -16,8 +15,9 @@ import {
   sharingConfig,
   tasksConfig,
   topicsConfig,
-} from '@tradewind/service-runner/config.ts';
-import { viewSettings } from '@tradewind/views/shared-parts.ts';
+} from '@tradewind/host/config.ts';
+import { oneDatabaseConfig } from '@tradewind/run/running-system/one-database/config.ts';
+import { serveConfig } from '@tradewind/run/serve/config.ts';
 import { z } from 'zod';
 
 /** The toolkit's variables, by what a process has. A variable is shown in the first section that has it. */

@@ -1,5 +1,5 @@
 import { gatewayConfigOf } from '@tradewind/gateway/config.ts';
-import { configOf } from '@tradewind/service-runner/declared-config.ts';
+import { configOf } from '@tradewind/host/declared-config.ts';
 import type { z } from 'zod';
 import { manifest, shop } from './shop.ts';
 

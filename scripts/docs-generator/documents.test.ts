@@ -1,8 +1,8 @@
-import { expect, test } from '@jest/globals';
-import { isRemoved } from '@tradewind/declaration/removed-settings.ts';
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { expect, test } from '@jest/globals';
+import { isRemoved } from '@tradewind/core/services/removed-settings.ts';
 import { catalogues, problems } from './catalogues.ts';
 import { configurationPage } from './configuration.ts';
 import { configurations } from './configurations.ts';
@@ -106,7 +106,7 @@ test("each variable that a package describes is among the toolkit's, and not onl
 });
 
 test('the reference has each option of a system', () => {
-  const source = readFileSync(path.join(root, 'packages/declaration/system.ts'), 'utf8');
+  const source = readFileSync(path.join(root, 'packages/core/systems/system.ts'), 'utf8');
   const options = /^const OPTIONS.*?^};/ms.exec(source)?.[0].match(/\w+(?=: ')/g) ?? [];
   const page = readFileSync(path.join(root, 'docs/reference/declaration.md'), 'utf8');
   const named = page

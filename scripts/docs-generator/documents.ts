@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
-import { asyncApiOf } from '@tradewind/declaration/documents/asyncapi.ts';
-import { messageSchemasOf } from '@tradewind/declaration/documents/message-schemas.ts';
-import { catalogues, problems } from './catalogues.ts';
-import { configurationPage } from './configuration.ts';
-import { errorsPage } from './errors.ts';
-import { featuresPage } from './features.ts';
-import { configurations } from './configurations.ts';
+import { asyncApiOf } from '@tradewind/core/systems/documents/asyncapi.ts';
+import { messageSchemasOf } from '@tradewind/core/systems/documents/message-schemas.ts';
 import type { KeptResults } from '@tradewind/simulator/mutants/results.ts';
 import { mutants } from '../../test/planted-bugs/list.ts';
-import { withRelativeLinks } from './links.ts';
+import { catalogues, problems } from './catalogues.ts';
+import { configurationPage } from './configuration.ts';
+import { configurations } from './configurations.ts';
+import { errorsPage } from './errors.ts';
+import { featuresPage } from './features.ts';
 import { json } from './json.ts';
+import { withRelativeLinks } from './links.ts';
 import { plantedBugsPage } from './planted-bugs.ts';
 import { shop } from './shop.ts';
 

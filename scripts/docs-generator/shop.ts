@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import { manifestOf } from '@tradewind/engine/manifest.ts';
-import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { loadSystem } from '@tradewind/core/systems/load.ts';
+import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
 
 /** The system that the generated files describe. */
 export const shop = await loadSystem(fileURLToPath(import.meta.resolve('@tradewind/shop/system.ts')));

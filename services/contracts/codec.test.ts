@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
-import { arbitraryOf } from '@tradewind/evolution/schema/arbitrary.ts';
-import { decodeCommand, decodeEvent, encodeCommand, encodeEvent, decodeEventName, validateEvent } from './codec.ts';
 import { wireType } from '@tradewind/messages/codec.ts';
+import { envelopeSchema } from '@tradewind/messages/envelope-schema.ts';
+import { arbitraryOf } from '@tradewind/upkeep/evolution/schema/arbitrary.ts';
+import fc from 'fast-check';
 import {
   commandDefinitions,
   type CommandName,
@@ -11,7 +11,7 @@ import {
   type DomainEvent,
   type EventName,
 } from './catalogue.ts';
-import { envelopeSchema } from '@tradewind/messages/envelope-schema.ts';
+import { decodeCommand, decodeEvent, encodeCommand, encodeEvent, decodeEventName, validateEvent } from './codec.ts';
 
 const stamp = {
   id: 'message-1',

@@ -1,4 +1,4 @@
-import { removedVariables } from '@tradewind/declaration/removed-settings.ts';
+import { removedVariables } from '@tradewind/core/services/removed-settings.ts';
 import { settings } from 'tradewind';
 
 /** The shop's removed variables. A service that has this part refuses a value which asks for a behaviour that is gone. */

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
-import { arbitraryOf } from '@tradewind/evolution/schema/arbitrary.ts';
-import { decodeEvent } from './codec.ts';
-import { eventDefinitions, type EventName } from './catalogue.ts';
 import { defineMessage } from '@tradewind/messages/define-message.ts';
+import { arbitraryOf } from '@tradewind/upkeep/evolution/schema/arbitrary.ts';
+import fc from 'fast-check';
+import { eventDefinitions, type EventName } from './catalogue.ts';
+import { decodeEvent } from './codec.ts';
 
 const old = (Object.keys(eventDefinitions) as EventName[]).flatMap((name) =>
   eventDefinitions[name].versions.map((schema, index) => ({ name, version: index + 1, schema })),

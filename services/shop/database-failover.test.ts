@@ -1,22 +1,22 @@
+import { rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
+import { openPostgresViewStore } from '@tradewind/core/views/store/postgres/store.ts';
 import { newEvent } from '@tradewind/event-store/conformance/harness.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { message } from '@tradewind/log/conformance/harness.ts';
 import { recordAt } from '@tradewind/log/parking/conformance/lot.conformance.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/run/start/postgres/server.ts';
 import { task } from '@tradewind/tasks/conformance/harness.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts';
-import { rmSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
 import pg from 'pg';
 import { createFolder } from '../../test/bed/bed.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
-import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 
 const AT_ONCE = 3;
 const root = createFolder('failover');

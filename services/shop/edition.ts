@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Edition } from '@tradewind/cli/edition.ts';
-import type { Manifest } from '@tradewind/engine/manifest.ts';
+import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 import { demo } from './demo/command.ts';
 import { shopFile } from './file.ts';
 

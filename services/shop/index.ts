@@ -1,6 +1,6 @@
 // The exports of `tradewind/shop`. After a change, run `make docs`.
 import { fileURLToPath } from 'node:url';
-import type { SystemDefinition } from '@tradewind/declaration/system.ts';
+import type { SystemDefinition } from '@tradewind/core/systems/system.ts';
 import shop from './system.ts';
 
 export type { Sender } from '@tradewind/notifications/sender.ts';

@@ -1,4 +1,4 @@
-import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { loadSystem } from '@tradewind/core/systems/load.ts';
 import { shopFile } from './file.ts';
 
 /** The shop with the code of all its services. */

@@ -1,4 +1,4 @@
-import type { Objective } from '@tradewind/declaration/objective.ts';
+import type { Objective } from '@tradewind/core/services/objective.ts';
 
 const settlement: Objective = {
   name: 'settlement',

@@ -4,9 +4,9 @@ import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
 import { commandExchange } from '@tradewind/messages/names.ts';
+import { rabbitDefinitions } from '@tradewind/run/compose/servers/rabbitmq.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { createVhost, type Vhost } from '../../test/brokers/vhost.ts';
-import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { shop } from './loaded.ts';
 
 interface Exchange {

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { kafkaAclsOf, kafkaEnvironment } from '@tradewind/compose/servers/kafka.ts';
-import { postgresStatements } from '@tradewind/compose/servers/postgres.ts';
-import { rabbitPermissions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { exchanges, commandQueues, topics } from '@tradewind/contracts/topology.ts';
+import { kafkaAclsOf, kafkaEnvironment } from '@tradewind/run/compose/servers/kafka.ts';
+import { postgresStatements } from '@tradewind/run/compose/servers/postgres.ts';
+import { rabbitPermissions } from '@tradewind/run/compose/servers/rabbitmq.ts';
 import { shop } from './loaded.ts';
 
 const kafkaAcls = kafkaAclsOf(shop);

@@ -1,5 +1,5 @@
-import { servePlatform } from '@tradewind/start/command.ts';
-import { serveUntilSignal } from '@tradewind/host/serve-until-signal.ts';
+import { serveUntilSignal } from '@tradewind/run/os/serve-until-signal.ts';
+import { servePlatform } from '@tradewind/run/start/command.ts';
 import { shopFile } from './file.ts';
 
 // The entry point of `make start`, which runs the shop in one process.

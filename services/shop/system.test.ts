@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
-import { accessOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
-import { inspect, manifestOf, type PublicRoute } from '@tradewind/engine/manifest.ts';
-import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { accessOf, type ServiceAccess } from '@tradewind/core/services/access.ts';
+import { loadSystem } from '@tradewind/core/systems/load.ts';
+import { inspect, manifestOf, type PublicRoute } from '@tradewind/core/systems/runtime/manifest.ts';
 
 // The routes of the released versions. A service may be added, but what is listed here must not change.
 

@@ -1,4 +1,4 @@
-import { system } from '@tradewind/declaration/system.ts';
+import { system } from '@tradewind/core/systems/system.ts';
 import { shopInvariants } from './ledger/invariants.ts';
 import { shopObjectives } from './objectives.ts';
 

@@ -1,5 +1,5 @@
-import { serveCompose } from '@tradewind/compose/serve.ts';
-import { serveUntilSignal } from '@tradewind/host/serve-until-signal.ts';
+import { serveCompose } from '@tradewind/run/compose/serve.ts';
+import { serveUntilSignal } from '@tradewind/run/os/serve-until-signal.ts';
 import { shopFile } from './file.ts';
 
 // The entry point of `make up-compose`, which runs the shop on servers in containers.

@@ -1,6 +1,6 @@
 import path from 'node:path';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
 import { withBed, type Bed } from './bed.ts';
 import type { Project } from './project.ts';
 

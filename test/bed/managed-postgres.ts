@@ -1,10 +1,10 @@
 import { chownSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { postgresAccount } from '@tradewind/start/postgres/binaries.ts';
-import { startPostgres } from '@tradewind/start/postgres/server.ts';
-import { configure, sql } from '../harness/database.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { postgresAccount } from '@tradewind/run/start/postgres/binaries.ts';
+import { startPostgres } from '@tradewind/run/start/postgres/server.ts';
 import { certified } from '../fixtures/self-signed.ts';
+import { configure, sql } from '../harness/database.ts';
 import type { Bed } from './bed.ts';
 import { createOwnedDatabase, OWNER } from './postgres.ts';
 import { startPgBouncer } from './proxies.ts';

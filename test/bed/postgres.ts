@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/run/start/postgres/server.ts';
 import { sql } from '../harness/database.ts';
 import type { Bed } from './bed.ts';
 

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { Launched, type Ended } from '@tradewind/host/launch.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import { Launched, type Ended } from '@tradewind/run/os/launch.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import { compileCache } from '../harness/compile-cache.ts';
 import type { Bed } from './bed.ts';
 import { commandOf, ROOT, type Version } from './versions.ts';

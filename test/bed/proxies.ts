@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { Launched } from '@tradewind/host/launch.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { postgresAccount } from '@tradewind/start/postgres/binaries.ts';
+import { Launched } from '@tradewind/run/os/launch.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { postgresAccount } from '@tradewind/run/start/postgres/binaries.ts';
 import type { Bed } from './bed.ts';
 import { Project } from './project.ts';
 

@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs';
 import path from 'node:path';
-import type { Launched } from '@tradewind/host/launch.ts';
+import type { Launched } from '@tradewind/run/os/launch.ts';
 import { Client, type ClientOptions } from './client.ts';
 import type { Project } from './project.ts';
 

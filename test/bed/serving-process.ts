@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Launched } from '@tradewind/host/launch.ts';
+import type { Launched } from '@tradewind/run/os/launch.ts';
 import { isReady } from './client.ts';
 
 /** Linux counts CPU time in hundredths of a second. */

@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { controlContainer, type ComposeContainer } from '@tradewind/compose/servers/containers.ts';
-import { docker } from '@tradewind/compose/servers/docker.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { controlContainer, type ComposeContainer } from '@tradewind/run/compose/servers/containers.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { imageOf } from './images.ts';
 
 const execute = promisify(execFile);

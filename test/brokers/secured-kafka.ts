@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { alterUserScramCredentialsV0, Connection } from '@platformatic/kafka';
-import { openAuthority, openServerCertificate } from '@tradewind/compose/servers/certificates.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
 import type { ClientCertificate, KafkaSasl } from '@tradewind/log/kafka/broker-connection.ts';
+import { openAuthority, openServerCertificate } from '@tradewind/run/compose/servers/certificates.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import kafkajs from 'kafkajs';
 import { saslSettings, startKafka } from './containers.ts';
 

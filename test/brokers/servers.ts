@@ -1,4 +1,4 @@
-import { docker } from '@tradewind/compose/servers/docker.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import { startKafka, startRabbit } from './containers.ts';
 
 /** The servers that all tests of a run share: each test has names of its own. */

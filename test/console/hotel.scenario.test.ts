@@ -2,18 +2,18 @@ import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import type { Platform } from '@tradewind/running-system/platform.ts';
-import { loadSystem } from '@tradewind/declaration/system/load.ts';
-import { startEmbedded } from '@tradewind/start/start.ts';
-import { consoleLink } from '@tradewind/running-system/console-secret.ts';
+import { loadSystem } from '@tradewind/core/systems/load.ts';
+import { consoleLink } from '@tradewind/run/running-system/console-secret.ts';
+import type { Platform } from '@tradewind/run/running-system/platform.ts';
+import { startEmbedded } from '@tradewind/run/start/start.ts';
 import type { Browser, Page } from 'playwright-core';
 import { createFolder } from '../bed/bed.ts';
 import { launchBrowser } from '../harness/browser.ts';
 import { describeWith } from '../harness/describe-with.ts';
 import { waitUntil } from '../harness/wait-until.ts';
-import { DESKTOP, expectPagesToFit, PHONE, tabTo, visitConsole } from './visit.ts';
 import { consoleHeaders } from './headers.ts';
 import { startProxy } from './proxy.ts';
+import { DESKTOP, expectPagesToFit, PHONE, tabTo, visitConsole } from './visit.ts';
 
 jest.setTimeout(120_000);
 

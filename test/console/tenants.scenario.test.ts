@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { consoleLink } from '@tradewind/running-system/console-secret.ts';
-import type { Platform } from '@tradewind/running-system/platform.ts';
-import { loadSystem } from '@tradewind/declaration/system/load.ts';
-import { startEmbedded } from '@tradewind/start/start.ts';
+import { loadSystem } from '@tradewind/core/systems/load.ts';
+import { consoleLink } from '@tradewind/run/running-system/console-secret.ts';
+import type { Platform } from '@tradewind/run/running-system/platform.ts';
+import { startEmbedded } from '@tradewind/run/start/start.ts';
 import type { Browser } from 'playwright-core';
 import { createFolder } from '../bed/bed.ts';
 import { launchBrowser } from '../harness/browser.ts';

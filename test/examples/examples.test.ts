@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { createProgress } from '@tradewind/client/progress.ts';
-import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { loadSystem } from '@tradewind/core/systems/load.ts';
 import { platformScenario, restoresScenario } from '@tradewind/simulation/run-simulation.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
 import { withWorkload } from '@tradewind/simulation/system/load.ts';
@@ -109,7 +109,7 @@ test.each([
   ['examples/hotel', ['booking']],
   ['examples/express-app', ['booking']],
   ['examples/tickets', ['order', 'payout', 'reminder', 'renewal']],
-  ['platform/new-project/template', ['transfer']],
+  ['platform/deploy/new-project/template', ['transfer']],
 ])('each saga of %s outlasts an outage of more than a minute', async (folder, sagas) => {
   const outages = listOutages(toSimulated(await loadSystem(path.join(ROOT, folder, 'system.ts')), undefined));
   const patient = outages.filter(({ outlastsMs }) => (outlastsMs ?? Infinity) > 60_000);

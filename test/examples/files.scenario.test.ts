@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { Launched } from '@tradewind/host/launch.ts';
+import { Launched } from '@tradewind/run/os/launch.ts';
 import type { Express, Request } from 'express';
 import { embed } from 'tradewind';
 import { testDatabase } from '../harness/database.ts';

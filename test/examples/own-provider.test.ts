@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import type { OpenContext, Port } from '@tradewind/declaration/part.ts';
-import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import type { OpenContext, Port } from '@tradewind/core/parts/part.ts';
+import { loadSystem } from '@tradewind/core/systems/load.ts';
 import { eur, ShopTestBed, toLines } from '../harness/shop-test-bed.ts';
 
 const folder = path.join(import.meta.dirname, '../../examples/own-provider');

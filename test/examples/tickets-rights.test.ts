@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Route } from '@tradewind/chassis/http/route.ts';
-import { inspect } from '@tradewind/engine/manifest.ts';
+import { inspect } from '@tradewind/core/systems/runtime/manifest.ts';
 import billing from '../../examples/tickets/billing.ts';
 import customers from '../../examples/tickets/customers.ts';
 import sales from '../../examples/tickets/sales.ts';

@@ -1,4 +1,4 @@
-import { candidatesOf } from '@tradewind/evolution/schema/arbitrary.ts';
+import { candidatesOf } from '@tradewind/upkeep/evolution/schema/arbitrary.ts';
 import fc from 'fast-check';
 import type { z } from 'zod';
 

@@ -1,4 +1,4 @@
-import { assembleSystem } from '@tradewind/declaration/system.ts';
+import { assembleSystem } from '@tradewind/core/systems/system.ts';
 import {
   aggregate,
   contract,

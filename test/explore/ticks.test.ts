@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { PERIODS } from '@tradewind/sagas/schedules/events.ts';
-import { ticksOf, toRule, type TickAfter } from '@tradewind/sagas/schedules/ticks.ts';
+import { PERIODS } from '@tradewind/core/schedules/events.ts';
+import { ticksOf, toRule, type TickAfter } from '@tradewind/core/schedules/ticks.ts';
 import fc from 'fast-check';
 import { SEARCH_TIMEOUT_MS, searchRuns } from './runs.ts';
 

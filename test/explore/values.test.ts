@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import type { LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
-import type { RunningSystem } from '@tradewind/serve/run-system.ts';
+import { openDatabaseIssuer } from '@tradewind/run/running-system/one-database/issuer.ts';
+import type { RunningSystem } from '@tradewind/run/serve/run-system.ts';
 import fc from 'fast-check';
 import pg from 'pg';
 import { z } from 'zod';

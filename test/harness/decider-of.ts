@@ -1,5 +1,5 @@
-import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { foldOf } from '@tradewind/declaration/state/fold.ts';
+import type { Aggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import { foldOf } from '@tradewind/core/state/fold.ts';
 import type { Contract, EventIn, Named } from '@tradewind/messages/contract.ts';
 import type { Decider } from '@tradewind/messages/decider.ts';
 

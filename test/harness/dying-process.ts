@@ -1,8 +1,8 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { SharedProcess } from '@tradewind/declaration/runtime/shared-process.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { createService } from '@tradewind/engine/create-service.ts';
+import { SharedProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
+import { createService } from '@tradewind/core/services/runtime/create-service.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import type { SystemTestBed } from './system-test-bed.ts';

@@ -1,8 +1,8 @@
 import { expect } from '@jest/globals';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { assembleSystem, system } from '@tradewind/declaration/system.ts';
-import { check } from '@tradewind/ledger/check.ts';
-import { memorySources } from '@tradewind/ledger/memory/sources.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
+import { assembleSystem, system } from '@tradewind/core/systems/system.ts';
+import { check } from '@tradewind/upkeep/ledger/check.ts';
+import { memorySources } from '@tradewind/upkeep/ledger/memory/sources.ts';
 import type { Replica, SystemTestBed } from './system-test-bed.ts';
 
 /** Waits until a saga has ended, and returns what its route says then. */

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { docker } from '@tradewind/compose/servers/docker.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 
 export const NODE_IMAGE = 'node:24-bookworm-slim';
 const ROOT = path.resolve(import.meta.dirname, '../..');

@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
-import { openLedger } from '@tradewind/running-system/ledger.ts';
-import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
-import { openOneDatabase, type OneDatabase } from '@tradewind/running-system/one-database/open.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
-import { runSystem, type RunningSystem } from '@tradewind/serve/run-system.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import { openLedger } from '@tradewind/run/running-system/ledger.ts';
+import { openDatabaseIssuer } from '@tradewind/run/running-system/one-database/issuer.ts';
+import { openOneDatabase, type OneDatabase } from '@tradewind/run/running-system/one-database/open.ts';
+import { runSystem, type RunningSystem } from '@tradewind/run/serve/run-system.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
 import { testDatabase } from './database.ts';
 
 type Env = Record<string, string>;

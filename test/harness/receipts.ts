@@ -1,5 +1,5 @@
-import type { Receipt } from '@tradewind/engine/commands/receipt.ts';
-import { toWire } from '@tradewind/engine/commands/receipt-store.ts';
+import { toWire } from '@tradewind/core/commands/runtime/receipt-store.ts';
+import type { Receipt } from '@tradewind/core/commands/runtime/receipt.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 
 /** Returns a receipt with copies of the events that it refers to, which is the form that a recovery rebuilds. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { ServiceAccess } from '@tradewind/declaration/access.ts';
-import type { Manifest } from '@tradewind/engine/manifest.ts';
+import type { ServiceAccess } from '@tradewind/core/services/access.ts';
+import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 
 // The services are read from the manifest, since loading the shop's code would slow each test down.
 const { services } = JSON.parse(

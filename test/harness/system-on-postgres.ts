@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
-import type { RunningServices } from '@tradewind/running-system/platform.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import { startInOneProcess } from '@tradewind/start/one-process.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import { embeddedDatabasesOf } from '@tradewind/run/running-system/databases.ts';
+import type { RunningServices } from '@tradewind/run/running-system/platform.ts';
+import { startInOneProcess } from '@tradewind/run/start/one-process.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
 import { testDatabase } from './database.ts';
 
 interface RequestOptions {

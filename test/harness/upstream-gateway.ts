@@ -5,7 +5,7 @@ import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { upstream } from '@tradewind/declaration/programs/upstream.ts';
+import { upstream } from '@tradewind/core/programs/upstream.ts';
 import { createCors } from '@tradewind/gateway/express/cors.ts';
 import { gateway, type GatewaySettings } from '@tradewind/gateway/service.ts';
 import { openUpstreams } from '@tradewind/gateway/upstreams/system/open.ts';

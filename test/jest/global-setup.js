@@ -15,7 +15,7 @@ function hasRoomInMemory() {
 
 /** `POSTGRES_BIN` names the folder with the programs of another version. */
 async function startServer(data) {
-  const { startPostgres } = await import('../../platform/start/postgres/server.ts');
+  const { startPostgres } = await import('../../platform/run/start/postgres/server.ts');
   const bin = process.env.POSTGRES_BIN;
   return startPostgres({
     folder: path.join(data, 'postgres'),

@@ -1,7 +1,7 @@
-import { afterAll, beforeEach, expect, test } from '@jest/globals';
 import { cpSync } from 'node:fs';
 import path from 'node:path';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { afterAll, beforeEach, expect, test } from '@jest/globals';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { launch } from '../bed/launch.ts';
 import { installPython } from '../bed/python.ts';
 import { ROOT } from '../bed/versions.ts';

@@ -1,7 +1,7 @@
 import { cpSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import { ROOT } from '../bed/versions.ts';
 import { expectHotelToSurviveKill, typeErrorsWithHotel } from './hotel.ts';
 import { InstallFolder } from './install-folder.ts';

@@ -10,7 +10,7 @@ export const automationBugs: Mutant[] = [
     system,
     patches: [
       {
-        file: 'packages/sagas/schedules/runs.ts',
+        file: 'packages/core/schedules/runtime/runs.ts',
         find: 'runIdOf(name, each && unscopedId(id), at)',
         replace: 'runIdOf(name, each && unscopedId(id), this.#now)',
       },
@@ -22,7 +22,7 @@ export const automationBugs: Mutant[] = [
     system,
     patches: [
       {
-        file: 'packages/engine/reactions/create.ts',
+        file: 'packages/core/reactions/runtime/create.ts',
         find: 'id: `${group}:${id}`',
         replace: 'id: `${group}:${context.runtime.random.id()}`',
       },
@@ -33,7 +33,7 @@ export const automationBugs: Mutant[] = [
     description: "a recovery does not let a reaction send its commands again after their receiver's database went back",
     system,
     scenario: 'restores',
-    patches: [{ file: 'packages/recovery/system/plan.ts', find: '(consumer.effectsIn ?? [])', replace: '[]' }],
+    patches: [{ file: 'packages/upkeep/recovery/system/plan.ts', find: '(consumer.effectsIn ?? [])', replace: '[]' }],
   },
   {
     name: 'reaction-loss-unreported',
@@ -42,7 +42,7 @@ export const automationBugs: Mutant[] = [
     scenario: 'restores',
     patches: [
       {
-        file: 'packages/engine/reactions/lost-causes.ts',
+        file: 'packages/core/reactions/runtime/lost-causes.ts',
         find: 'if (effects.size === 0) return;',
         replace: 'return;',
       },

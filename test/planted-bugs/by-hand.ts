@@ -4,7 +4,7 @@ const inReceipt = (name: string, description: string, find: string, replace: str
   name,
   description,
   system: 'test/systems/rental/system.ts',
-  patches: [{ file: 'packages/engine/commands/receipt.ts', find, replace }],
+  patches: [{ file: 'packages/core/commands/runtime/receipt.ts', find, replace }],
 });
 
 /** Planted bugs in what follows when an operator ends a step by hand. */

@@ -10,7 +10,7 @@ export const defaultBugs: Mutant[] = [
     system,
     patches: [
       {
-        file: 'packages/sagas/domain/state.ts',
+        file: 'packages/core/sagas/domain/state.ts',
         find: '[...saga.pending, ...saga.done.filter',
         replace: '[...saga.done.filter',
       },
@@ -21,7 +21,7 @@ export const defaultBugs: Mutant[] = [
     description: "a webhook's event that comes before its saga is not kept",
     system,
     patches: [
-      { file: 'packages/sagas/runtime/early-events.ts', find: "causationid.startsWith('webhook:')", replace: 'false' },
+      { file: 'packages/core/sagas/runtime/early-events.ts', find: "causationid.startsWith('webhook:')", replace: 'false' },
     ],
   },
 ];

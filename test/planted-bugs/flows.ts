@@ -6,7 +6,7 @@ const inFile =
     name,
     description,
     system: 'test/systems/depot/system.ts',
-    patches: [{ file: `packages/sagas/${file}`, find, replace }],
+    patches: [{ file: `packages/core/sagas/${file}`, find, replace }],
   });
 
 /** Planted bugs in the conditions, lists, dates and children of sagas. */

@@ -7,7 +7,7 @@ export const messageBugs: Mutant[] = [
     description: 'customers writes neither an inbox row nor a receipt with the events of a command',
     patches: [
       {
-        file: 'packages/engine/commands/answers.ts',
+        file: 'packages/core/commands/runtime/answers.ts',
         find: 'effects: { ...append.effects, inbox }',
         replace: 'effects: {}',
       },
@@ -18,7 +18,7 @@ export const messageBugs: Mutant[] = [
     description: 'notifications acknowledges a task before it has stored the result',
     patches: [
       {
-        file: 'packages/engine/commands/handle-command.ts',
+        file: 'packages/core/commands/runtime/handle-command.ts',
         find: 'if (!executor.actsOutside) return handle();',
         replace: `if (queue.startsWith('notifications.')) return void handle().catch(() => undefined);
   if (!executor.actsOutside) return handle();`,
@@ -30,7 +30,7 @@ export const messageBugs: Mutant[] = [
     description: 'the consumer of sagas and reactions reports a batch as handled as soon as it has begun',
     patches: [
       {
-        file: 'packages/declaration/runtime/event-consumer.ts',
+        file: 'packages/core/parts/runtime/event-consumer.ts',
         find: '(batch) => parking.handleBatch(batch, { width, cares }, traced),',
         replace: 'async (batch) => void parking.handleBatch(batch, { width, cares }, traced).catch(() => undefined),',
       },

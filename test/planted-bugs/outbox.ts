@@ -10,7 +10,7 @@ export const outboxBugs: Mutant[] = [
     description: 'the saga writes its outbox rows in a second append, after its events',
     patches: [
       {
-        file: 'packages/sagas/runtime/committer.ts',
+        file: 'packages/core/sagas/runtime/committer.ts',
         find: 'await this.#write(id, change, { inbox, response });',
         replace: `await this.#write(id, { ...change, tasks: [] }, { inbox, response });
           await context.store.append([], { tasks: change.tasks });`,

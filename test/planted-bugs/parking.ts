@@ -45,7 +45,7 @@ export const parkingBugs: Mutant[] = [
     description: 'a rebuilt read model applies records that wait behind a parked one',
     patches: [
       {
-        file: 'packages/views/rebuild/build.ts',
+        file: 'packages/core/views/rebuild/build.ts',
         find: '(await parking.lot.aside(parking.group)).map(recordName)',
         replace: '(await parking.lot.aside(parking.group)).slice(0, 1).map(recordName)',
       },

@@ -6,6 +6,6 @@ export const privacyBugs: Mutant[] = [
     name: 'write-after-erasure-lost',
     description: 'a request with the data of an erased person gets 200, and only placeholders are stored',
     system: 'test/systems/sample-clinic.ts',
-    patches: [{ file: 'packages/privacy/sealer.ts', find: ".includes('erased');", replace: '.length < 0;' }],
+    patches: [{ file: 'packages/core/privacy/sealer.ts', find: ".includes('erased');", replace: '.length < 0;' }],
   },
 ];

@@ -2,7 +2,7 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const hotel = 'examples/hotel/system.ts';
 const pier = 'test/systems/pier/system.ts';
-const deadlines = 'packages/sagas/deadlines';
+const deadlines = 'packages/core/sagas/deadlines';
 
 /** Planted bugs by which accepted work is not done, although nothing is lost. */
 export const progressBugs: Mutant[] = [
@@ -10,7 +10,7 @@ export const progressBugs: Mutant[] = [
     name: 'patient-step-gives-up',
     description: 'a step that declares no limit gives up after three attempts',
     system: hotel,
-    patches: [{ file: 'packages/sagas/steps.ts', find: 'timeout === undefined ? Infinity : ', replace: '' }],
+    patches: [{ file: 'packages/core/sagas/steps.ts', find: 'timeout === undefined ? Infinity : ', replace: '' }],
   },
   {
     name: 'deadline-overtakes-answer',

@@ -3,7 +3,7 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 const reads = 'services/order-history/http/read-order.ts';
 /** The shop's views give the same rows if events come twice. The ferry line has one that counts. */
 const counting = 'test/systems/ferry/system.ts';
-const generation = 'packages/views/store/memory/generation.ts';
+const generation = 'packages/core/views/store/memory/generation.ts';
 
 /** Planted bugs in the read model, which must equal the fold of its log. */
 export const readingBugs: Mutant[] = [
@@ -12,7 +12,7 @@ export const readingBugs: Mutant[] = [
     description: 'the read model commits its position first, then its rows',
     patches: [
       {
-        file: 'packages/views/consumer/writer.ts',
+        file: 'packages/core/views/consumer/writer.ts',
         find: 'if (!(await this.#commit(reached, folded))) return false;',
         replace: `await this.#commit(reached, { rows: [], streams: [] });
     if (!(await this.#commit([], folded))) return false;`,
@@ -25,7 +25,7 @@ export const readingBugs: Mutant[] = [
     system: counting,
     patches: [
       {
-        file: 'packages/views/fold/changes.ts',
+        file: 'packages/core/views/fold/changes.ts',
         find: 'if (version <= (streams.get(stream) ?? known.streams.get(stream) ?? 0))',
         replace: 'if (version < 0)',
       },

@@ -1,7 +1,7 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-const rebuildState = 'packages/views/rebuild/state.ts';
-const generations = 'packages/views/rebuild/generations.ts';
+const rebuildState = 'packages/core/views/rebuild/state.ts';
+const generations = 'packages/core/views/rebuild/generations.ts';
 
 /** Planted bugs in rebuilding the read model beside the live one. */
 export const rebuildBugs: Mutant[] = [
@@ -10,7 +10,7 @@ export const rebuildBugs: Mutant[] = [
     description: 'a rebuilt read model copies the last positions of the live one instead of catching up',
     patches: [
       {
-        file: 'packages/views/rebuild/build.ts',
+        file: 'packages/core/views/rebuild/build.ts',
         find: `await this.#approach(followLive);
     await this.#change((is) => ({ ...is, builder: is.builder && { ...is.builder, sealed: true } }));
     await followLive();`,

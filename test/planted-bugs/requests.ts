@@ -12,7 +12,7 @@ export const requestBugs: Mutant[] = [
     description: 'the response to an order is not stored under its idempotency key',
     patches: [
       {
-        file: 'packages/engine/own-routes/writes.ts',
+        file: 'packages/core/routes/runtime/writes.ts',
         find: 'stored: keep?.(mayLeak ? reference : response)',
         replace: 'stored: undefined',
       },
@@ -78,7 +78,7 @@ export const requestBugs: Mutant[] = [
     description: 'any customer can read an order',
     patches: [
       {
-        file: 'packages/views/reading/reader.ts',
+        file: 'packages/core/views/reading/reader.ts',
         find: 'row && matches(row, conditionsOf(options))',
         replace: 'row',
       },

@@ -7,7 +7,7 @@ const check = {
 };
 const AGREEMENT = `{ type: 'agreement' as const, marks: stored.checkpoint.marks ?? [] }`;
 const takingBack = {
-  file: 'packages/recovery/events/database.ts',
+  file: 'packages/upkeep/recovery/events/database.ts',
   find: '{ events, levels, inbox, responses, timers, tasks }',
 };
 
@@ -56,7 +56,7 @@ export const restoreBugs: Mutant[] = [
     description: 'a recovery does not compensate what the commands of a lost saga have done',
     scenario,
     patches: [
-      { file: 'packages/recovery/sagas/reconciliation.ts', find: 'traces.some(wasSent) &&', replace: 'false &&' },
+      { file: 'packages/upkeep/recovery/sagas/reconciliation.ts', find: 'traces.some(wasSent) &&', replace: 'false &&' },
     ],
   },
   {
@@ -65,7 +65,7 @@ export const restoreBugs: Mutant[] = [
     scenario,
     patches: [
       {
-        file: 'packages/recovery/events/topic.ts',
+        file: 'packages/upkeep/recovery/events/topic.ts',
         find: 'Math.max(ends.first, this.known)',
         replace: 'Math.max(ends.first, this.known < 0 ? 0 : this.known + 2)',
       },
@@ -77,7 +77,7 @@ export const restoreBugs: Mutant[] = [
     scenario,
     patches: [
       {
-        file: 'packages/recovery/short/diagnose.ts',
+        file: 'packages/upkeep/recovery/short/diagnose.ts',
         find: 'const aside = isBehind ?',
         replace: 'const aside = true ?',
       },
@@ -89,7 +89,7 @@ export const restoreBugs: Mutant[] = [
     scenario,
     patches: [
       {
-        file: 'packages/recovery/short/recover.ts',
+        file: 'packages/upkeep/recovery/short/recover.ts',
         find: 'const onUnread =',
         replace: 'for (const [each, marks] of ends) await release(each, marks, this.#now()); const onUnread =',
       },
@@ -101,7 +101,7 @@ export const restoreBugs: Mutant[] = [
     scenario,
     patches: [
       {
-        file: 'packages/recovery/system/full.ts',
+        file: 'packages/upkeep/recovery/system/full.ts',
         find: 'if (rebuilds) await consumer.positions?.forget();',
         replace: '',
       },
@@ -111,7 +111,7 @@ export const restoreBugs: Mutant[] = [
     name: 'raise-keeps-old-records',
     description: 'a raise of the partitions leaves the old records where they are',
     scenario,
-    patches: [{ file: 'packages/recovery/log/raise.ts', find: 'if (first < next) await', replace: 'if (false) await' }],
+    patches: [{ file: 'packages/upkeep/recovery/log/raise.ts', find: 'if (first < next) await', replace: 'if (false) await' }],
   },
   {
     name: 'raise-forgotten-by-backup',

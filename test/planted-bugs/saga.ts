@@ -1,7 +1,7 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-const domain = 'packages/sagas/domain/transition.ts';
-const runtime = 'packages/sagas/runtime/committer.ts';
+const domain = 'packages/core/sagas/domain/transition.ts';
+const runtime = 'packages/core/sagas/runtime/committer.ts';
 
 /** Planted bugs in the saga engine, and in the order that its saga confirms or cancels. */
 export const sagaBugs: Mutant[] = [
@@ -37,7 +37,7 @@ export const sagaBugs: Mutant[] = [
     description: 'a command that is sent again gets a new id',
     patches: [
       {
-        file: 'packages/sagas/runtime/commands.ts',
+        file: 'packages/core/sagas/runtime/commands.ts',
         find: 'writer.message(send, data, address.id)',
         replace: 'writer.message(send, data)',
       },
@@ -69,7 +69,7 @@ export const sagaBugs: Mutant[] = [
     description: 'a saga that starts in the commit of its order stores neither its first command nor its timer',
     patches: [
       {
-        file: 'packages/declaration/runtime/shared-commits/shared-commits.ts',
+        file: 'packages/core/commands/runtime/shared-commits/shared-commits.ts',
         find: 'if (step) this.#add(draft, step);',
         replace: 'if (step) this.#add(draft, { ...step, effects: {} });',
       },
@@ -78,7 +78,7 @@ export const sagaBugs: Mutant[] = [
   {
     name: 'joined-answer-lost',
     description: 'of two answers that share a commit, the events of only the first are stored',
-    patches: [{ file: 'packages/sagas/runtime/changes.ts', find: ', ...next.write.events]', replace: ']' }],
+    patches: [{ file: 'packages/core/sagas/runtime/changes.ts', find: ', ...next.write.events]', replace: ']' }],
   },
   {
     name: 'timer-lost',

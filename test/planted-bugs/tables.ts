@@ -5,10 +5,10 @@ export const stepBugs: Mutant[] = [
   {
     name: 'writes-before-the-answer',
     description: "a worker's own writes are committed first, and its answer in a second commit",
-    system: 'test/tables/bookshop.ts',
+    system: 'packages/core/tables/conformance/bookshop.ts',
     patches: [
       {
-        file: 'packages/engine/commands/handle-command.ts',
+        file: 'packages/core/commands/runtime/handle-command.ts',
         find: 'return commitStep(context, step)',
         replace:
           'return Promise.resolve(step.effects.transaction?.commit()).then(() => commitStep(context, { ...step, effects: { ...step.effects, transaction: undefined } }))',
@@ -17,19 +17,19 @@ export const stepBugs: Mutant[] = [
   },
 ];
 
-/** Planted bugs in projections. A simulation runs no SQL, so test/tables/planted.test.ts looks for them. */
+/** Planted bugs in projections. A simulation runs no SQL, so packages/core/tables/planted.test.ts looks for them. */
 export const projectionBugs: (Mutant & { foundAs: string })[] = [
   {
     name: 'projection-takes-a-repeat',
     description: "a projection takes a stream's last event a second time",
     foundAs: 'with repeats',
-    patches: [{ file: 'packages/tables/projection/fold.ts', find: 'if (version <= (', replace: 'if (version < (' }],
+    patches: [{ file: 'packages/core/tables/projection/fold.ts', find: 'if (version <= (', replace: 'if (version < (' }],
   },
   {
     name: 'projection-erases-another-tenant',
     description: "a projection erases a person without entering that person's tenant",
     foundAs: 'keeps personal data',
-    patches: [{ file: 'packages/tables/projection/effects.ts', find: '[tenantOf(subject), ', replace: '[undefined, ' }],
+    patches: [{ file: 'packages/core/tables/projection/effects.ts', find: '[tenantOf(subject), ', replace: '[undefined, ' }],
   },
 ];
 
@@ -41,7 +41,7 @@ export const leaks: (Mutant & { quickSeed: number })[] = [
     quickSeed: 1,
     patches: [
       {
-        file: 'packages/tables/postgres/migrating/commits.ts',
+        file: 'packages/core/tables/postgres/migrating/commits.ts',
         find: '=== 0) await this.#commit(found)',
         replace: `=== 0) await this.#commit({ statements: found.statements.filter((each) => each.startsWith('grant')) })`,
       },
@@ -51,20 +51,20 @@ export const leaks: (Mutant & { quickSeed: number })[] = [
     name: 'table-in-public',
     description: 'a table outside of the schema is not protected',
     quickSeed: 1,
-    patches: [{ file: 'packages/tables/postgres/tenants/catalog.ts', find: 'where m."isOwn" or ', replace: 'where ' }],
+    patches: [{ file: 'packages/core/tables/postgres/tenants/catalog.ts', find: 'where m."isOwn" or ', replace: 'where ' }],
   },
   {
     name: 'foreign-key-crosses',
     description: "a foreign key reaches another tenant's row",
     quickSeed: 1,
     patches: [
-      { file: 'packages/tables/postgres/tenants/triggers.ts', find: 'if is_broken then', replace: 'if false then' },
+      { file: 'packages/core/tables/postgres/tenants/triggers.ts', find: 'if is_broken then', replace: 'if false then' },
     ],
   },
   {
     name: 'deferred-trigger-all-tenants',
     description: 'a deferred trigger runs at the commit, for all tenants',
     quickSeed: 1,
-    patches: [{ file: 'packages/tables/postgres/transaction.ts', find: '      RUN_DEFERRED,\n', replace: '' }],
+    patches: [{ file: 'packages/core/tables/postgres/transaction.ts', find: '      RUN_DEFERRED,\n', replace: '' }],
   },
 ];

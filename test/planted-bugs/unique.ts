@@ -9,7 +9,7 @@ export const uniqueBugs: Mutant[] = [
     description: 'a commit claims a unique value, though another has claimed it since it was read',
     system,
     patches: [
-      { file: 'packages/engine/unique/levels.ts', find: 'toChange(revision,', replace: "toChange('any' as never," },
+      { file: 'packages/core/unique/runtime/levels.ts', find: 'toChange(revision,', replace: "toChange('any' as never," },
     ],
   },
   {
@@ -18,7 +18,7 @@ export const uniqueBugs: Mutant[] = [
     system,
     patches: [
       {
-        file: 'packages/engine/commands/answers.ts',
+        file: 'packages/core/commands/runtime/answers.ts',
         find: 'const { write, levels,',
         replace: 'const levels: never[] = []; const { write,',
       },
@@ -29,6 +29,6 @@ export const uniqueBugs: Mutant[] = [
     description: 'the values that a release without the rule has stored are never claimed',
     system,
     release: { old: 'test/systems/forum/without-rule.ts', rollsBack: false },
-    patches: [{ file: 'packages/engine/unique/follower.ts', find: '...behind, ', replace: '' }],
+    patches: [{ file: 'packages/core/unique/runtime/follower.ts', find: '...behind, ', replace: '' }],
   },
 ];

@@ -1,5 +1,5 @@
-import { assembleSystem, type System } from '@tradewind/declaration/system.ts';
-import type { Saga } from '@tradewind/sagas/saga.ts';
+import type { Saga } from '@tradewind/core/sagas/saga.ts';
+import { assembleSystem, type System } from '@tradewind/core/systems/system.ts';
 import { aggregate, contract, get, id, post, Refusal, saga, service, system, view, worker, z } from 'tradewind';
 import type { CommandType, Contract, EventType, Part } from 'tradewind';
 import { FIELDS, type Field } from './fields.ts';

@@ -1,4 +1,4 @@
-import type { System } from '@tradewind/declaration/system.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import pg from 'pg';
 import { SystemOnPostgres } from '../harness/system-on-postgres.ts';
 import { SystemTestBed, type Replica } from '../harness/system-test-bed.ts';

@@ -1,8 +1,8 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 
 const root = path.join(import.meta.dirname, '../..');
 
@@ -11,9 +11,9 @@ const workspaces: Record<string, string[]> = {
   'packages/low': [],
   'packages/middle': ['low'],
   'packages/high': ['middle'],
-  'packages/sagas': [],
-  'packages/declaration': [],
-  'packages/engine': ['sagas'],
+  'packages/core/sagas': [],
+  'packages/core': [],
+  'packages/core': ['sagas'],
   'platform/cli': [],
   'platform/library': [],
   'services/contracts': [],
@@ -31,7 +31,7 @@ const imports: [file: string, specifier: string, rule?: string][] = [
   ['packages/low/conformance/suite.ts', '@tradewind/contracts/a.ts', 'packages-know-no-shop'],
   ['packages/low/detour.test.ts', '../../test/bed.ts'],
   ['packages/low/contract.ts', '../../test/a.ts', 'sources-need-no-tests'],
-  ['packages/sagas/heavy.ts', '@tradewind/engine/a.ts', 'declarations-import-no-engine'],
+  ['packages/core/sagas/heavy.ts', '@tradewind/core/a.ts', 'declarations-import-no-engine'],
   ['test/bed.ts', './shop.ts', 'test-beds-of-packages-know-no-shop'],
   ['test/shop.ts', '@tradewind/orders/a.ts'],
   ['platform/cli/start.test.ts', '@tradewind/contracts/a.ts', 'platform-knows-no-shop'],
@@ -46,8 +46,8 @@ const imports: [file: string, specifier: string, rule?: string][] = [
   ['examples/inn/fine.ts', 'tradewind'],
   ['examples/inn/deep.ts', '@tradewind/low/a.ts', 'examples-import-only-tradewind'],
   ['examples/inn/driver.ts', 'pg', 'examples-import-only-tradewind'],
-  ['platform/new-project/template/fine.ts', 'tradewind'],
-  ['platform/new-project/template/deep.ts', '@tradewind/low/a.ts', 'template-imports-only-tradewind'],
+  ['platform/deploy/new-project/template/fine.ts', 'tradewind'],
+  ['platform/deploy/new-project/template/deep.ts', '@tradewind/low/a.ts', 'template-imports-only-tradewind'],
   ['operator/main.ts', '@tradewind/cli/a.ts', 'operator-uses-packages-only'],
 ];
 

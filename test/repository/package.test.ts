@@ -1,7 +1,7 @@
-import { beforeAll, expect, test } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
 
 interface Manifest {
   name: string;
@@ -43,7 +43,7 @@ test('the package holds what runs and its manual, and no tests of its own', () =
       'services/orders/main.ts',
       'docs/build/declaration.md',
       'platform/library/jest/preset.js',
-      'platform/new-project/template/accounts.test.ts',
+      'platform/deploy/new-project/template/accounts.test.ts',
     ]),
   );
   // With this file, the entries would lead to the sources, as they do in a clone.
@@ -51,7 +51,7 @@ test('the package holds what runs and its manual, and no tests of its own', () =
   expect(
     files.filter(
       (file) =>
-        !file.startsWith('platform/new-project/template/') &&
+        !file.startsWith('platform/deploy/new-project/template/') &&
         /\.(test|conformance)\.|\/(conformance|dist)\/|Dockerfile$|^(bench|charts\/(platform|test)|e2e|test)\//.test(
           file,
         ),

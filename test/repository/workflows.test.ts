@@ -15,7 +15,7 @@ const ON_NODE_24: Record<string, number> = {
   'docker/setup-buildx-action': 4,
   'docker/setup-qemu-action': 4,
 };
-const workflows = globSync(['.github/workflows/*', 'platform/new-project/template/workflow-*'], { cwd: ROOT });
+const workflows = globSync(['.github/workflows/*', 'platform/deploy/new-project/template/workflow-*'], { cwd: ROOT });
 
 test.each(workflows)('%s uses no action that was built for an older Node.js', (file) => {
   const used = [...readFileSync(path.join(ROOT, file), 'utf8').matchAll(/uses: (\S+)@(?:v(\d+))?/g)];

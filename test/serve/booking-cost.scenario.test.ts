@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
-import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { loadSystem } from '@tradewind/core/systems/load.ts';
 import { platformScenario } from '@tradewind/simulation/run-simulation.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
 import { workload } from 'tradewind';

@@ -1,15 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import { databaseOf, withDatabase } from '@tradewind/chassis/postgres/hosts.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
-import type { RunningSystem } from '@tradewind/serve/run-system.ts';
+import { embeddedDatabasesOf } from '@tradewind/run/running-system/databases.ts';
+import type { RunningSystem } from '@tradewind/run/serve/run-system.ts';
 import pg from 'pg';
 import { sql, testServer } from '../harness/database.ts';
 import { OneDatabaseBed } from '../harness/one-database.ts';
-import { archiveSystem, paperOf, submitPaper, type Ask } from '../systems/sample-archive.ts';
 import { SystemOnPostgres } from '../harness/system-on-postgres.ts';
 import { waitUntil } from '../harness/wait-until.ts';
+import { archiveSystem, paperOf, submitPaper, type Ask } from '../systems/sample-archive.ts';
 
 jest.setTimeout(90_000);
 

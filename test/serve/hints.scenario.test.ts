@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
-import { outcomeChannel } from '@tradewind/declaration/routes/prefer-wait.ts';
-import type { RunningSystem } from '@tradewind/serve/run-system.ts';
+import { outcomeChannel } from '@tradewind/core/http/prefer-wait.ts';
+import { openDatabaseIssuer } from '@tradewind/run/running-system/one-database/issuer.ts';
+import type { RunningSystem } from '@tradewind/run/serve/run-system.ts';
 import { contract, id, post, saga, service, z } from 'tradewind';
 import { sql } from '../harness/database.ts';
 import { OneDatabaseBed } from '../harness/one-database.ts';
-import { libraryOf } from '../systems/sample-library.ts';
 import { waitUntil } from '../harness/wait-until.ts';
+import { libraryOf } from '../systems/sample-library.ts';
 
 jest.setTimeout(90_000);
 

@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { markMoved, unmarkMoved } from '@tradewind/running-system/one-database/moved.ts';
-import { requestPauses } from '@tradewind/running-system/one-database/pause.ts';
 import { withParameters } from '@tradewind/chassis/postgres/hosts.ts';
-import { assembleSystem } from '@tradewind/declaration/system.ts';
-import type { RunningSystem } from '@tradewind/serve/run-system.ts';
+import { assembleSystem } from '@tradewind/core/systems/system.ts';
+import { markMoved, unmarkMoved } from '@tradewind/run/running-system/one-database/moved.ts';
+import { requestPauses } from '@tradewind/run/running-system/one-database/pause.ts';
+import type { RunningSystem } from '@tradewind/run/serve/run-system.ts';
 import { contract, get, id, post, saga, service, system, z } from 'tradewind';
 import { startTcpProxy } from '../brokers/tcp-proxy.ts';
 import { sql, testServer } from '../harness/database.ts';
 import { OneDatabaseBed } from '../harness/one-database.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import clinicDefinition, { patientsService, visitsService } from '../systems/sample-clinic.ts';
 import { lender, libraryOf, reporter } from '../systems/sample-library.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 jest.setTimeout(90_000);
 

@@ -2,15 +2,15 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { recoverPlatform } from '@tradewind/running-system/recovery.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { recoverPlatform } from '@tradewind/run/running-system/recovery.ts';
 import { kill, makeSynchronous, query, startServer, startStandby } from '../../e2e/postgres-failover/servers.ts';
 import { createFolder } from '../bed/bed.ts';
 import { sql } from '../harness/database.ts';
 import { OneDatabaseBed } from '../harness/one-database.ts';
-import { lender, libraryOf } from '../systems/sample-library.ts';
 import { SystemOnPostgres } from '../harness/system-on-postgres.ts';
 import { waitUntil } from '../harness/wait-until.ts';
+import { lender, libraryOf } from '../systems/sample-library.ts';
 
 jest.setTimeout(120_000);
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { databaseOf, withDatabase } from '@tradewind/chassis/postgres/hosts.ts';
-import type { RunningSystem } from '@tradewind/serve/run-system.ts';
+import type { RunningSystem } from '@tradewind/run/serve/run-system.ts';
 import { contract, get, id, post, saga, service, worker, z } from 'tradewind';
 import { sql, testServer } from '../harness/database.ts';
 import { OneDatabaseBed } from '../harness/one-database.ts';

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { Launched } from '@tradewind/host/launch.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { Launched } from '@tradewind/run/os/launch.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { testDatabase, sql, testServer } from '../harness/database.ts';
 import { runTradewind } from '../harness/run-tradewind.ts';
 import { waitUntil } from '../harness/wait-until.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assembleSystem } from '@tradewind/declaration/system.ts';
+import { assembleSystem } from '@tradewind/core/systems/system.ts';
 import { aggregate, contract, get, id, personal, post, saga, service, system, view, worker, z } from 'tradewind';
 
 // A system for tests that sends most kinds of statements: appends, timers, commands, views with their indexes, and keys.

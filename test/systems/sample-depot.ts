@@ -1,4 +1,4 @@
-import { assembleSystem } from '@tradewind/declaration/system.ts';
+import { assembleSystem } from '@tradewind/core/systems/system.ts';
 import type { Contract, MessageSpec } from '@tradewind/messages/contract.ts';
 import { aggregate, contract, get, id, port, post, Refusal, saga, service, system, view, worker, z } from 'tradewind';
 import type { Part } from 'tradewind';

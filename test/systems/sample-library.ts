@@ -1,5 +1,5 @@
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { assembleSystem, type System } from '@tradewind/declaration/system.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
+import { assembleSystem, type System } from '@tradewind/core/systems/system.ts';
 import { aggregate, contract, get, id, post, Refusal, saga, service, system, view, z } from 'tradewind';
 
 const loan = z.object({ bookId: id, loanId: id });

@@ -1,7 +1,7 @@
-import { part } from '@tradewind/declaration/parts/custom.ts';
-import { settings } from '@tradewind/declaration/parts/settings.ts';
-import { service } from '@tradewind/declaration/service.ts';
-import { assembleSystem, system, type System } from '@tradewind/declaration/system.ts';
+import { part } from '@tradewind/core/parts/custom.ts';
+import { settings } from '@tradewind/core/parts/settings.ts';
+import { service } from '@tradewind/core/services/service.ts';
+import { assembleSystem, system, type System } from '@tradewind/core/systems/system.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
 

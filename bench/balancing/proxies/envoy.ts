@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { findFreePorts } from '@tradewind/host/ports.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import type { Replica } from '../upstream/replica.ts';
 import { end, waitUntilServing, type Proxy, type ProxyOptions } from './proxy.ts';
 

@@ -1,7 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import type { Replica } from '../upstream/replica.ts';
 import { ask, end, nodeFlags, waitUntilServing, type Proxy, type ProxyOptions } from './proxy.ts';
 

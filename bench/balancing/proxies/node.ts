@@ -1,6 +1,6 @@
 import { fork } from 'node:child_process';
 import path from 'node:path';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { ANONYMOUS_PATH } from './gateway.ts';
 import { ask, end, nodeFlags, waitUntilServing, type Proxy, type ProxyOptions } from './proxy.ts';
 

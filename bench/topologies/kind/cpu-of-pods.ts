@@ -1,6 +1,6 @@
 import { cpus } from 'node:os';
-import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import type { Pod } from '../../../e2e/kind/harness/pods.ts';
 
 const MS_PER_TICK = 10;

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { docker } from '@tradewind/compose/servers/docker.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import type { Installation } from './installation.ts';
 
 export const CHECKOUT = path.join(import.meta.dirname, '../../..');

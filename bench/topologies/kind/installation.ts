@@ -1,11 +1,11 @@
-import { RetryingClient } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
+import { RetryingClient } from '@tradewind/client/client.ts';
 import { checkLedgerInCluster } from '@tradewind/kubernetes/connect-with-kubectl.ts';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import { openIssuerFromSecret } from '@tradewind/kubernetes/kubectl/token-issuer.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import type { BenchmarkOptions } from '../../benchmark.ts';
 import { row, type BenchmarkRow } from '../../result.ts';
 import { Workload } from './workload.ts';

@@ -1,8 +1,8 @@
 import path from 'node:path';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { expectStatus } from '@tradewind/shop/demo/register.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import { loadImages } from '../../../e2e/kind/harness/images.ts';
 import { build } from './images.ts';
 import { forwardPort, openPatientClient, type Installation, type Shop } from './installation.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import { percentile } from '@tradewind/host/percentile.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import type { Attempt } from '@tradewind/shop/load/attempts.ts';
 import { acknowledgedOrders } from '@tradewind/shop/load/load-run.ts';
 import { OpenLoopLoad } from '@tradewind/shop/load/open-loop-load.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import type { Benchmark } from '../../benchmark.ts';
 import { prepareLoad, type ClosedLoopLoad } from '../../embedded/closed-loop-load.ts';
 import { figure, listed } from '../../pages/figures.ts';

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { loadSystem, type LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import { loadSystem, type LoadedSystem } from '@tradewind/core/systems/load.ts';
 
 /** Loads the shop that both topologies run. */
 export const loadShop = (): Promise<LoadedSystem> => loadSystem(path.join(import.meta.dirname, 'system.ts'));

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { startServices } from '@tradewind/start/services.ts';
+import { startServices } from '@tradewind/run/start/services.ts';
 import { loadShop } from './loaded.ts';
 
 // The monolith's process: `monolith.ts FOLDER PORT DATABASES`. Its PostgreSQL runs already, and outlives it.

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { system } from '@tradewind/declaration/system.ts';
+import { system } from '@tradewind/core/systems/system.ts';
 import { shopFile } from '@tradewind/shop/file.ts';
 import shop from '@tradewind/shop/system.ts';
 

@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { OperatorProcess } from '../../../test/harness/operator-process.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { SmallApiServer } from '../../../test/fixtures/small-api-server.js';
+import { describeWith } from '../../../test/harness/describe-with.ts';
+import { OperatorProcess } from '../../../test/harness/operator-process.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { readQueries } from '../../test/dashboard.ts';
-import { describeWith } from '../../../test/harness/describe-with.ts';
 import { startPrometheus, type Prometheus } from '../../test/prometheus.ts';
 
 const deployment = { kind: 'Deployment', spec: { replicas: 1, selector: { matchLabels: { app: 'web' } } } };

@@ -5,7 +5,7 @@ import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import type { Rehearsal } from '@tradewind/kubernetes/postgres/rehearse.ts';
 import { CLUSTERS, readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
 import type { RestoredDatabase } from '@tradewind/kubernetes/postgres/restore.ts';
-import type { SystemReport } from '@tradewind/recovery/system/report.ts';
+import type { SystemReport } from '@tradewind/upkeep/recovery/system/report.ts';
 import type { Booking } from '../../../test/bed/guests.ts';
 import { PodProcess, podsByUid, podsOf, replacedSince } from '../harness/pods.ts';
 import { removeNamespace } from '../harness/remove-namespace.ts';

@@ -1,5 +1,5 @@
-import { docker } from '@tradewind/compose/servers/docker.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { isReady, podsOf, POLL_MS, readyPodOf } from '../harness/pods.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import { POLL_MS, isReady, readyPodOf, type Pod } from './pods.ts';
 
 interface Node {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 
 /** The pause between two polls of the cluster. Each starts a kubectl, which takes CPU from the pods that are starting. */
 export const POLL_MS = 2_000;

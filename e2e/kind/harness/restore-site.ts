@@ -1,7 +1,7 @@
-import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
+import { databasesOf } from '@tradewind/run/running-system/databases.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { Bed } from '../../../test/bed/bed.ts';
 import { CommandLine } from '../../restore/command-line.ts';

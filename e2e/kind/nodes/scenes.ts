@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { docker } from '@tradewind/compose/servers/docker.ts';
 import { helm, identifyCluster } from '@tradewind/deploy/rollout/cluster.ts';
 import { kubectl, kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { CLUSTERS, HEALTHY, readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
 import { untilSettled } from '@tradewind/kubernetes/postgres/settle.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import { report } from '../../../test/bed/experiment.ts';
 import { poll, waitUntil } from '../../../test/harness/wait-until.ts';
 import { readPrimary, readPromotion } from '../cloudnative-pg/failover.ts';

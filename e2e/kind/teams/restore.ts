@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { SystemReport } from '@tradewind/recovery/system/report.ts';
+import type { SystemReport } from '@tradewind/upkeep/recovery/system/report.ts';
 import { report } from '../../../test/bed/experiment.ts';
 import { podsByUid, replacedSince } from '../harness/pods.ts';
 import { backUp } from '../harness/restore-site.ts';

@@ -1,6 +1,6 @@
 import { readCookies, withoutCookies } from '@tradewind/chassis/http/cookies.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
-import type { Identification } from '@tradewind/declaration/identify/protocol.ts';
+import type { Identification } from '@tradewind/core/identify/protocol.ts';
 
 /** What a request has of the headers and cookies that `identify` reads. */
 export interface Credentials {

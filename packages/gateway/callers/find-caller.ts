@@ -2,7 +2,7 @@ import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
-import type { Identification } from '@tradewind/declaration/identify/protocol.ts';
+import type { Identification } from '@tradewind/core/identify/protocol.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { FoundRoute } from '../directory/route-directory.ts';
 import { authenticate } from '../http/authenticate.ts';

@@ -1,5 +1,5 @@
 import type { Operation } from '@tradewind/chassis/http/openapi/document.ts';
-import type { Identification } from '@tradewind/declaration/identify/protocol.ts';
+import type { Identification } from '@tradewind/core/identify/protocol.ts';
 
 /** Describes the headers and cookies of a system's `identify` as security schemes of OpenAPI. */
 export function schemesOf({ headers = [], cookies = [] }: Partial<Identification> = {}): Record<string, object> {

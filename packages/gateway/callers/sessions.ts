@@ -8,7 +8,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
-import { IDENTIFY_PATH, verdictSchema, type Verdict } from '@tradewind/declaration/identify/protocol.ts';
+import { IDENTIFY_PATH, verdictSchema, type Verdict } from '@tradewind/core/identify/protocol.ts';
 import type { Credentials } from './credentials.ts';
 
 /** A revoked session counts for this long at most. */

@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { MAX_BODY_LIMIT } from '@tradewind/chassis/http/body-rules.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import { ANNOUNCEMENT_PATH } from '@tradewind/declaration/public-route.ts';
+import { ANNOUNCEMENT_PATH } from '@tradewind/core/http/public-route.ts';
 import { z } from 'zod';
 import type { FoundRoute, RouteSource } from './route-directory.ts';
 

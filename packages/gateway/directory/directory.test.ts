@@ -2,7 +2,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { httpErrors, type HttpClient, type HttpRequest } from '@tradewind/chassis/http/client.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
+import type { PublicRoute } from '@tradewind/core/http/public-route.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { VirtualClock } from '../../../test/harness/virtual-clock.ts';

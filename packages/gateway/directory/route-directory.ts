@@ -2,8 +2,8 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Role } from '@tradewind/chassis/http/route.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
-import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
+import type { PublicRoute } from '@tradewind/core/http/public-route.ts';
+import type { Upstream } from '@tradewind/core/programs/upstream.ts';
 
 /** A route that the gateway has discovered at run time. */
 export interface FoundRoute extends PublicRoute {

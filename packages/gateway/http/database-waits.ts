@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { httpErrors, type HttpClient, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { declinesToWait } from '@tradewind/declaration/routes/prefer-wait.ts';
+import { declinesToWait } from '@tradewind/core/http/prefer-wait.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { DatabaseWatch } from './database-watch.ts';
 import { Shares, type Party } from './shares.ts';

@@ -1,7 +1,7 @@
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
-import { erasureRequestSchema } from '@tradewind/privacy/erasure-request.ts';
-import { findObstacles, harms, refuseHarm, type Finding } from '@tradewind/privacy/obstacles.ts';
+import { erasureRequestSchema } from '@tradewind/core/privacy/erasure-request.ts';
+import { findObstacles, harms, refuseHarm, type Finding } from '@tradewind/core/privacy/obstacles.ts';
 
 interface Route {
   service: string;

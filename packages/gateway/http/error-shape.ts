@@ -1,7 +1,7 @@
 import type { Operation } from '@tradewind/chassis/http/openapi/document.ts';
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
 import type { Handler, RawRequest } from '@tradewind/chassis/http/raw.ts';
-import { describeErrorShape, toErrorBody, type ErrorShape } from '@tradewind/declaration/routes/error-shape.ts';
+import { describeErrorShape, toErrorBody, type ErrorShape } from '@tradewind/core/http/error-shape.ts';
 
 const PROBLEM = 'application/problem+json';
 

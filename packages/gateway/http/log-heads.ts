@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import { EMPTY_PAGE_CURSOR, feedPath } from '@tradewind/engine/feed/protocol.ts';
+import { EMPTY_PAGE_CURSOR, feedPath } from '@tradewind/core/feed/protocol.ts';
 
 const POLL_MS = 200;
 const PAUSE_AFTER_FAILURE_MS = 1_000;

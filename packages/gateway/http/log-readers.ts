@@ -4,8 +4,8 @@ import type { HttpClient, HttpRequest, HttpResponse } from '@tradewind/chassis/h
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
-import { EMPTY_PAGE_CURSOR, FEED_ROLES, feedPath } from '@tradewind/engine/feed/protocol.ts';
-import type { PublicRoute } from '@tradewind/engine/manifest.ts';
+import { EMPTY_PAGE_CURSOR, FEED_ROLES, feedPath } from '@tradewind/core/feed/protocol.ts';
+import type { PublicRoute } from '@tradewind/core/systems/runtime/manifest.ts';
 import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
 import { LogHeads } from './log-heads.ts';
 import { releaseAfter } from './requests-in-flight.ts';

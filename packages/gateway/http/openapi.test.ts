@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { generateOpenApi as document } from '@tradewind/chassis/http/openapi.ts';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
+import { generateOpenApi as document } from '@tradewind/chassis/http/openapi.ts';
 import type { OpenApiDocument } from '@tradewind/chassis/http/openapi/document.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
-import type { PublicRoute } from '@tradewind/engine/manifest.ts';
+import type { PublicRoute } from '@tradewind/core/systems/runtime/manifest.ts';
 import { z } from 'zod';
 import { mergeDocuments, createPublicDocument } from './openapi.ts';
 

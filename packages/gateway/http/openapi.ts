@@ -3,7 +3,7 @@ import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { JsonSchema, OpenApiDocument, Operation } from '@tradewind/chassis/http/openapi/document.ts';
 import { describeProblems } from '@tradewind/chassis/http/openapi/problems.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import type { Manifest, PublicRoute } from '@tradewind/engine/manifest.ts';
+import type { Manifest, PublicRoute } from '@tradewind/core/systems/runtime/manifest.ts';
 import { schemesOf, withSchemes } from '../callers/security-schemes.ts';
 import { describeShapedErrors } from './error-shape.ts';
 

@@ -1,7 +1,7 @@
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
-import { OUTCOME_PENDING, preferredWait, ACCEPTED_AS } from '@tradewind/declaration/routes/prefer-wait.ts';
+import { OUTCOME_PENDING, preferredWait, ACCEPTED_AS } from '@tradewind/core/http/prefer-wait.ts';
 import type { LogReadersOptions } from './log-readers.ts';
 import type { Party } from './shares.ts';
 import { Waits, type WaitsOptions } from './waits.ts';

@@ -1,7 +1,7 @@
 import { httpErrors, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
-import { READ_PATIENCE, READ_PENDING, READ_WAIT, type ReadWait } from '@tradewind/declaration/routes/pending-read.ts';
+import { READ_PATIENCE, READ_PENDING, READ_WAIT, type ReadWait } from '@tradewind/core/http/pending-read.ts';
 import type { Party } from './shares.ts';
 import { Waits, type WaitsOptions } from './waits.ts';
 

@@ -2,7 +2,7 @@ import { bodyRulesOf, type BodyRules } from '@tradewind/chassis/http/body-rules.
 import { hasKey } from '@tradewind/chassis/http/idempotency.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import { createRouter, splitTarget, type RouteMatch } from '@tradewind/chassis/http/router.ts';
-import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
+import type { Upstream } from '@tradewind/core/programs/upstream.ts';
 import type { FoundRoute } from '../directory/route-directory.ts';
 import { createUpstreamRouter } from '../upstreams/routes.ts';
 import { mayWait } from './database-waits.ts';

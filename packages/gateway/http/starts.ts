@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
-import type { PublicRoute } from '@tradewind/engine/manifest.ts';
+import type { PublicRoute } from '@tradewind/core/systems/runtime/manifest.ts';
 import { Admission } from '@tradewind/resilience/admission.ts';
 import { refusal } from '@tradewind/resilience/errors.ts';
 

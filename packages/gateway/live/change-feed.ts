@@ -4,7 +4,7 @@ import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { sleepPolling } from '@tradewind/chassis/rest.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
-import { changesPath, type ChangesPage, type Subject } from '@tradewind/declaration/runtime/live/protocol.ts';
+import { changesPath, type ChangesPage, type Subject } from '@tradewind/core/http/runtime/live/protocol.ts';
 import { pollInterval } from '../http/poll-interval.ts';
 
 /**

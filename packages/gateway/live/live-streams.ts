@@ -1,7 +1,7 @@
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
-import { DEPENDS_ON } from '@tradewind/declaration/runtime/live/protocol.ts';
+import { DEPENDS_ON } from '@tradewind/core/http/runtime/live/protocol.ts';
 import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
 import { Gauge } from 'prom-client';
 import type { LogReadersOptions } from '../http/log-readers.ts';
@@ -10,9 +10,9 @@ import { partyOf, type Party } from '../http/shares.ts';
 import type { Admitted } from '../upstreams/request.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { EventStream, toEvent } from './event-stream.ts';
+import { OpenStreams, type StreamLimits } from './open-streams.ts';
 import { EVENT_STREAM, expiryOf, withoutAfter } from './request.ts';
 import { SharedRead } from './shared-read.ts';
-import { OpenStreams, type StreamLimits } from './open-streams.ts';
 
 const HEARTBEAT_MS = 15_000;
 /**

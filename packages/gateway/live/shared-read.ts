@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
-import { ANYTHING, DEPENDS_ON, type Subject } from '@tradewind/declaration/runtime/live/protocol.ts';
+import { ANYTHING, DEPENDS_ON, type Subject } from '@tradewind/core/http/runtime/live/protocol.ts';
 import { RETRY, type Changed, type Follower } from './change-feed.ts';
 import { toEvent, type EventStream } from './event-stream.ts';
 

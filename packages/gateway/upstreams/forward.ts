@@ -1,8 +1,8 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { authorize } from '@tradewind/chassis/http/caller.ts';
 import { httpErrors, type HttpClient, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
-import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
-import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
+import type { Upstream } from '@tradewind/core/programs/upstream.ts';
 import proxyaddr from 'proxy-addr';
 import { createClientAddress } from '../http/client-address.ts';
 import { prefixLinks } from '../http/path-prefix.ts';

@@ -4,7 +4,7 @@ import type { HttpRequest } from '@tradewind/chassis/http/client.ts';
 import { endToEndHeaders } from '@tradewind/chassis/http/end-to-end.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
-import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
+import type { Upstream } from '@tradewind/core/programs/upstream.ts';
 import type { Identified } from '../callers/find-caller.ts';
 import { prefixOf } from './routes.ts';
 

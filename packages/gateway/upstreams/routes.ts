@@ -1,4 +1,4 @@
-import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
+import type { Upstream } from '@tradewind/core/programs/upstream.ts';
 import type { FoundRoute } from '../directory/route-directory.ts';
 
 /** `TRACE` would show a client the headers that the gateway adds. */

@@ -1,11 +1,11 @@
-import { afterEach, expect, test } from '@jest/globals';
 import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, request, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { afterEach, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { upstream } from '@tradewind/declaration/programs/upstream.ts';
+import { upstream } from '@tradewind/core/programs/upstream.ts';
 import { SECRET, startGateway, tokenWith, type UpstreamOptions } from '../../../test/harness/upstream-gateway.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
 

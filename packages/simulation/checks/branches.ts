@@ -1,8 +1,8 @@
+import { engine, type EngineEvent, type Plan, type Trait } from '@tradewind/core/sagas/domain/events.ts';
+import { baseOf, roundOf } from '@tradewind/core/sagas/domain/instance.ts';
+import { isSaga } from '@tradewind/core/sagas/saga.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
-import { engine, type EngineEvent, type Plan, type Trait } from '@tradewind/sagas/domain/events.ts';
-import { baseOf, roundOf } from '@tradewind/sagas/domain/instance.ts';
-import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /** The ways that a saga can take at a step, by the step's trait. */

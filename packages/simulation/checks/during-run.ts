@@ -1,6 +1,6 @@
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { check } from '@tradewind/ledger/check.ts';
-import { memorySources } from '@tradewind/ledger/memory/sources.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { check } from '@tradewind/upkeep/ledger/check.ts';
+import { memorySources } from '@tradewind/upkeep/ledger/memory/sources.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { ledgerBreaches } from './find-breaches.ts';
 

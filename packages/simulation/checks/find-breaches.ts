@@ -1,10 +1,10 @@
-import { isWithdrawnByCancellation } from '@tradewind/engine/commands/cancellation.ts';
-import { receiptLevels } from '@tradewind/engine/commands/receipt-store.ts';
-import { supersededBy } from '@tradewind/engine/dead-letters/reports.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { check } from '@tradewind/ledger/check.ts';
-import { memorySources } from '@tradewind/ledger/memory/sources.ts';
+import { supersededBy } from '@tradewind/core/commands/dead-letters/reports.ts';
+import { isWithdrawnByCancellation } from '@tradewind/core/commands/runtime/cancellation.ts';
+import { receiptLevels } from '@tradewind/core/commands/runtime/receipt-store.ts';
 import { decodeTask } from '@tradewind/tasks/message.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { check } from '@tradewind/upkeep/ledger/check.ts';
+import { memorySources } from '@tradewind/upkeep/ledger/memory/sources.ts';
 import { judgeAfterRelease } from '../releases/verdict.ts';
 import { checkLosses, withoutExcused } from '../restores/verdict.ts';
 import type { Simulation } from '../runtime/simulation.ts';

@@ -1,5 +1,5 @@
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { isSaga } from '@tradewind/sagas/saga.ts';
+import { isSaga } from '@tradewind/core/sagas/saga.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 
 /** Finds the saga that a timer names. A renamed saga's timers have its stored name. */
 export function findSaga(parts: DeclaredService['parts'], named: string) {

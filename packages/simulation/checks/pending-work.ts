@@ -1,8 +1,8 @@
-import type { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
-import { isView, type View } from '@tradewind/views/declared-view.ts';
-import { hasWork, type Generations } from '@tradewind/views/rebuild/generations.ts';
-import { viewStore } from '@tradewind/views/store/declared-port.ts';
-import type { DurableViews } from '@tradewind/views/store/memory/store.ts';
+import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
+import { isView, type View } from '@tradewind/core/views/declared-view.ts';
+import { hasWork, type Generations } from '@tradewind/core/views/rebuild/generations.ts';
+import { viewStore } from '@tradewind/core/views/store/declared-port.ts';
+import type { DurableViews } from '@tradewind/core/views/store/memory/store.ts';
 import { finalVersionOf } from '../releases/plan.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 

@@ -1,5 +1,5 @@
-import { receiptLevels } from '@tradewind/engine/commands/receipt-store.ts';
-import { parseCommandId } from '@tradewind/sagas/runtime/commands.ts';
+import { receiptLevels } from '@tradewind/core/commands/runtime/receipt-store.ts';
+import { parseCommandId } from '@tradewind/core/sagas/runtime/commands.ts';
 import { DEFAULT_RETRY, type DeadLetter } from '@tradewind/tasks/port.ts';
 import { LIVENESS_TIMEOUT_MS, runUntil, timeLimit } from '../runtime/drain.ts';
 import type { PreparedSystem, Simulation } from '../runtime/simulation.ts';

@@ -1,5 +1,5 @@
-import { decodeWrite } from '@tradewind/declaration/routes/write-token.ts';
-import { firstOf, toStoredTenant, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
+import { decodeWrite } from '@tradewind/core/http/write-token.ts';
+import { firstOf, toStoredTenant, type Tenants } from '@tradewind/core/tenants/tenants.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { tenantOf } from '@tradewind/messages/tenant.ts';

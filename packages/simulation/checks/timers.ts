@@ -1,10 +1,10 @@
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { toScheduleTimer } from '@tradewind/core/parts/schedule-names.ts';
+import type { StepDefinition } from '@tradewind/core/sagas/definition.ts';
+import { findStep } from '@tradewind/core/sagas/find-step.ts';
+import { isSaga } from '@tradewind/core/sagas/saga.ts';
+import { toFailedSaga, type TimerData } from '@tradewind/core/sagas/timer.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { Timer } from '@tradewind/event-store/port.ts';
-import type { StepDefinition } from '@tradewind/sagas/definition.ts';
-import { findStep } from '@tradewind/sagas/find-step.ts';
-import { toFailedSaga, type TimerData } from '@tradewind/sagas/runtime/timer.ts';
-import { isSaga } from '@tradewind/sagas/saga.ts';
-import { toScheduleTimer } from '@tradewind/sagas/schedules/names.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { findSaga } from './find-saga.ts';
 

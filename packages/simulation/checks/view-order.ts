@@ -1,8 +1,8 @@
-import { foldStep, FAILED, type Row } from '@tradewind/ledger/general/views/interleavings.ts';
+import { isView, type View } from '@tradewind/core/views/declared-view.ts';
+import { describeKey } from '@tradewind/core/views/fold/scope.ts';
+import { isSameRow } from '@tradewind/core/views/rebuild/compare.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { isView, type View } from '@tradewind/views/declared-view.ts';
-import { describeKey } from '@tradewind/views/fold/scope.ts';
-import { isSameRow } from '@tradewind/views/rebuild/compare.ts';
+import { foldStep, FAILED, type Row } from '@tradewind/upkeep/ledger/general/views/interleavings.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { shorten } from '../story/format.ts';
 import type { Breach } from './breach.ts';

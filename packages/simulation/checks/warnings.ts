@@ -1,8 +1,8 @@
-import { isAggregate, type Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { describeUnstorable } from '@tradewind/declaration/state/warnings.ts';
-import { warningsIn } from '@tradewind/declaration/service.ts';
-import { foldOf } from '@tradewind/declaration/state/fold.ts';
-import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
+import { isAggregate, type Aggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import { storedNameOf } from '@tradewind/core/parts/stored-names.ts';
+import { warningsIn } from '@tradewind/core/services/service.ts';
+import { foldOf } from '@tradewind/core/state/fold.ts';
+import { describeUnstorable } from '@tradewind/core/state/warnings.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { fold } from '@tradewind/messages/decider.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';

@@ -1,14 +1,14 @@
 import { backoffMs } from '@tradewind/chassis/backoff.ts';
-import { asRecord } from '@tradewind/messages/as-record.ts';
-import { CodedError } from '@tradewind/messages/errors.ts';
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { listOwnRoutes, type PublicRoute } from '@tradewind/engine/manifest.ts';
-import { sendToAny } from '../ports/http.ts';
+import { listOwnRoutes, type PublicRoute } from '@tradewind/core/systems/runtime/manifest.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { chance } from '../plan/draw.ts';
-import { clientSource } from '../runtime/trace.ts';
+import { sendToAny } from '../ports/http.ts';
 import type { PreparedSystem, Simulation } from '../runtime/simulation.ts';
+import { clientSource } from '../runtime/trace.ts';
 import type { RequestMoment } from '../story/moment.ts';
 
 export interface GatewayRequest {

@@ -1,6 +1,6 @@
-import { eventsPathOf, sign, SIGNATURE_HEADER } from '@tradewind/declaration/programs/protocol.ts';
-import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
-import type { Visitor } from '@tradewind/declaration/workload.ts';
+import { eventsPathOf, sign, SIGNATURE_HEADER } from '@tradewind/core/programs/protocol.ts';
+import { sourcesOf } from '@tradewind/core/sources/source.ts';
+import type { Visitor } from '@tradewind/core/systems/workload.ts';
 import { wrapForeign, type ForeignRecord } from '@tradewind/log/foreign.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { toWritten } from '@tradewind/messages/codec.ts';

@@ -1,5 +1,5 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import type { DeliverWebhook } from '@tradewind/declaration/part.ts';
+import type { DeliverWebhook } from '@tradewind/core/parts/part.ts';
 import { toMilliseconds } from '@tradewind/messages/duration.ts';
 import { chance } from '../plan/draw.ts';
 import type { Simulation } from '../runtime/simulation.ts';

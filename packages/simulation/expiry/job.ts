@@ -1,6 +1,6 @@
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
-import { runPass, type PassReport } from '@tradewind/retention/pass.ts';
+import { runPass, type PassReport } from '@tradewind/upkeep/retention/pass.ts';
 import { Registry } from 'prom-client';
 import { faultyLog } from '../ports/log.ts';
 import { storagePorts } from '../runtime/compose-process.ts';

@@ -1,13 +1,13 @@
 import type { Random } from '@tradewind/chassis/random.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { timesOf } from '@tradewind/declaration/retention/period.ts';
-import { check } from '@tradewind/ledger/check.ts';
-import { memorySources } from '@tradewind/ledger/memory/sources.ts';
+import { timesOf } from '@tradewind/core/retention/period.ts';
+import { isView } from '@tradewind/core/views/declared-view.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { queueChannel } from '@tradewind/tasks/topology.ts';
-import { isView } from '@tradewind/views/declared-view.ts';
+import { check } from '@tradewind/upkeep/ledger/check.ts';
+import { memorySources } from '@tradewind/upkeep/ledger/memory/sources.ts';
 import type { Breach } from '../checks/breach.ts';
 import { ledgerBreaches } from '../checks/find-breaches.ts';
 import { pendingWork } from '../checks/pending-work.ts';

@@ -1,4 +1,4 @@
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { OutboxLane } from '@tradewind/event-store/outbox.ts';
 import type { FaultKind } from '../plan/faults.ts';
 import type { Dependency } from '../plan/targets.ts';

@@ -1,4 +1,4 @@
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { ParkRequest } from '@tradewind/log/parking/port.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';

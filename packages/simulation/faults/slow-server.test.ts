@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { post } from '@tradewind/declaration/routes/post.ts';
-import { service } from '@tradewind/declaration/service.ts';
-import { assembleSystem, system } from '@tradewind/declaration/system.ts';
-import { workload } from '@tradewind/declaration/workload.ts';
+import { aggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import { post } from '@tradewind/core/routes/post.ts';
+import { saga } from '@tradewind/core/sagas/saga.ts';
+import { service } from '@tradewind/core/services/service.ts';
+import { assembleSystem, system } from '@tradewind/core/systems/system.ts';
+import { workload } from '@tradewind/core/systems/workload.ts';
 import { contract } from '@tradewind/messages/contract.ts';
-import { saga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
 import { createPlan, createRestorePlan } from '../plan/plan.ts';
 import { ALL_DATABASES } from '../plan/targets.ts';

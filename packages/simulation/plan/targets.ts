@@ -1,9 +1,9 @@
-import type { Manifest } from '@tradewind/engine/manifest.ts';
-import type { Port } from '@tradewind/declaration/part.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import type { System } from '@tradewind/declaration/system.ts';
+import type { Port } from '@tradewind/core/parts/part.ts';
+import { isSaga } from '@tradewind/core/sagas/saga.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
+import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import type { OutboxLane } from '@tradewind/event-store/outbox.ts';
-import { isSaga } from '@tradewind/sagas/saga.ts';
 
 export const GATEWAY = 'gateway';
 /** Stands for the server that has the databases of all services. No service can have this name. */

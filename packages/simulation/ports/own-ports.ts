@@ -1,9 +1,9 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { Port } from '@tradewind/declaration/part.ts';
-import { closeAdapter, simulateOwnPorts } from '@tradewind/declaration/runtime/own-ports.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
-import { viewStore } from '@tradewind/views/store/declared-port.ts';
+import type { Port } from '@tradewind/core/parts/part.ts';
+import { storedNameOf } from '@tradewind/core/parts/stored-names.ts';
+import { closeAdapter, simulateOwnPorts } from '@tradewind/core/services/runtime/own-ports.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
+import { viewStore } from '@tradewind/core/views/store/declared-port.ts';
 import type { Version } from '../plan/plan.ts';
 import { databaseOf, leadsOutside } from '../plan/targets.ts';
 import { createPortCaller } from '../runtime/port-call.ts';

@@ -1,9 +1,9 @@
-import type { FindTombstones } from '@tradewind/declaration/retention/expires-with.ts';
-import type { System } from '@tradewind/declaration/system.ts';
+import type { FindTombstones } from '@tradewind/core/retention/expires-with.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import { isView } from '@tradewind/core/views/declared-view.ts';
+import { intentOf } from '@tradewind/core/views/fold/changes.ts';
+import { findExpiredKeys } from '@tradewind/core/views/rebuild/expired-rows.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { isView } from '@tradewind/views/declared-view.ts';
-import { intentOf } from '@tradewind/views/fold/changes.ts';
-import { findExpiredKeys } from '@tradewind/views/rebuild/expired-rows.ts';
 import type { RealData, RealStore } from './real-data.ts';
 
 const PAGE = 1_000;

@@ -1,10 +1,10 @@
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { engine, type EngineEvent } from '@tradewind/core/sagas/domain/events.ts';
+import { isNudge, type TimerData } from '@tradewind/core/sagas/timer.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { Timer } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
-import { engine, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
-import { isNudge, type TimerData } from '@tradewind/sagas/runtime/timer.ts';
 import { findSaga } from '../checks/find-saga.ts';
 import { listTimers } from '../checks/timers.ts';
 import { Clients } from '../client/clients.ts';

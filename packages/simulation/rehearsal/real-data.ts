@@ -1,4 +1,4 @@
-import type { System } from '@tradewind/declaration/system.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import type { Level, Timer, Removing } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { blank, ERASED, mapEntries } from '@tradewind/messages/personal.ts';

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import type { Part } from '@tradewind/declaration/part.ts';
-import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { post } from '@tradewind/declaration/routes/post.ts';
-import { service } from '@tradewind/declaration/service.ts';
-import { assembleSystem, system } from '@tradewind/declaration/system.ts';
+import { aggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import type { Part } from '@tradewind/core/parts/part.ts';
+import { post } from '@tradewind/core/routes/post.ts';
+import { service } from '@tradewind/core/services/service.ts';
+import { assembleSystem, system } from '@tradewind/core/systems/system.ts';
+import { view } from '@tradewind/core/views/view.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { personal } from '@tradewind/messages/personal.ts';
-import { view } from '@tradewind/views/view.ts';
 import { z } from 'zod';
 import { toSimulated } from '../simulated-system.ts';
 import { readAccepted, type AcceptedDifference } from './accepted.ts';

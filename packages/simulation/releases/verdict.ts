@@ -1,9 +1,9 @@
-import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import { describeUnique } from '@tradewind/declaration/unique/rule.ts';
-import { VALUES_ARE_UNIQUE } from '@tradewind/ledger/general/unique-values.ts';
-import { isSaga } from '@tradewind/sagas/saga.ts';
+import { isAggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import { storedNameOf } from '@tradewind/core/parts/stored-names.ts';
+import { isSaga } from '@tradewind/core/sagas/saga.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import { describeUnique } from '@tradewind/core/unique/rule.ts';
+import { VALUES_ARE_UNIQUE } from '@tradewind/upkeep/ledger/general/unique-values.ts';
 import type { Breach } from '../checks/breach.ts';
 import type { Versioned } from '../story/commits.ts';
 

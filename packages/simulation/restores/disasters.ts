@@ -1,5 +1,5 @@
-import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
-import { LOOK_INTERVAL_MS } from '@tradewind/engine/follow-positions.ts';
+import { LOOK_INTERVAL_MS } from '@tradewind/core/services/runtime/follow-positions.ts';
+import { sourcesOf } from '@tradewind/core/sources/source.ts';
 import type { StoredEvent } from '@tradewind/event-store/memory/durable.ts';
 import { decodeMessage } from '@tradewind/log/message.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';

@@ -1,9 +1,9 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
-import { IN_FLIGHT_MS } from '@tradewind/recovery/databases.ts';
-import { recoverSystem, type SystemRecoveryOptions } from '@tradewind/recovery/system/recover.ts';
-import type { SystemReport } from '@tradewind/recovery/system/report.ts';
 import type { MemoryTasks } from '@tradewind/tasks/memory/tasks.ts';
+import { IN_FLIGHT_MS } from '@tradewind/upkeep/recovery/databases.ts';
+import { recoverSystem, type SystemRecoveryOptions } from '@tradewind/upkeep/recovery/system/recover.ts';
+import type { SystemReport } from '@tradewind/upkeep/recovery/system/report.ts';
 import { Registry } from 'prom-client';
 import type { Clients } from '../client/clients.ts';
 import type { Recovering } from '../plan/faults.ts';

@@ -1,6 +1,6 @@
 import { MemoryIdentity } from '@tradewind/event-store/memory/continuity.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import type { SystemReport } from '@tradewind/recovery/system/report.ts';
+import type { SystemReport } from '@tradewind/upkeep/recovery/system/report.ts';
 import type { Disaster } from '../plan/faults.ts';
 import { mentions } from './mentions.ts';
 

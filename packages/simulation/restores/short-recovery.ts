@@ -1,4 +1,4 @@
-import type { SystemReport } from '@tradewind/recovery/system/report.ts';
+import type { SystemReport } from '@tradewind/upkeep/recovery/system/report.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /** Checks that the recovery from a mere restore has disturbed no other service. */

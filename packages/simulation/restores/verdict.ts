@@ -1,10 +1,10 @@
+import { engine } from '@tradewind/core/sagas/domain/events.ts';
 import { INBOX_RETENTION_MS } from '@tradewind/event-store/pruning.ts';
 import { decodeMessage } from '@tradewind/log/message.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import type { Loss } from '@tradewind/recovery/report.ts';
-import { engine } from '@tradewind/sagas/domain/events.ts';
+import type { Loss } from '@tradewind/upkeep/recovery/report.ts';
 import type { Breach } from '../checks/breach.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { isAbout, mentions } from './mentions.ts';

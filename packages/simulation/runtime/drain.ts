@@ -1,4 +1,4 @@
-import { hasRunId } from '@tradewind/sagas/schedules/names.ts';
+import { hasRunId } from '@tradewind/core/parts/schedule-names.ts';
 import { parkedKeysByGroup, pendingWork } from '../checks/pending-work.ts';
 import { listTicks, listTimers, type AwaitedTimer } from '../checks/timers.ts';
 import type { Clients } from '../client/clients.ts';

@@ -1,5 +1,5 @@
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import type { Port } from '@tradewind/declaration/part.ts';
+import type { Port } from '@tradewind/core/parts/part.ts';
 import type { Breach } from '../checks/breach.ts';
 import type { Step } from '../plan/plan.ts';
 import type { SimulatedProcess } from './process.ts';

@@ -1,4 +1,4 @@
-import type { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
+import type { SharedCommits } from '@tradewind/core/commands/runtime/shared-commits/shared-commits.ts';
 import { GATEWAY } from '../plan/targets.ts';
 import type { SimulatedProcess } from './process.ts';
 import type { Replica } from './replica.ts';

@@ -1,5 +1,5 @@
+import { toScheduleTimer } from '@tradewind/core/parts/schedule-names.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import { toScheduleTimer } from '@tradewind/sagas/schedules/names.ts';
 
 /** Limit on the jumps to ticks, so that a frequent schedule does not make a long wait take minutes. */
 export const MOST_TICKS = 2_000;

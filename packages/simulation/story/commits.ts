@@ -1,12 +1,12 @@
-import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
-import { PartAdded } from '@tradewind/declaration/reactions/part-added.ts';
-import type { System } from '@tradewind/declaration/system.ts';
+import { CommandAnswered } from '@tradewind/core/commands/engine-events.ts';
+import { PartAdded } from '@tradewind/core/parts/part-added.ts';
+import { endedByHand, engine, type Decision, type EngineEvent } from '@tradewind/core/sagas/domain/events.ts';
+import { scheduleEvents, type ScheduleEvent } from '@tradewind/core/schedules/events.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType, DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
-import { endedByHand, engine, type Decision, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
-import { scheduleEvents, type ScheduleEvent } from '@tradewind/sagas/schedules/events.ts';
 import type { Version } from '../plan/plan.ts';
 import { formatValue } from './format.ts';
 import type { CommitMoment, RequestMoment } from './moment.ts';

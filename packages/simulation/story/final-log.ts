@@ -1,8 +1,8 @@
+import { decrypt, isSealed, keyIdOf } from '@tradewind/core/privacy/cipher.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { Replace } from '@tradewind/messages/personal.ts';
-import { decrypt, isSealed, keyIdOf } from '@tradewind/privacy/cipher.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /** Returns the records of a run's log, with their repeats, in the order of their arrival. Personal values are opened. */

@@ -1,6 +1,6 @@
 import path from 'node:path';
-import type { Workload } from '@tradewind/declaration/workload.ts';
-import { loadDefault, type LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import { loadDefault, type LoadedSystem } from '@tradewind/core/systems/load.ts';
+import type { Workload } from '@tradewind/core/systems/workload.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Driver } from '../driver.ts';
 import { toSimulated, type SimulatedSystem } from '../simulated-system.ts';

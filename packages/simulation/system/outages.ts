@@ -1,5 +1,5 @@
-import { outlineOf } from '@tradewind/engine/outline.ts';
-import { findOutlastedOutage, type OutlastedOutage } from '@tradewind/sagas/outages.ts';
+import { findOutlastedOutage, type OutlastedOutage } from '@tradewind/core/sagas/outages.ts';
+import { outlineOf } from '@tradewind/core/systems/runtime/outline.ts';
 import type { PreparedSystem } from '../runtime/simulation.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { Random } from '@tradewind/chassis/random.ts';
-import type { Choices } from '@tradewind/declaration/workload.ts';
+import type { Choices } from '@tradewind/core/systems/workload.ts';
 import { between, chance, oneOf } from '../plan/draw.ts';
 
 export function choicesOf(random: Random): Choices {

@@ -1,4 +1,4 @@
-import type { Choices } from '@tradewind/declaration/workload.ts';
+import type { Choices } from '@tradewind/core/systems/workload.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { z } from 'zod';
 

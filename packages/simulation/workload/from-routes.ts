@@ -1,9 +1,9 @@
 import { PATH_PARAMETER } from '@tradewind/chassis/http/path-template.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
-import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import type { Answer, Visitor } from '@tradewind/declaration/workload.ts';
-import { inspect } from '@tradewind/engine/manifest.ts';
+import { sourcesOf } from '@tradewind/core/sources/source.ts';
+import { inspect } from '@tradewind/core/systems/runtime/manifest.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import type { Answer, Visitor } from '@tradewind/core/systems/workload.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';

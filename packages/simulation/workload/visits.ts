@@ -1,6 +1,6 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import type { Port } from '@tradewind/declaration/part.ts';
-import type { Answer, Inspector, RequestOptions, Visitor, Workload } from '@tradewind/declaration/workload.ts';
+import type { Port } from '@tradewind/core/parts/part.ts';
+import type { Answer, Inspector, RequestOptions, Visitor, Workload } from '@tradewind/core/systems/workload.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds } from '@tradewind/messages/duration.ts';

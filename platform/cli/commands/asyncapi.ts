@@ -15,8 +15,8 @@ export function asyncApi(program: Command, context: CommandContext): void {
   }).action(async (given: string | undefined) => {
     const own = chooseSystemFile(given);
     // These modules are slow to load, so they are imported lazily to keep `--help` fast.
-    const { asyncApiOf } = await import('@tradewind/declaration/documents/asyncapi.ts');
-    const { loadSystemFile } = await import('@tradewind/loader/load-system.ts');
+    const { asyncApiOf } = await import('@tradewind/core/systems/documents/asyncapi.ts');
+    const { loadSystemFile } = await import('@tradewind/run/loader/load-system.ts');
     const system = await loadSystemFile(own ?? context.edition.system.file);
     context.out(JSON.stringify(asyncApiOf(system, { version: system.version ?? 'unversioned' }), null, 2));
   });

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { escapeControlsInLines } from '@tradewind/loader/escape-controls.ts';
 import { createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
 import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
+import { escapeControlsInLines } from '@tradewind/run/loader/escape-controls.ts';
 import { InvalidArgumentError, type Command } from 'commander';
 import { callerOf, fieldAt, refusalFrom, withApi, type OperatorApi } from '../api.ts';
 import { addCommand, idempotencyKeyOption, rolesOption, tenantOption } from '../command-help.ts';

@@ -1,7 +1,7 @@
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
-import type { CommandReport } from '@tradewind/declaration/commands/report.ts';
-import { deadLettersPath, reportPath } from '@tradewind/engine/dead-letters/describe.ts';
-import type { ArchivedLetter } from '@tradewind/engine/dead-letters/schemas.ts';
+import { deadLettersPath, reportPath } from '@tradewind/core/commands/dead-letters/describe.ts';
+import type { ArchivedLetter } from '@tradewind/core/commands/dead-letters/schemas.ts';
+import type { CommandReport } from '@tradewind/core/commands/report.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { DeadLetter } from '@tradewind/tasks/port.ts';
 import { Argument, Option, type Command } from 'commander';

@@ -1,10 +1,10 @@
-import { describeReport } from '@tradewind/engine/dead-letters/describe.ts';
+import { describeReport } from '@tradewind/core/commands/dead-letters/describe.ts';
 import { tasksErrors, type DeadLetter, type Tasks } from '@tradewind/tasks/port.ts';
 import { Argument, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
-import { formatNumber } from '../number-format.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
+import { formatNumber } from '../number-format.ts';
 import { formatFields as entries, formatTable } from '../table.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';

@@ -119,7 +119,7 @@ function describeDeployed({ release, context, namespace, oneDatabase }: Deployed
 async function runOnCompose(project: Project, { values = [], data }: Options, context: CommandContext): Promise<void> {
   const stopRequested = once(context.interrupted(), 'abort');
   const { composeVariables } = await import('@tradewind/deploy/compose.ts');
-  const { serveCompose } = await import('@tradewind/compose/serve.ts');
+  const { serveCompose } = await import('@tradewind/run/compose/serve.ts');
   const env = { ...composeVariables(project, values), ...withOverrides(context.env, { DATA: data }) };
   await serveCompose(project.system.file, env, { say: context.err, stopRequested });
 }

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createProgress, showSteps } from '@tradewind/client/progress.ts';
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { attributionOf, describeAttribution, formatPrincipal, PRINCIPAL_KINDS } from '@tradewind/messages/principal.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';

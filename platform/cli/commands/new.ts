@@ -1,8 +1,8 @@
 import path from 'node:path';
+import { createProject } from '@tradewind/deploy/new-project/create-project.ts';
+import { findDependency, parseDependency } from '@tradewind/deploy/new-project/dependency.ts';
+import { findManager } from '@tradewind/deploy/new-project/manager.ts';
 import type { Command } from 'commander';
-import { createProject } from '@tradewind/new-project/create-project.ts';
-import { findDependency, parseDependency } from '@tradewind/new-project/dependency.ts';
-import { findManager } from '@tradewind/new-project/manager.ts';
 import { addCommand } from '../command-help.ts';
 import { shellQuote } from '../completion/shell-quote.ts';
 import { writeResult, type CommandContext } from '../terminal.ts';

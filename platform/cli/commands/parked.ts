@@ -1,9 +1,9 @@
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { Argument, Option, type Command } from 'commander';
 import { apiPath, withApi, type OperatorApi } from '../api.ts';
+import { addCommandGroup, addCommand } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
 import { formatCount, formatNumber } from '../number-format.ts';
-import { addCommandGroup, addCommand } from '../command-help.ts';
 import { fetchRoutes, unknownName } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
 import { formatFields as entries, formatTable } from '../table.ts';

@@ -1,7 +1,7 @@
-import { escapeControlsInLines } from '@tradewind/loader/escape-controls.ts';
-import type { PastState } from '@tradewind/engine/aggregates/past-state.ts';
+import type { PastState } from '@tradewind/core/aggregates/runtime/past-state.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
+import { escapeControlsInLines } from '@tradewind/run/loader/escape-controls.ts';
 import type { Command } from 'commander';
 import { apiPath, withApi } from '../api.ts';
 import { addCommand } from '../command-help.ts';

@@ -1,4 +1,4 @@
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import type { Command } from 'commander';
 import { addCommand, addCommandGroup } from '../command-help.ts';
 import { unknownName } from '../served-routes.ts';
@@ -17,7 +17,7 @@ export function programs(program: Command, context: CommandContext): void {
     exits: { 0: 'printed' },
   }).action(async (name: string, file: string | undefined) => {
     const { system, service } = await loadRemote(name, file);
-    const { programApiOf } = await import('@tradewind/declaration/documents/program-api.ts');
+    const { programApiOf } = await import('@tradewind/core/systems/documents/program-api.ts');
     context.out(JSON.stringify(programApiOf(service, system.version ?? 'unversioned'), null, 2));
   });
   addCommand(parent, 'check <service> [file]', {
@@ -32,8 +32,8 @@ export function programs(program: Command, context: CommandContext): void {
     .option('--verbose', 'show what the program prints')
     .action(async (name: string, file: string | undefined, options: { url?: string; verbose?: true; json?: true }) => {
       const { system, service } = await loadRemote(name, file);
-      const { checkProgram } = await import('@tradewind/programs/check/check.ts');
-      const { formatReport } = await import('@tradewind/programs/check/rules.ts');
+      const { checkProgram } = await import('@tradewind/run/programs/check/check.ts');
+      const { formatReport } = await import('@tradewind/run/programs/check/rules.ts');
       const write = (output: Buffer) => options.verbose && context.err(output.toString().trimEnd());
       const report = await checkProgram(system, service, {
         url: options.url,
@@ -48,7 +48,7 @@ export function programs(program: Command, context: CommandContext): void {
 
 /** @throws UserError if the system has no such remote service. */
 async function loadRemote(name: string, file: string | undefined) {
-  const { loadSystemFile } = await import('@tradewind/loader/load-system.ts');
+  const { loadSystemFile } = await import('@tradewind/run/loader/load-system.ts');
   const system = await loadSystemFile(requireSystemFile(file));
   const remotes = system.services.flatMap((each) => (each.remote ? [{ ...each, remote: each.remote }] : []));
   const service = remotes.find((each) => each.name === name);

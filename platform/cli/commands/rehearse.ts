@@ -90,10 +90,10 @@ function createStoreFinder(place: PlatformTarget, { env }: CommandContext): (ser
       'rehearse needs addresses that it can reach: restore a backup or forward a port, and use --topology environment',
     );
   return async (service) => {
-    const name = (await import('@tradewind/declaration/access.ts')).databaseName(service);
+    const name = (await import('@tradewind/core/services/access.ts')).databaseName(service);
     if (place.type === 'database')
-      return (await import('@tradewind/running-system/one-database/config.ts')).readSchemaUrl(env, name);
-    const { requireDatabaseUrl } = await import('@tradewind/running-system/brokers.ts');
+      return (await import('@tradewind/run/running-system/one-database/config.ts')).readSchemaUrl(env, name);
+    const { requireDatabaseUrl } = await import('@tradewind/run/running-system/brokers.ts');
     const { readDatabaseUrls } = await import('@tradewind/kubernetes/connection-info.ts');
     return requireDatabaseUrl(
       place.type === 'folder' ? place.platform.databases : readDatabaseUrls([{ name }], env),

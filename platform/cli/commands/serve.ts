@@ -33,7 +33,7 @@ export function serve(program: Command, context: CommandContext): void {
     .action(async (given: string | undefined, _: object, command: Command) => {
       const file = chooseFile(given, context);
       await run(file, command.optsWithGlobals<Options>(), context).catch(async (cause: unknown) => {
-        const { describeFault } = await import('@tradewind/loader/faults/describe-fault.ts');
+        const { describeFault } = await import('@tradewind/run/loader/faults/describe-fault.ts');
         // All wrong variables are named at once, since each attempt may cost a deployment.
         const { code, message, canRetry } = asRecord(cause) as { code?: string; message: string; canRetry?: boolean };
         const line = code === 'config-invalid' ? message.replaceAll('\n', '; ') : firstLine(describeFault(cause));
@@ -57,10 +57,10 @@ async function run(file: string, { port, migrateOnly, json }: Options, context: 
   const system = await loadSystemAt(file, context.edition);
   // These modules are slow to load, so they are imported lazily to keep `--help` fast.
   if (migrateOnly) {
-    await (await import('@tradewind/serve/migrate.ts')).migrateSystem(system, env, signal);
+    await (await import('@tradewind/run/serve/migrate.ts')).migrateSystem(system, env, signal);
     return writeResult(context, json, { migrated: system.name }, () => `The tables of ${system.name} are up to date.`);
   }
-  const { serveSystem } = await import('@tradewind/serve/serve.ts');
+  const { serveSystem } = await import('@tradewind/run/serve/serve.ts');
   await serveSystem(system, env, {
     signal,
     onReady: (gateway) => json && writeResult(context, json, { gateway }, () => ''),

@@ -1,13 +1,13 @@
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
+import { consoleHeaders } from '../../../test/console/headers.ts';
 import { runTradewind } from '../../../test/harness/run-tradewind.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
-import { consoleHeaders } from '../../../test/console/headers.ts';
 
 jest.setTimeout(120_000);
 

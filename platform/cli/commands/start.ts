@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { consoleLink } from '@tradewind/running-system/console-secret.ts';
+import { consoleLink } from '@tradewind/run/running-system/console-secret.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { chooseSystemFile } from '../system-file.ts';
@@ -46,10 +46,10 @@ export function start(program: Command, context: CommandContext): void {
       const told = once(context.interrupted(), 'abort');
       const own = chooseSystemFile(given);
       // These modules are slow to load, so they are imported lazily to keep `--help` fast.
-      const { formatWelcome } = await import('@tradewind/start/welcome.ts');
+      const { formatWelcome } = await import('@tradewind/run/start/welcome.ts');
       const serve = watch
-        ? (await import('@tradewind/start/watch/watch.ts')).watchPlatform
-        : (await import('@tradewind/start/command.ts')).servePlatform;
+        ? (await import('@tradewind/run/start/watch/watch.ts')).watchPlatform
+        : (await import('@tradewind/run/start/command.ts')).servePlatform;
       await serve(
         own ?? context.edition.system.file,
         withOverrides(withPreset(context.env, dev), { PORT: port, DATA: data }),

@@ -1,15 +1,15 @@
 import type { Share } from '@tradewind/chassis/share.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { describeRetention, formatBytes, type StorageReport } from '@tradewind/console/storage.ts';
-import { checkPeriod } from '@tradewind/declaration/retention/period.ts';
-import type { System } from '@tradewind/declaration/system.ts';
+import { checkPeriod } from '@tradewind/core/retention/period.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import { isScheduledJob } from '@tradewind/kubernetes/job/scheduled.ts';
 import { retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
-import type { Blocker } from '@tradewind/retention/blockers.ts';
-import type { ServiceCounts } from '@tradewind/retention/job.ts';
-import type { PassOptions, PassReport } from '@tradewind/retention/pass.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
+import type { Blocker } from '@tradewind/upkeep/retention/blockers.ts';
+import type { ServiceCounts } from '@tradewind/upkeep/retention/job.ts';
+import type { PassOptions, PassReport } from '@tradewind/upkeep/retention/pass.ts';
 import type { Command } from 'commander';
 import { addCommand, addCommandGroup } from '../command-help.ts';
 import { withConnectionInfo } from '../connection-info.ts';
@@ -49,8 +49,8 @@ export function storage(program: Command, context: CommandContext): void {
     const place = resolveTarget(command, context);
     if (place.type === 'kubernetes')
       return runCommandInCluster(place.cluster, { cronJob: await chooseLedgerCronJob(context) }, context);
-    const { measureStorage } = await import('@tradewind/running-system/storage/measure.ts');
-    const { databasesOf } = await import('@tradewind/running-system/databases.ts');
+    const { measureStorage } = await import('@tradewind/run/running-system/storage/measure.ts');
+    const { databasesOf } = await import('@tradewind/run/running-system/databases.ts');
     const system = await loadSystemOf(place, context);
     const report = await withConnectionInfo(place, context, databasesOf(system), ({ databases }) =>
       measureStorage(system, databases),
@@ -108,8 +108,8 @@ async function expire(
   const { retention = system.retention } = options;
   checkOptions(system, options);
   checkPeriod({ ...system, retention });
-  const { openRetentionJob } = await import('@tradewind/running-system/storage/expire.ts');
-  const { runPass } = await import('@tradewind/retention/pass.ts');
+  const { openRetentionJob } = await import('@tradewind/run/running-system/storage/expire.ts');
+  const { runPass } = await import('@tradewind/upkeep/retention/pass.ts');
   const [job, signal, progress] = [
     await openRetentionJob({ ...system, retention }, access, personalKeys ?? context.env['PERSONAL_KEYS_URL']),
     context.interrupted(),

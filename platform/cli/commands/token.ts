@@ -1,8 +1,8 @@
 import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
-import { operatorName } from '@tradewind/host/operator-name.ts';
+import { operatorName } from '@tradewind/run/os/operator-name.ts';
 import { Option, type Command } from 'commander';
-import { parseDuration } from '../duration.ts';
 import { addCommand, rolesOption, tenantOption } from '../command-help.ts';
+import { parseDuration } from '../duration.ts';
 import { openIssuer } from '../gateway.ts';
 import { resolveTarget } from '../target.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';

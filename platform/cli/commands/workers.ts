@@ -1,4 +1,4 @@
-import type { WorkerReport } from '@tradewind/engine/workers/schemas.ts';
+import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import { Argument, type Command } from 'commander';
 import { withApi, type OperatorApi } from '../api.ts';
 import { addCommand, addCommandGroup } from '../command-help.ts';

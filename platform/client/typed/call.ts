@@ -1,5 +1,5 @@
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
-import { MAX_WAIT_SECONDS } from '@tradewind/declaration/routes/prefer-wait.ts';
+import { MAX_WAIT_SECONDS } from '@tradewind/core/http/prefer-wait.ts';
 import type { Outcome, OwnAnswer, Written } from './routes.ts';
 import {
   Attempt,

@@ -1,6 +1,6 @@
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
-import type { Method } from '@tradewind/declaration/routes/own-route-types.ts';
-import { AFTER_HEADER } from '@tradewind/declaration/routes/write-token.ts';
+import { AFTER_HEADER } from '@tradewind/core/http/write-token.ts';
+import type { Method } from '@tradewind/core/routes/own-route-types.ts';
 import { call, readWhole, write } from './call.ts';
 import { OwnWrites } from './own-writes.ts';
 import type { GetOf, OwnAnswer, OwnOf, OwnPathOf, PathOf, PostOf, Waiting } from './routes.ts';

@@ -1,4 +1,4 @@
-import { MAX_AWAITED_WRITES } from '@tradewind/declaration/routes/write-token.ts';
+import { MAX_AWAITED_WRITES } from '@tradewind/core/http/write-token.ts';
 
 /** A write is forgotten after this time, so that one whose event is parked does not fail every later read. */
 const REMEMBERED_MS = 60_000;

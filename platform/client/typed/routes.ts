@@ -1,10 +1,10 @@
-import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import type { Chosen, EndpointName, EndpointOf } from '@tradewind/declaration/routes/endpoint.ts';
-import type { BodySchemaOf, Method } from '@tradewind/declaration/routes/own-route-types.ts';
+import type { Aggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import type { Chosen, EndpointName, EndpointOf } from '@tradewind/core/http/endpoint.ts';
+import type { BodySchemaOf, Method } from '@tradewind/core/routes/own-route-types.ts';
+import type { Saga } from '@tradewind/core/sagas/saga.ts';
+import type { Query, QueryOptions } from '@tradewind/core/tables/query/definition.ts';
+import type { Page, QueryOf, ViewTotals } from '@tradewind/core/views/declared-view.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
-import type { Saga } from '@tradewind/sagas/saga.ts';
-import type { Query, QueryOptions } from '@tradewind/tables/query/definition.ts';
-import type { Page, QueryOf, ViewTotals } from '@tradewind/views/declared-view.ts';
 import type { z } from 'zod';
 
 // These types derive the requests and answers of routes from the types of their services.

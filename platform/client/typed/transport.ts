@@ -1,7 +1,7 @@
 import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
-import type { Method } from '@tradewind/declaration/routes/own-route-types.ts';
+import type { Method } from '@tradewind/core/routes/own-route-types.ts';
 import type { Credentials, Session, Who } from './session.ts';
 import { withQuery, type Fields } from './target.ts';
 

@@ -1,4 +1,4 @@
-import type { PastState } from '@tradewind/engine/aggregates/past-state.ts';
+import type { PastState } from '@tradewind/core/aggregates/runtime/past-state.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { href } from './address.ts';

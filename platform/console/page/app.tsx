@@ -1,4 +1,4 @@
-import type { Outline } from '@tradewind/declaration/outline-types.ts';
+import type { Outline } from '@tradewind/core/parts/outline-types.ts';
 import { useEffect, useErrorBoundary, useReducer, useRef, useState } from 'preact/hooks';
 import type { ConsolePage } from './extension.d.ts';
 import type { PlatformStatus } from '../status.ts';

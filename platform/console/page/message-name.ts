@@ -1,4 +1,4 @@
-import type { Outline } from '@tradewind/declaration/outline-types.ts';
+import type { Outline } from '@tradewind/core/parts/outline-types.ts';
 
 /**
  * Returns a message's short name, such as `Held` for `tradewind.rooms.held.v1`. An unknown type only loses its prefix

@@ -1,8 +1,8 @@
-import type { Outline } from '@tradewind/declaration/outline-types.ts';
+import type { Outline } from '@tradewind/core/parts/outline-types.ts';
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { ConsolePage } from './extension.d.ts';
 import type { PlatformStatus } from '../status.ts';
+import type { ConsolePage } from './extension.d.ts';
 
 /** The system's outline and current status, which every page can read. */
 export interface Platform {

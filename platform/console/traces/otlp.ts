@@ -1,4 +1,4 @@
-import type { FinishedSpan } from '@tradewind/tracing/finished-span.ts';
+import type { FinishedSpan } from '@tradewind/host/tracing/finished-span.ts';
 import { z } from 'zod';
 
 /**

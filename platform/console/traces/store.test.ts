@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { FinishedSpan } from '@tradewind/tracing/finished-span.ts';
+import type { FinishedSpan } from '@tradewind/host/tracing/finished-span.ts';
 import { TraceStore } from './store.ts';
 
 const span = (traceId: string, startedAt: number, order?: string): FinishedSpan => ({

@@ -1,4 +1,4 @@
-import type { System } from '@tradewind/declaration/system.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 
 /** Names that a service may not have, because the chart uses them for values, Services, Secrets and users. */
 export const NAMES_OF_THE_CHART = [

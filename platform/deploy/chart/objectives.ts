@@ -1,6 +1,6 @@
-import { objectivesOf, serviceLevelRules } from '@tradewind/running-system/service-levels.ts';
-import type { Objective } from '@tradewind/declaration/objective.ts';
-import type { System } from '@tradewind/declaration/system.ts';
+import type { Objective } from '@tradewind/core/services/objective.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import { objectivesOf, serviceLevelRules } from '@tradewind/run/running-system/service-levels.ts';
 
 /** Returns the key of an objective in the chart's values: `readModel` for `read-model`. */
 export function objectiveKey({ name }: Objective): string {

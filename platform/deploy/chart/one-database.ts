@@ -1,10 +1,10 @@
-import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
-import type { System } from '@tradewind/declaration/system.ts';
+import { KEYS_VARIABLE } from '@tradewind/core/privacy/keys/port.ts';
+import { upstreamSettings } from '@tradewind/core/programs/upstream.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import { identityConfig } from '@tradewind/gateway/config.ts';
-import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
-import { oneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
-import { serveSchema } from '@tradewind/serve/config.ts';
-import { logLayoutConfig, topicsConfig } from '@tradewind/service-runner/config.ts';
+import { logLayoutConfig, topicsConfig } from '@tradewind/host/config.ts';
+import { oneDatabaseConfig } from '@tradewind/run/running-system/one-database/config.ts';
+import { serveSchema } from '@tradewind/run/serve/config.ts';
 import { z } from 'zod';
 import { pathInProject, type Project } from '../project.ts';
 import { oneDatabaseWorkloadsOf, type Workload } from '../workloads.ts';

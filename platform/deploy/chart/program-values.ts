@@ -1,5 +1,5 @@
+import type { Program } from '@tradewind/core/programs/program.ts';
 import { toVariable } from '@tradewind/messages/names.ts';
-import type { Program } from '@tradewind/declaration/programs/program.ts';
 import { hostedProgramsOf, programWorkloadsOf, workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';
 import { toYamlBlock, type Values } from './yaml.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { z } from 'zod';
 import type { Project } from '../project.ts';
 import type { Image } from '../workloads.ts';

@@ -1,4 +1,4 @@
-import type { ServiceManifest } from '@tradewind/engine/manifest.ts';
+import type { ServiceManifest } from '@tradewind/core/systems/runtime/manifest.ts';
 import { toYaml } from './yaml.ts';
 
 /** The operator never takes out the only pod of a service. */

@@ -1,11 +1,11 @@
-import { databasesOf } from '@tradewind/running-system/databases.ts';
-import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
+import { KEYS_VARIABLE } from '@tradewind/core/privacy/keys/port.ts';
+import { upstreamSettings } from '@tradewind/core/programs/upstream.ts';
 import { gatewayConfigOf } from '@tradewind/gateway/config.ts';
+import { configOf } from '@tradewind/host/declared-config.ts';
 import { connectionConfigOf, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
 import { config as consoleConfig } from '@tradewind/kubernetes/console/config.ts';
 import { identityConfig } from '@tradewind/kubernetes/token-issuer.ts';
-import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
-import { configOf } from '@tradewind/service-runner/declared-config.ts';
+import { databasesOf } from '@tradewind/run/running-system/databases.ts';
 import { z } from 'zod';
 import { hostedProgramsOf, workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { Objective } from '@tradewind/declaration/objective.ts';
+import type { Objective } from '@tradewind/core/services/objective.ts';
 import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type { Project } from '../project.ts';
 import { readTemplate } from '../toolkit.ts';

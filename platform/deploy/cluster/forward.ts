@@ -5,8 +5,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
+import { isProcessAlive } from '@tradewind/run/os/process-alive.ts';
 import { TOOLKIT } from '../toolkit.ts';
 import { MONITORING } from './addons.ts';
 

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { packSavedFiles, TOO_LARGE, type SavedFiles } from '@tradewind/kubernetes/restart/saved-files.ts';
+import { isProcessAlive } from '@tradewind/run/os/process-alive.ts';
 import { SAVED_LISTS } from '../files/skaffold-hooks.ts';
 
 interface Sources {

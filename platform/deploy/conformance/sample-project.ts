@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach } from '@jest/globals';
-import { manifestOf } from '@tradewind/engine/manifest.ts';
-import type { System } from '@tradewind/declaration/system.ts';
+import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import { deployOptions } from '../options.ts';
 import type { Project } from '../project.ts';
 

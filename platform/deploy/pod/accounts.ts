@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
-import { exitWithError } from '@tradewind/service-runner/exit-with-error.ts';
+import { exitWithError } from '@tradewind/host/exit-with-error.ts';
 import {
   AccountsRefused,
   createPostgresAccounts,

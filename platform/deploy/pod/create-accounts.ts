@@ -1,6 +1,6 @@
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
-import { createScramVerifier, hashRabbitPassword } from '@tradewind/compose/servers/accounts.ts';
-import { PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
+import { PERSONAL_KEYS } from '@tradewind/core/privacy/keys/port.ts';
+import { createScramVerifier, hashRabbitPassword } from '@tradewind/run/compose/servers/accounts.ts';
 import pg from 'pg';
 import type { RabbitRights } from '../chart/rights.ts';
 

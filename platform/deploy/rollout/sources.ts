@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { outlineOf } from '@tradewind/engine/outline.ts';
+import { outlineOf } from '@tradewind/core/systems/runtime/outline.ts';
 import { build } from 'esbuild';
 import { TOOLKIT_ARCHIVE } from '../files/images.ts';
 import { KIND_CONFIG } from '../generate.ts';

@@ -1,4 +1,4 @@
-import { port, processConfig } from '@tradewind/service-runner/config.ts';
+import { port, processConfig } from '@tradewind/host/config.ts';
 import { z } from 'zod';
 import { identityConfig } from '../token-issuer.ts';
 

@@ -1,11 +1,11 @@
 import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
-import { databasesOf } from '@tradewind/running-system/databases.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import { listenHost } from '@tradewind/service-runner/config.ts';
-import { runService } from '@tradewind/service-runner/run.ts';
-import { openIssuerFromFile } from '../token-issuer.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import { listenHost } from '@tradewind/host/config.ts';
+import { runService } from '@tradewind/host/run.ts';
+import { databasesOf } from '@tradewind/run/running-system/databases.ts';
 import { readConnectionInfo } from '../connection-info.ts';
+import { openIssuerFromFile } from '../token-issuer.ts';
 import { config } from './config.ts';
 import { mountGatewayProxy } from './gateway-proxy.ts';
 import { consoleService, JWKS_PATH } from './service.ts';

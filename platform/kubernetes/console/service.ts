@@ -5,20 +5,20 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { readCalledServices } from '@tradewind/console/called-services.ts';
 import type { ConsoleSources } from '@tradewind/console/mount.ts';
 import type { CalledService, ReplicaView } from '@tradewind/console/status.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import { outlineOf } from '@tradewind/engine/outline.ts';
-import { openBrokers, type BrokerConnections } from '@tradewind/running-system/brokers.ts';
-import type { ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
-import { toLedgerReport } from '@tradewind/running-system/ledger-check.ts';
-import { recordVerdicts } from '@tradewind/running-system/ledger-metrics.ts';
-import { openLedger } from '@tradewind/running-system/ledger.ts';
+import { outlineOf } from '@tradewind/core/systems/runtime/outline.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import type { RunnableService } from '@tradewind/host/run.ts';
+import { openBrokers, type BrokerConnections } from '@tradewind/run/running-system/brokers.ts';
+import type { ConnectionInfo } from '@tradewind/run/running-system/connection-info.ts';
+import { toLedgerReport } from '@tradewind/run/running-system/ledger-check.ts';
+import { recordVerdicts } from '@tradewind/run/running-system/ledger-metrics.ts';
+import { openLedger } from '@tradewind/run/running-system/ledger.ts';
 import {
   openStatusReader,
   type StatusReader,
   type StatusReaderOptions,
-} from '@tradewind/running-system/status-reader.ts';
-import { measureStorage } from '@tradewind/running-system/storage/measure.ts';
-import type { RunnableService } from '@tradewind/service-runner/run.ts';
+} from '@tradewind/run/running-system/status-reader.ts';
+import { measureStorage } from '@tradewind/run/running-system/storage/measure.ts';
 import { openLazily } from './open-lazily.ts';
 import type { TraceIntake } from './trace-intake.ts';
 

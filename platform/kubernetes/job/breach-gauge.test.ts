@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { openBreachGauge } from './breach-gauge.ts';
 
 const NOW = Date.parse('2027-01-01T03:17:00Z');

@@ -1,9 +1,9 @@
-import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/run/running-system/data-folder.ts';
 import {
   parseAcknowledgements,
   stringifyAcknowledgements,
   type Acknowledgement,
-} from '@tradewind/ledger/acknowledgements/list.ts';
+} from '@tradewind/upkeep/ledger/acknowledgements/list.ts';
 import { kubectl, type Cluster } from '../kubectl.ts';
 
 /** The ConfigMap that the charts mount into the console and the ledger's Jobs. No Helm release owns it. */

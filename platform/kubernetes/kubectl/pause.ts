@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Pausable } from '@tradewind/running-system/pause.ts';
+import type { Pausable } from '@tradewind/run/running-system/pause.ts';
 import { kubectl, kubectlJson, type Cluster } from '../kubectl.ts';
 import { disownPatchedFields } from './disown.ts';
 

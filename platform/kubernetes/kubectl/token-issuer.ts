@@ -1,6 +1,6 @@
 import { createIssuerFromPem, type LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
+import { tokenIdentity } from '@tradewind/run/running-system/token-identity.ts';
 import { kubectlJson, type Cluster } from '../kubectl.ts';
 
 interface Secret {

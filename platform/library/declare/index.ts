@@ -22,55 +22,55 @@ export { formatMoney } from '@tradewind/messages/format-money.ts';
 export type { Duration } from '@tradewind/messages/duration.ts';
 
 // These exports declare a system, its services, and their parts.
-export { system } from '@tradewind/declaration/system.ts';
-export { standIn } from '@tradewind/declaration/stand-in.ts';
-export { service, type DeclaredService } from '@tradewind/declaration/service.ts';
-export { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-export { worker } from '@tradewind/declaration/parts/worker.ts';
-export { saga } from '@tradewind/sagas/saga.ts';
-export { schedule } from '@tradewind/sagas/schedules/schedule.ts';
-export { on } from '@tradewind/declaration/reactions/on.ts';
-export { ask } from '@tradewind/declaration/questions/ask.ts';
-export { answer } from '@tradewind/declaration/questions/answer.ts';
-export type { QueryOf } from '@tradewind/views/declared-view.ts';
-export type { ViewedEvent } from '@tradewind/views/definition.ts';
-export { view } from '@tradewind/views/view.ts';
-export { tables } from '@tradewind/tables/tables.ts';
-export { projection } from '@tradewind/tables/projection/projection.ts';
-export { query } from '@tradewind/tables/query/query.ts';
-export { post } from '@tradewind/declaration/routes/post.ts';
-export { get } from '@tradewind/declaration/routes/route.ts';
-export { route } from '@tradewind/declaration/routes/own-route.ts';
+export { system } from '@tradewind/core/systems/system.ts';
+export { standIn } from '@tradewind/core/systems/stand-in.ts';
+export { service, type DeclaredService } from '@tradewind/core/services/service.ts';
+export { aggregate } from '@tradewind/core/aggregates/aggregate.ts';
+export { worker } from '@tradewind/core/workers/worker.ts';
+export { saga } from '@tradewind/core/sagas/saga.ts';
+export { schedule } from '@tradewind/core/schedules/schedule.ts';
+export { on } from '@tradewind/core/reactions/on.ts';
+export { ask } from '@tradewind/core/questions/ask.ts';
+export { answer } from '@tradewind/core/questions/answer.ts';
+export type { QueryOf } from '@tradewind/core/views/declared-view.ts';
+export type { ViewedEvent } from '@tradewind/core/views/definition.ts';
+export { view } from '@tradewind/core/views/view.ts';
+export { tables } from '@tradewind/core/tables/tables.ts';
+export { projection } from '@tradewind/core/tables/projection/projection.ts';
+export { query } from '@tradewind/core/tables/query/query.ts';
+export { post } from '@tradewind/core/routes/post.ts';
+export { get } from '@tradewind/core/http/route.ts';
+export { route } from '@tradewind/core/routes/own-route.ts';
 export type {
   Lookups as RouteContext,
   OwnRequest as RouteRequest,
-} from '@tradewind/declaration/routes/own-route-types.ts';
-export { identify } from '@tradewind/declaration/identify/identify.ts';
-export { webhook } from '@tradewind/declaration/webhooks/webhook.ts';
-export { source } from '@tradewind/declaration/sources/source.ts';
-export { remote } from '@tradewind/declaration/programs/remote.ts';
-export { upstream } from '@tradewind/declaration/programs/upstream.ts';
-export { counter } from '@tradewind/declaration/parts/counter.ts';
-export { port } from '@tradewind/declaration/parts/port.ts';
-export { settings } from '@tradewind/declaration/parts/settings.ts';
+} from '@tradewind/core/routes/own-route-types.ts';
+export { identify } from '@tradewind/core/identify/identify.ts';
+export { webhook } from '@tradewind/core/webhooks/webhook.ts';
+export { source } from '@tradewind/core/sources/source.ts';
+export { remote } from '@tradewind/core/programs/remote.ts';
+export { upstream } from '@tradewind/core/programs/upstream.ts';
+export { counter } from '@tradewind/core/parts/counter.ts';
+export { port } from '@tradewind/core/parts/port.ts';
+export { settings } from '@tradewind/core/parts/settings.ts';
 export { Refusal } from '@tradewind/messages/decider.ts';
-export { RetryAfter } from '@tradewind/declaration/workers/retries.ts';
-export { invariant } from '@tradewind/ledger/invariant.ts';
-export { workload, type Visitor } from '@tradewind/declaration/workload.ts';
+export { RetryAfter } from '@tradewind/core/workers/retries.ts';
+export { invariant } from '@tradewind/upkeep/ledger/invariant.ts';
+export { workload, type Visitor } from '@tradewind/core/systems/workload.ts';
 
 // These exports are for hand-written parts.
-export { part } from '@tradewind/declaration/parts/custom.ts';
-export { handler, type CommandContext } from '@tradewind/declaration/parts/handler.ts';
-export { callerOf, router } from '@tradewind/declaration/express/router.ts';
-export type { Part, PartContext, Port, PortDefinition } from '@tradewind/declaration/part.ts';
-export type { PartWrite } from '@tradewind/declaration/routes/own-route-types.ts';
-export type { ImpliedLevel, Review } from '@tradewind/declaration/recovery.ts';
+export { part } from '@tradewind/core/parts/custom.ts';
+export { handler, type CommandContext } from '@tradewind/core/commands/handler.ts';
+export { callerOf, router } from '@tradewind/core/routes/express/router.ts';
+export type { Part, PartContext, Port, PortDefinition } from '@tradewind/core/parts/part.ts';
+export type { PartWrite } from '@tradewind/core/routes/own-route-types.ts';
+export type { ImpliedLevel, Review } from '@tradewind/core/parts/recovery.ts';
 export type { Envelope, Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
-export type { SagaFormat, SagaSubject } from '@tradewind/sagas/definition.ts';
+export type { SagaFormat, SagaSubject } from '@tradewind/core/sagas/definition.ts';
 export { defineRoute, type Caller } from '@tradewind/chassis/http/route.ts';
 export { Problem } from '@tradewind/chassis/http/problem.ts';
 
 // These exports are for hand-written invariants.
-export { audit, type Finding } from '@tradewind/ledger/audit.ts';
-export { Breaches } from '@tradewind/ledger/breaches.ts';
-export type { OwnSource } from '@tradewind/ledger/sources.ts';
+export { audit, type Finding } from '@tradewind/upkeep/ledger/audit.ts';
+export { Breaches } from '@tradewind/upkeep/ledger/breaches.ts';
+export type { OwnSource } from '@tradewind/upkeep/ledger/sources.ts';

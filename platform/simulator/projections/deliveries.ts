@@ -2,7 +2,7 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import { encode } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { BEGINNING } from '@tradewind/testing/time.ts';
+import { BEGINNING } from '@tradewind/simulation/given/time.ts';
 
 /** An event as a projection gets it from the log. */
 export interface Delivery {

@@ -26,7 +26,7 @@ async function onGivenServer<Result>(server: string, work: Work<Result>): Promis
 }
 
 async function onOwnServer<Result>(work: Work<Result>): Promise<Result> {
-  const { startPostgres } = await import('@tradewind/start/postgres/server.ts');
+  const { startPostgres } = await import('@tradewind/run/start/postgres/server.ts');
   const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-'));
   // Under root, the server runs as another user.
   chmodSync(folder, 0o711);

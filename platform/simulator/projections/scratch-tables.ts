@@ -1,15 +1,15 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
-import type { Tenants } from '@tradewind/declaration/tenants/tenants.ts';
-import type { TableTransaction } from '@tradewind/tables/port.ts';
-import { prepareTables } from '@tradewind/tables/postgres/migrating/prepare.ts';
-import { openTables } from '@tradewind/tables/postgres/store.ts';
-import { adoptTables } from '@tradewind/tables/projection/adopt-tables.ts';
-import type { Projection } from '@tradewind/tables/projection/definition.ts';
-import { Effects } from '@tradewind/tables/projection/effects.ts';
-import { foldEvents, type Folding } from '@tradewind/tables/projection/fold.ts';
-import { firstState } from '@tradewind/tables/projection/state.ts';
-import { showValue } from '@tradewind/testing/story.ts';
+import type { TableTransaction } from '@tradewind/core/tables/port.ts';
+import { prepareTables } from '@tradewind/core/tables/postgres/migrating/prepare.ts';
+import { openTables } from '@tradewind/core/tables/postgres/store.ts';
+import { adoptTables } from '@tradewind/core/tables/projection/adopt-tables.ts';
+import type { Projection } from '@tradewind/core/tables/projection/definition.ts';
+import { Effects } from '@tradewind/core/tables/projection/effects.ts';
+import { foldEvents, type Folding } from '@tradewind/core/tables/projection/fold.ts';
+import { firstState } from '@tradewind/core/tables/projection/state.ts';
+import type { Tenants } from '@tradewind/core/tenants/tenants.ts';
+import { showValue } from '@tradewind/simulation/given/story.ts';
 import type { Delivery } from './deliveries.ts';
 import { withScratchDatabase } from './scratch-database.ts';
 

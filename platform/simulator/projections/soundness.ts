@@ -1,8 +1,8 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
-import type { Story } from '@tradewind/testing/story.ts';
-import { BEGINNING } from '@tradewind/testing/time.ts';
+import { SubjectErased } from '@tradewind/core/privacy/erasure-journal.ts';
+import type { Story } from '@tradewind/simulation/given/story.ts';
+import { BEGINNING } from '@tradewind/simulation/given/time.ts';
 import { eachOnce, otherOrders, toDelivery, withRepeats, type Delivery } from './deliveries.ts';
 import type { ScratchTables } from './scratch-tables.ts';
 

@@ -2,9 +2,9 @@ import { sendHeartbeats, SNAPSHOT_SETTINGS, StandardClient } from '@tradewind/ch
 import type { Level, Timer } from '@tradewind/event-store/port.ts';
 import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
 import { FIND_TOMBSTONES } from '@tradewind/event-store/postgres/removal.ts';
-import { rowsOf } from '@tradewind/ledger/postgres/snapshot.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { RealStore } from '@tradewind/simulation/rehearsal/real-data.ts';
+import { rowsOf } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
 
 const EVENTS = 'select stream, version, envelope from events order by position';
 const COUNT = 'select count(*)::float8 as events from events';

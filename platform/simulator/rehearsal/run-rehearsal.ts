@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import type { Share } from '@tradewind/chassis/share.ts';
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import { progressBar, type Progress } from '@tradewind/client/progress.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import type { Finding } from '@tradewind/simulation/rehearsal/findings.ts';
 import type { Rehearsal } from '@tradewind/simulation/rehearsal/rehearse.ts';
 import type { SampleOptions } from '@tradewind/simulation/rehearsal/sample.ts';

@@ -1,8 +1,8 @@
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
-import { describeFault } from '@tradewind/loader/faults/describe-fault.ts';
-import { acceptUserModules } from '@tradewind/loader/user-modules.ts';
+import { describeFault } from '@tradewind/run/loader/faults/describe-fault.ts';
+import { acceptUserModules } from '@tradewind/run/loader/user-modules.ts';
 import { readAccepted } from '@tradewind/simulation/rehearsal/accepted.ts';
 import { rehearse, type RehearsalOptions } from '@tradewind/simulation/rehearsal/rehearse.ts';
 import { loadVersions } from '../threads/load-scenario.ts';

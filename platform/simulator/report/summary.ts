@@ -1,5 +1,5 @@
-import { percentile } from '@tradewind/host/percentile.ts';
-import { describeOutage, type OutlastedOutage } from '@tradewind/sagas/outages.ts';
+import { describeOutage, type OutlastedOutage } from '@tradewind/core/sagas/outages.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import { formatSpan } from '@tradewind/simulation/story/format.ts';
 import type { ScenarioResult } from '../threads/messages.ts';
 

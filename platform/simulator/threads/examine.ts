@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { locate } from '@tradewind/loader/faults/describe-fault.ts';
+import { locate } from '@tradewind/run/loader/faults/describe-fault.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import type { SeedOutcome, SeedPlan } from '@tradewind/simulation/scenario.ts';
 import { shrink } from '@tradewind/simulation/shrink/shrink.ts';

@@ -1,5 +1,5 @@
-import { describeFault, DescribedFault } from '@tradewind/loader/faults/describe-fault.ts';
-import type { LoadOptions } from '@tradewind/loader/load-system.ts';
+import { describeFault, DescribedFault } from '@tradewind/run/loader/faults/describe-fault.ts';
+import type { LoadOptions } from '@tradewind/run/loader/load-system.ts';
 import type { Scenario, ScenarioName } from '@tradewind/simulation/scenario.ts';
 import type { SimulatedSystem } from '@tradewind/simulation/simulated-system.ts';
 import { acceptOldVersion, withNewPaths, type OldVersion } from '../old-version.ts';
@@ -45,7 +45,7 @@ export async function loadVersions(
 }
 
 async function loadSimulated(file: string, options: LoadOptions = { withStandIns: true }) {
-  const { loadSystemFile } = await import('@tradewind/loader/load-system.ts');
+  const { loadSystemFile } = await import('@tradewind/run/loader/load-system.ts');
   const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
   const declared = await loadSystemFile(file, { ...options, withoutPrograms: true });
   const system = await withWorkload(declared).catch((cause: unknown) => {

@@ -1,4 +1,4 @@
-import type { OutlastedOutage } from '@tradewind/sagas/outages.ts';
+import type { OutlastedOutage } from '@tradewind/core/sagas/outages.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import type { ReleaseRules } from '@tradewind/simulation/releases/plan.ts';
 import type { ScenarioName, SeedOutcome } from '@tradewind/simulation/scenario.ts';

@@ -5,8 +5,8 @@ import net from 'node:net';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getCallSites } from 'node:util';
-import { isUsersFile } from '@tradewind/loader/user-modules.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { isUsersFile } from '@tradewind/run/loader/user-modules.ts';
 
 /** A nondeterministic call by the user's code, such as reading the real clock, which no seed can replay. */
 export interface Escape {

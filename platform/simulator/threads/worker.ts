@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { describeFault } from '@tradewind/loader/faults/describe-fault.ts';
-import { acceptUserModules } from '@tradewind/loader/user-modules.ts';
+import { describeFault } from '@tradewind/run/loader/faults/describe-fault.ts';
+import { acceptUserModules } from '@tradewind/run/loader/user-modules.ts';
 import type { SeedOutcome, SeedPlan } from '@tradewind/simulation/scenario.ts';
 import type { LoadedScenario } from './load-scenario.ts';
 import type { JobRequest, Jobs, ThreadMessage, ThreadSetup } from './messages.ts';

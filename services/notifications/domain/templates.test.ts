@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { arbitraryOf } from '@tradewind/evolution/schema/arbitrary.ts';
 import { commandDefinitions } from '@tradewind/contracts/catalogue.ts';
 import { cancelReason } from '@tradewind/contracts/saga-events.ts';
+import { arbitraryOf } from '@tradewind/upkeep/evolution/schema/arbitrary.ts';
 import fc from 'fast-check';
 import { renderOutcome } from './templates.ts';
 

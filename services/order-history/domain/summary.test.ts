@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { arbitraryOf } from '@tradewind/evolution/schema/arbitrary.ts';
 import { eventDefinitions, type EventName } from '@tradewind/contracts/catalogue.ts';
+import { arbitraryOf } from '@tradewind/upkeep/evolution/schema/arbitrary.ts';
 import fc from 'fast-check';
 import { summarize, toldEvents, type ToldData } from './summary.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { everyStep, sagaStep } from '@tradewind/contracts/saga-events.ts';
-import { engine, firstInput, type SagaEvent } from '@tradewind/sagas/domain/events.ts';
+import { engine, firstInput, type SagaEvent } from '@tradewind/core/sagas/domain/events.ts';
 import { toReleasedReason } from '../domain/cancel-reason.ts';
 import { releasedFormat } from './released-format.ts';
 import { orderSaga } from './saga.ts';

@@ -1,4 +1,3 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -6,15 +5,16 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openBrokers } from '@tradewind/running-system/brokers.ts';
-import type { Announcement } from '@tradewind/running-system/connection-info.ts';
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { exchanges, commandQueues } from '@tradewind/contracts/topology.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/simulated-provider/postgres/charge-store.ts';
+import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
+import type { Announcement } from '@tradewind/run/running-system/connection-info.ts';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
 import { withClient } from '../../../test/harness/database.ts';
-import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 import { runTradewind as onFolder, type CommandResult } from '../../../test/harness/run-tradewind.ts';
+import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 
 jest.setTimeout(120_000);
 

@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { progressBar, createProgress, type Screen } from '@tradewind/client/progress.ts';
-import { cacheToken } from '@tradewind/client/cache-token.ts';
-import type { Platform } from '@tradewind/running-system/platform.ts';
-import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
-import { processTreeMemory } from './process-tree-memory.ts';
+import type { Platform } from '@tradewind/run/running-system/platform.ts';
+import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
+import { countSettledOrders } from './count-settled-orders.ts';
 import { fetchOutcomes } from './outcomes.ts';
 import { play, type PlayStatistics } from './play.ts';
+import { processTreeMemory } from './process-tree-memory.ts';
 import { registerWorkload } from './register.ts';
 import type { DemoReport } from './report.ts';
-import { countSettledOrders } from './count-settled-orders.ts';
 import { createWorkload, type Workload } from './workload.ts';
 
 const PRODUCTS = 1_000;

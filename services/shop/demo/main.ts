@@ -1,6 +1,6 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
-import { waitForSignal } from '@tradewind/host/signals.ts';
-import { waitForClosedOutput } from '@tradewind/host/closed-output.ts';
+import { waitForClosedOutput } from '@tradewind/run/os/closed-output.ts';
+import { waitForSignal } from '@tradewind/run/os/signals.ts';
 import { formatReport } from './report.ts';
 import { runDemo } from './run.ts';
 

@@ -1,5 +1,5 @@
 import type { RetryingClient } from '@tradewind/client/client.ts';
-import { percentile } from '@tradewind/host/percentile.ts';
+import { percentile } from '@tradewind/run/os/percentile.ts';
 import { expectStatus } from './register.ts';
 
 export interface OrderView {

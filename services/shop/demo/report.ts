@@ -1,5 +1,5 @@
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
 import type { Outcomes } from './outcomes.ts';
 import type { PlayStatistics } from './play.ts';
 

@@ -1,9 +1,9 @@
 import type { Screen } from '@tradewind/client/progress.ts';
-import { consoleLink } from '@tradewind/running-system/console-secret.ts';
-import { readLocalConfig } from '@tradewind/running-system/local-config.ts';
-import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
-import type { Platform } from '@tradewind/running-system/platform.ts';
-import { startEmbedded } from '@tradewind/start/start.ts';
+import { readWholeNumber } from '@tradewind/run/os/read-whole-number.ts';
+import { consoleLink } from '@tradewind/run/running-system/console-secret.ts';
+import { readLocalConfig } from '@tradewind/run/running-system/local-config.ts';
+import type { Platform } from '@tradewind/run/running-system/platform.ts';
+import { startEmbedded } from '@tradewind/run/start/start.ts';
 import { shop } from '../loaded.ts';
 import { playDemo } from './demo.ts';
 import type { DemoReport } from './report.ts';
@@ -77,8 +77,8 @@ async function openPlatform(topology: string, env: NodeJS.ProcessEnv, say: DemoR
 
 async function startComposePlatform(env: NodeJS.ProcessEnv, say: DemoRuntime['say']): Promise<Platform> {
   const [{ composeConfig }, { startCompose }] = await Promise.all([
-    import('@tradewind/compose/config.ts'),
-    import('@tradewind/compose/platform.ts'),
+    import('@tradewind/run/compose/config.ts'),
+    import('@tradewind/run/compose/platform.ts'),
   ]);
   return startCompose({ ...composeConfig(shop, env), system: shop, say, atEnd: env.ONCE ? 'as-found' : 'leave' });
 }

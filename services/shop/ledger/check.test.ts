@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { exitCode } from '@tradewind/upkeep/ledger/check-result.ts';
 import { checkShop, NOT_CONCERNED } from './conformance/check-shop.ts';
 import { notification, sampleRun, SAMPLE_TIME, type SampleRun } from './conformance/sample-run.ts';
 import { sampleSources } from './conformance/sample-sources.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { exitCode } from '@tradewind/ledger/check-result.ts';
 
 const NOW = SAMPLE_TIME + 3_600_000;
 const checkRun = (run: SampleRun, acknowledged: string[] = []) =>

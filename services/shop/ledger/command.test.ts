@@ -1,11 +1,11 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { execute, writeSampleDatabases, type SampleDatabases } from './conformance/databases.ts';
-import { sampleRun } from './conformance/sample-run.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import { runTradewind, shopEdition } from '../../../test/harness/run-tradewind.ts';
+import { execute, writeSampleDatabases, type SampleDatabases } from './conformance/databases.ts';
+import { sampleRun } from './conformance/sample-run.ts';
 
 let written: SampleDatabases;
 let folder: string;

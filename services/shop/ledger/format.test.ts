@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
 import { checkShop } from './conformance/check-shop.ts';
 import { sampleRun, SAMPLE_TIME } from './conformance/sample-run.ts';
 import { sampleSources } from './conformance/sample-sources.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
 
 test('a result is a line an invariant, the orders, and the conclusion', async () => {
   const result = await checkShop(sampleSources(sampleRun()), { now: SAMPLE_TIME });

@@ -1,4 +1,4 @@
-import { hashOfText } from '@tradewind/ledger/hash.ts';
+import { hashOfText } from '@tradewind/upkeep/ledger/hash.ts';
 
 /** The digest's modulus, the prime 2^39 - 7. A weight times 10,000 units is still an exact number. */
 const MODULUS = 549_755_813_881;

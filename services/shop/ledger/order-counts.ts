@@ -1,5 +1,5 @@
 import type { EventOf } from '@tradewind/contracts/catalogue.ts';
-import type { Counts } from '@tradewind/ledger/tables.ts';
+import type { Counts } from '@tradewind/upkeep/ledger/tables.ts';
 import type { LedgerOrder } from './orders.ts';
 
 const SALES = 'sales in ';

@@ -1,4 +1,4 @@
-import type { Finding } from '@tradewind/ledger/audit.ts';
+import type { Finding } from '@tradewind/upkeep/ledger/audit.ts';
 import type { LedgerOrder } from './orders.ts';
 
 /** An invariant that is judged for each order. */

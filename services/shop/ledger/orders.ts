@@ -1,10 +1,10 @@
 import type { DomainEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
-import { SAGA_LOST } from '@tradewind/declaration/commands/engine-events.ts';
-import type { AuditContext } from '@tradewind/ledger/audit.ts';
-import { dueKeys } from '@tradewind/ledger/due-keys.ts';
-import type { KeptTable } from '@tradewind/ledger/tables.ts';
+import { SAGA_LOST } from '@tradewind/core/commands/engine-events.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Money } from '@tradewind/messages/money.ts';
+import type { AuditContext } from '@tradewind/upkeep/ledger/audit.ts';
+import { dueKeys } from '@tradewind/upkeep/ledger/due-keys.ts';
+import type { KeptTable } from '@tradewind/upkeep/ledger/tables.ts';
 import { digestLines } from './lines-digest.ts';
 import { addEffect, noEffects, type OrderEffects } from './order-effects.ts';
 import type { BookEntry } from './sources/readers.ts';

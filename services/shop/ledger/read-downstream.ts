@@ -1,6 +1,6 @@
 import { splitRefundId, toRefundId } from '@tradewind/contracts/ids.ts';
-import type { AuditContext } from '@tradewind/ledger/audit.ts';
 import { refundKey } from '@tradewind/payments/provider/port.ts';
+import type { AuditContext } from '@tradewind/upkeep/ledger/audit.ts';
 import type { Downstream, LedgerOrders } from './orders.ts';
 import type { BookSource, NotificationRow, Selection, ShopReaders } from './sources/readers.ts';
 

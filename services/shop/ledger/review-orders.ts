@@ -1,5 +1,5 @@
-import type { AuditContext, Finding } from '@tradewind/ledger/audit.ts';
-import type { Counts } from '@tradewind/ledger/tables.ts';
+import type { AuditContext, Finding } from '@tradewind/upkeep/ledger/audit.ts';
+import type { Counts } from '@tradewind/upkeep/ledger/tables.ts';
 import { countOrder } from './order-counts.ts';
 import type { OrderInvariant, Report } from './order-invariant.ts';
 import type { LedgerOrders } from './orders.ts';

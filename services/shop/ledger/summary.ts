@@ -1,5 +1,5 @@
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { formatCount, formatParked } from '@tradewind/ledger/format.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { formatCount, formatParked } from '@tradewind/upkeep/ledger/format.ts';
 import type { OrderCounts } from './order-counts.ts';
 
 /** The result of a ledger check of the shop. The keys of parked records are order ids here. */

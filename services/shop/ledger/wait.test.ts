@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
 import { checkShop } from './conformance/check-shop.ts';
 import { append, sampleRun, SAMPLE_TIME, type SampleRun } from './conformance/sample-run.ts';
 import { sampleSources } from './conformance/sample-sources.ts';
-import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 
 const checkRun = (run: SampleRun) => checkShop(sampleSources(run), { now: SAMPLE_TIME });
 

@@ -1,5 +1,5 @@
+import { postgresStore } from '@tradewind/upkeep/ledger/postgres/store.ts';
 import { postgresBook } from '../ledger/postgres/read-models.ts';
-import { postgresStore } from '@tradewind/ledger/postgres/store.ts';
 import type { StoredOrders } from './attempts.ts';
 
 const PLACED = /^tradewind\.order\.placed\./;

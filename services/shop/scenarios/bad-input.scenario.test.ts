@@ -1,12 +1,12 @@
 import { createHmac, generateKeyPairSync, randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
-import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import type { OpenApiDocument } from '@tradewind/chassis/http/openapi/document.ts';
+import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { tokenIdentity } from '@tradewind/run/running-system/token-identity.ts';
 import { SignJWT } from 'jose';
 import { RunningPlatform, type RequestOptions, type Reply } from '../../../test/harness/running-platform.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 
 /** A test case: method, target, the rest of the request, and the status and code of the expected problem. */
 type Case = [method: string, target: string, asked: RequestOptions, status: number, code: string];

@@ -4,19 +4,19 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import { consoleLink } from '@tradewind/running-system/console-secret.ts';
-import { play } from '../demo/play.ts';
-import { registerWorkload } from '../demo/register.ts';
-import { countSettledOrders } from '../demo/count-settled-orders.ts';
-import { createWorkload } from '../demo/workload.ts';
+import { consoleLink } from '@tradewind/run/running-system/console-secret.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
-import { serviceNames } from '../../../test/harness/shop-processes.ts';
-import { launchBrowser } from '../../../test/harness/browser.ts';
 import { startProxy, type TestProxy } from '../../../test/console/proxy.ts';
 import { DESKTOP, expectPagesToFit, PHONE, tabTo, visitConsole } from '../../../test/console/visit.ts';
+import { launchBrowser } from '../../../test/harness/browser.ts';
 import { describeWith } from '../../../test/harness/describe-with.ts';
 import { runTradewind } from '../../../test/harness/run-tradewind.ts';
 import { RunningPlatform } from '../../../test/harness/running-platform.ts';
+import { serviceNames } from '../../../test/harness/shop-processes.ts';
+import { countSettledOrders } from '../demo/count-settled-orders.ts';
+import { play } from '../demo/play.ts';
+import { registerWorkload } from '../demo/register.ts';
+import { createWorkload } from '../demo/workload.ts';
 
 const IMAGES = path.resolve(import.meta.dirname, '../../../docs/images');
 /** With SCREENSHOTS=1, the test takes the documentation's pictures of a platform under load. */

@@ -1,25 +1,25 @@
-import { afterAll, expect, jest, test } from '@jest/globals';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { openBrokers } from '@tradewind/running-system/brokers.ts';
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import type { Platform } from '@tradewind/running-system/platform.ts';
-import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
-import { createServerAccess } from '@tradewind/compose/servers/access.ts';
-import { openPasswords } from '@tradewind/compose/servers/accounts.ts';
-import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
+import { afterAll, expect, jest, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { encodeEvent, newAttributes } from '@tradewind/contracts/codec.ts';
 import { customers } from '@tradewind/contracts/customers.ts';
-import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
-import { startEmbedded } from '@tradewind/start/start.ts';
+import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
+import { startCompose, type ComposePlatform } from '@tradewind/run/compose/platform.ts';
+import { createServerAccess } from '@tradewind/run/compose/servers/access.ts';
+import { openPasswords } from '@tradewind/run/compose/servers/accounts.ts';
+import { findFreeServerPorts } from '@tradewind/run/compose/servers/free-ports.ts';
+import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
+import type { Platform } from '@tradewind/run/running-system/platform.ts';
+import { startEmbedded } from '@tradewind/run/start/start.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
+import { consoleHeaders } from '../../../test/console/headers.ts';
 import { withClient } from '../../../test/harness/database.ts';
 import { runTradewind } from '../../../test/harness/run-tradewind.ts';
 import { shop } from '../loaded.ts';
-import { consoleHeaders } from '../../../test/console/headers.ts';
 
 // With TOPOLOGY=compose this runs on PostgreSQL, Kafka and RabbitMQ in containers of its own.
 const onCompose = process.env['TOPOLOGY'] === 'compose';

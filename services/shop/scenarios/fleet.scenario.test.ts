@@ -9,15 +9,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import type { TraceView } from '@tradewind/console/traces/store.ts';
+import { startFleet, type Fleet } from '@tradewind/run/compose/fleet/fleet.ts';
+import { embeddedDatabasesOf } from '@tradewind/run/running-system/databases.ts';
+import type { ScrapeTarget } from '@tradewind/run/running-system/scrape-targets.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
-import { testDatabase } from '../../../test/harness/database.ts';
-import { waitUntil } from '../../../test/harness/wait-until.ts';
-import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
-import type { ScrapeTarget } from '@tradewind/running-system/scrape-targets.ts';
-import { startFleet, type Fleet } from '@tradewind/compose/fleet/fleet.ts';
-import { serviceNames } from '../../../test/harness/shop-processes.ts';
-import { shop } from '../loaded.ts';
 import { consoleHeaders } from '../../../test/console/headers.ts';
+import { testDatabase } from '../../../test/harness/database.ts';
+import { serviceNames } from '../../../test/harness/shop-processes.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
+import { shop } from '../loaded.ts';
 
 jest.setTimeout(120_000);
 

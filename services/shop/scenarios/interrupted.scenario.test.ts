@@ -1,13 +1,13 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, globSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { isProcessAlive } from '@tradewind/host/process-alive.ts';
-import { findOrphan } from '@tradewind/start/postgres/pid-file.ts';
-import { startPostgres } from '@tradewind/start/postgres/server.ts';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { isProcessAlive } from '@tradewind/run/os/process-alive.ts';
+import { findOrphan } from '@tradewind/run/start/postgres/pid-file.ts';
+import { startPostgres } from '@tradewind/run/start/postgres/server.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
 import { openUnwritable } from '../../../test/fixtures/unwritable.ts';
 

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { consumerGroups, topics } from '@tradewind/contracts/topology.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
-import { RunningPlatform } from '../../../test/harness/running-platform.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
 import { runTradewind as onFolder } from '../../../test/harness/run-tradewind.ts';
-import { openBrokers } from '@tradewind/running-system/brokers.ts';
+import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 
 jest.setTimeout(120_000);
 

@@ -3,12 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import type { GatewayStatus, ReplicaAction, ReplicaStatus } from '@tradewind/console/status.ts';
-import { manifestOf } from '@tradewind/engine/manifest.ts';
-import { shop } from '../loaded.ts';
+import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
 import { expectOwnWritesShown } from '../../../test/harness/own-writes.ts';
 import { runTradewind } from '../../../test/harness/run-tradewind.ts';
 import { RunningPlatform } from '../../../test/harness/running-platform.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
+import { shop } from '../loaded.ts';
 
 jest.setTimeout(180_000);
 

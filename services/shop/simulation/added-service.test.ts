@@ -1,18 +1,18 @@
 import { expect, test } from '@jest/globals';
 import { orders } from '@tradewind/contracts/orders.ts';
-import { part } from '@tradewind/declaration/parts/custom.ts';
-import { handler } from '@tradewind/declaration/parts/handler.ts';
-import { port } from '@tradewind/declaration/parts/port.ts';
-import { service } from '@tradewind/declaration/service.ts';
-import { assembleSystem } from '@tradewind/declaration/system.ts';
+import { handler } from '@tradewind/core/commands/handler.ts';
+import { part } from '@tradewind/core/parts/custom.ts';
+import { port } from '@tradewind/core/parts/port.ts';
+import { service } from '@tradewind/core/services/service.ts';
+import { assembleSystem } from '@tradewind/core/systems/system.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { z } from 'zod';
 import type { Fault } from '@tradewind/simulation/plan/faults.ts';
 import { createPlan } from '@tradewind/simulation/plan/plan.ts';
 import { runSimulation } from '@tradewind/simulation/run-simulation.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
+import { z } from 'zod';
 import { shop } from '../loaded.ts';
 import driver from './driver.ts';
 

@@ -1,5 +1,5 @@
-import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { docker } from '@tradewind/run/compose/servers/docker.ts';
 import type { Replica } from './replicas.ts';
 
 /**

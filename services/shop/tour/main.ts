@@ -1,12 +1,12 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { createProgress, progressBar } from '@tradewind/client/progress.ts';
 import { findGrafana } from '@tradewind/deploy/cluster/forward.ts';
-import { waitForSignal } from '@tradewind/host/signals.ts';
-import { exitCode } from '@tradewind/ledger/check-result.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { connectWithKubectl } from '@tradewind/kubernetes/connect-with-kubectl.ts';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
+import { waitForSignal } from '@tradewind/run/os/signals.ts';
+import { exitCode } from '@tradewind/upkeep/ledger/check-result.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
 import { steps, type Step } from './steps.ts';
 import { Traffic } from './traffic.ts';
 

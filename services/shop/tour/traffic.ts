@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Platform } from '@tradewind/running-system/platform.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
+import type { Platform } from '@tradewind/run/running-system/platform.ts';
 import { registerWorkload } from '../demo/register.ts';
 import { acknowledgedOrders, createLocalLoad, type LoadRun } from '../load/load-run.ts';
 import { createLongWorkload } from '../load/long-workload.ts';

@@ -1,20 +1,20 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import type { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
-import { findContainers, type ComposeContainer } from '@tradewind/compose/servers/containers.ts';
+import type { ServiceProcess } from '@tradewind/run/compose/fleet/service-process.ts';
+import { findContainers, type ComposeContainer } from '@tradewind/run/compose/servers/containers.ts';
 import {
   composeDown,
   portVariables,
   type ComposeProject,
   type ServerPorts,
-} from '@tradewind/compose/servers/docker.ts';
-import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
-import type { Launched } from '@tradewind/host/launch.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { isProcessAlive } from '@tradewind/host/process-alive.ts';
+} from '@tradewind/run/compose/servers/docker.ts';
+import { findFreeServerPorts } from '@tradewind/run/compose/servers/free-ports.ts';
+import type { Launched } from '@tradewind/run/os/launch.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { isProcessAlive } from '@tradewind/run/os/process-alive.ts';
+import { requireDatabaseUrl } from '@tradewind/run/running-system/brokers.ts';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
 import { waitUntil } from '../../harness/wait-until.ts';
 import { isReady } from '../client.ts';
 import type { Project } from '../project.ts';

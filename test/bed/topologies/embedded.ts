@@ -1,9 +1,9 @@
 import path from 'node:path';
-import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
-import type { Announcement } from '@tradewind/running-system/connection-info.ts';
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import { Launched } from '@tradewind/host/launch.ts';
-import { stopOrphan } from '@tradewind/start/postgres/pid-file.ts';
+import { Launched } from '@tradewind/run/os/launch.ts';
+import { requireDatabaseUrl } from '@tradewind/run/running-system/brokers.ts';
+import type { Announcement } from '@tradewind/run/running-system/connection-info.ts';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
+import { stopOrphan } from '@tradewind/run/start/postgres/pid-file.ts';
 import { RunningSystem, type LaunchOptions } from '../running-system.ts';
 
 const UP_WITHIN_MS = 180_000;

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { createOwnedDatabase, startDatabaseServer } from '../postgres.ts';
 import { OVERLAP_MS, RunningSystem, type LaunchOptions } from '../running-system.ts';
 import { ServingProcess } from '../serving-process.ts';

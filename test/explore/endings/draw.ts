@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { REMOVABLE } from '../../retention/clubs.ts';
+import { REMOVABLE } from '../../../packages/upkeep/retention/conformance/clubs.ts';
 
 const period = fc.constantFrom(30, 90, 3650, Infinity);
 const skewDays = fc.constantFrom(0, 0, 0, -200, 20, 200);

@@ -1,4 +1,4 @@
-import { DAY_MS } from '../../retention/calendar.ts';
+import { DAY_MS } from '../../../packages/upkeep/retention/conformance/calendar.ts';
 
 /** What the manual promises of each mark. Times are by the database's clock, and periods in days. */
 export class Model {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import fc from 'fast-check';
-import { DAY_MS } from '../../retention/calendar.ts';
-import { ClubsBed } from '../../retention/clubs-bed.ts';
-import { lateCalls, type Release } from '../../retention/clubs.ts';
+import { DAY_MS } from '../../../packages/upkeep/retention/conformance/calendar.ts';
+import { ClubsBed } from '../../../packages/upkeep/retention/conformance/clubs-bed.ts';
+import { lateCalls, type Release } from '../../../packages/upkeep/retention/conformance/clubs.ts';
 import { waitUntil } from '../../harness/wait-until.ts';
 import { history, type Era, type History } from './draw.ts';
 import { Model } from './model.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { SystemRecoveryOptions } from '@tradewind/recovery/system/recover.ts';
+import type { SystemRecoveryOptions } from '@tradewind/upkeep/recovery/system/recover.ts';
 import fc from 'fast-check';
 import { Installation, type Dump, type Recovered } from './installation.ts';
 

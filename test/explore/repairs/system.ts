@@ -1,12 +1,12 @@
-import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { worker } from '@tradewind/declaration/parts/worker.ts';
-import { on } from '@tradewind/declaration/reactions/on.ts';
-import { post } from '@tradewind/declaration/routes/post.ts';
-import { service } from '@tradewind/declaration/service.ts';
-import { assembleSystem, system, type System } from '@tradewind/declaration/system.ts';
+import { aggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import { on } from '@tradewind/core/reactions/on.ts';
+import { post } from '@tradewind/core/routes/post.ts';
+import { saga } from '@tradewind/core/sagas/saga.ts';
+import { service } from '@tradewind/core/services/service.ts';
+import { assembleSystem, system, type System } from '@tradewind/core/systems/system.ts';
+import { view } from '@tradewind/core/views/view.ts';
+import { worker } from '@tradewind/core/workers/worker.ts';
 import { contract } from '@tradewind/messages/contract.ts';
-import { saga } from '@tradewind/sagas/saga.ts';
-import { view } from '@tradewind/views/view.ts';
 import { z } from 'zod';
 
 const claim = z.object({ policyId: z.string(), claimId: z.string(), cents: z.int() });

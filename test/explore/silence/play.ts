@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
-import type { RunningSystem } from '@tradewind/serve/run-system.ts';
+import type { RunningSystem } from '@tradewind/run/serve/run-system.ts';
 import { Bed } from '../../bed/bed.ts';
 import { startPgBouncer } from '../../bed/proxies.ts';
 import { sql } from '../../harness/database.ts';
 import { OneDatabaseBed } from '../../harness/one-database.ts';
-import { archiveSystem, submitPaper } from '../../systems/sample-archive.ts';
 import { waitUntil } from '../../harness/wait-until.ts';
+import { archiveSystem, submitPaper } from '../../systems/sample-archive.ts';
 import { SilencingProxy, type Cut } from './proxy.ts';
 
 const POOLER = { auth_type: 'any', default_pool_size: 6 };

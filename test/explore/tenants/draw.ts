@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { ROLES } from '../../tables/tables-bed.ts';
+import { ROLES } from '../../../packages/core/tables/conformance/tables-bed.ts';
 
 const columns = '(tenant text, id serial primary key, ref int, n int)';
 export const FIRST_MIGRATION = `

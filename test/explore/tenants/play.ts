@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 import fc from 'fast-check';
 import type pg from 'pg';
-import { TablesBed } from '../../tables/tables-bed.ts';
+import { TablesBed } from '../../../packages/core/tables/conformance/tables-bed.ts';
 import { FIRST_MIGRATION, story, type Batch, type Story } from './draw.ts';
 
 const LOOK: Batch = [

@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { Launched } from '@tradewind/host/launch.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
+import { Launched } from '@tradewind/run/os/launch.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/run/start/postgres/server.ts';
 import { ROOT } from '../../bed/versions.ts';
 import { sql } from '../../harness/database.ts';
 import { waitUntil } from '../../harness/wait-until.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/run/start/postgres/server.ts';
 import { InstallFolder } from '../install-folder.ts';
 
 // Installs each library from the registry, and runs a projection, a query, a step and a start with it: `make test-orms`.

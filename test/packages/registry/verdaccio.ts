@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { ROOT } from '../../bed/versions.ts';
 import type { InstallFolder } from '../install-folder.ts';
 

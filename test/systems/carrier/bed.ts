@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import type { Limits } from '@tradewind/declaration/workers/limits.ts';
-import type { Retries } from '@tradewind/declaration/workers/retries.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
+import type { Limits } from '@tradewind/core/workers/limits.ts';
+import type { Retries } from '@tradewind/core/workers/retries.ts';
 import { contract, id, on, post, saga, service, worker, z } from 'tradewind';
 import { SystemTestBed, type Replica } from '../../harness/system-test-bed.ts';
 

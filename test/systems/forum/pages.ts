@@ -1,5 +1,5 @@
-import type { Tenants } from '@tradewind/declaration/tenants/tenants.ts';
-import type { Unique } from '@tradewind/declaration/unique/rule.ts';
+import type { Tenants } from '@tradewind/core/tenants/tenants.ts';
+import type { Unique } from '@tradewind/core/unique/rule.ts';
 import { aggregate, contract, get, id, post, saga, service, webhook, z } from 'tradewind';
 
 const place = z.object({ pageId: id, folder: z.string().default(''), slug: z.string().nullable() });

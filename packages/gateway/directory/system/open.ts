@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { createLook } from '@tradewind/balancer/system/look.ts';
 import { createUndiciHttpClient } from '@tradewind/chassis/http/undici/client.ts';
-import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
-import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
+import type { PublicRoute } from '@tradewind/core/http/public-route.ts';
+import type { ServiceResources } from '@tradewind/host/resources.ts';
 import { announcedRoutes } from '../announced-routes.ts';
 import { parseListenerRoutes } from '../listener-routes.ts';
 import { RouteDirectory, type Directory, type RouteSource } from '../route-directory.ts';

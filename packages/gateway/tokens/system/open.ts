@@ -6,7 +6,7 @@ import { createMultiIssuerVerifier } from '@tradewind/chassis/jose/multi-issuer.
 import type { RemoteKeysOptions } from '@tradewind/chassis/jose/remote-keys.ts';
 import { createJoseTokenVerifier, type JoseTokenVerifierOptions } from '@tradewind/chassis/jose/token-verifier.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { requireSetting } from '@tradewind/service-runner/config.ts';
+import { requireSetting } from '@tradewind/host/config.ts';
 import type { IdentityConfig } from '../../config.ts';
 
 /**

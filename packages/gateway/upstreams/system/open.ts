@@ -1,8 +1,8 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { programSettings } from '@tradewind/declaration/programs/program.ts';
-import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
-import { peersConfig } from '@tradewind/service-runner/config.ts';
+import { programSettings } from '@tradewind/core/programs/program.ts';
+import type { Upstream } from '@tradewind/core/programs/upstream.ts';
+import { peersConfig } from '@tradewind/host/config.ts';
 import { z } from 'zod';
 import { admissionConfig } from '../../config.ts';
 import type { Upstreams } from '../forward.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { createProgress, progressBlocks } from '@tradewind/client/progress.ts';
-import type { BackupOptions } from '@tradewind/start/backup/back-up.ts';
+import type { BackupOptions } from '@tradewind/run/start/backup/back-up.ts';
 import type { Command } from 'commander';
 import { dataFolder } from '../../local-platform.ts';
 import { formatNumber } from '../../number-format.ts';
@@ -21,7 +21,7 @@ const NEEDS_KEYS =
 export function backUpFolder(folder: string, command: Command, context: CommandContext): Promise<void> {
   const { json } = command.opts<Options>();
   return withProgress(folder, command, context, async (options) => {
-    const { backUp } = await import('@tradewind/start/backup/back-up.ts');
+    const { backUp } = await import('@tradewind/run/start/backup/back-up.ts');
     const made = await backUp(options);
     const text = [
       `${options.backup} has ${made.system} as of ${made.takenAt} (${megabytes(made.bytes)} MB).`,
@@ -35,7 +35,7 @@ export function backUpFolder(folder: string, command: Command, context: CommandC
 export function restoreFolder(folder: string, command: Command, context: CommandContext): Promise<void> {
   const { json, replace } = command.opts<Options>();
   return withProgress(folder, command, context, async (options) => {
-    const { restore: run } = await import('@tradewind/start/backup/restore.ts');
+    const { restore: run } = await import('@tradewind/run/start/backup/restore.ts');
     const made = await run({ ...options, replace: replace ?? false });
     const lines = [
       `${options.data} has ${made.system} as of ${made.takenAt}.`,

@@ -1,4 +1,4 @@
-import type { Report } from '@tradewind/evolution/check.ts';
+import type { Report } from '@tradewind/upkeep/evolution/check.ts';
 import { Option, type Command } from 'commander';
 import { addCommand, addCommandGroup } from '../../command-help.ts';
 import { writeResult, type CommandContext } from '../../terminal.ts';

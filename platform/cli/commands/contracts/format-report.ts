@@ -1,6 +1,6 @@
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
-import type { Report } from '@tradewind/evolution/check.ts';
-import { listOf, type Finding } from '@tradewind/evolution/finding.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
+import type { Report } from '@tradewind/upkeep/evolution/check.ts';
+import { listOf, type Finding } from '@tradewind/upkeep/evolution/finding.ts';
 
 const SIGNS: Record<Finding['level'], string> = { break: '✗', unknown: '?', safe: '✓', note: '·' };
 

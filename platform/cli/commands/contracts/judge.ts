@@ -1,11 +1,11 @@
 import path from 'node:path';
-import { describeFault } from '@tradewind/loader/faults/describe-fault.ts';
-import { noteImport } from '@tradewind/loader/user-modules.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { loadServices } from '@tradewind/declaration/system/load.ts';
-import { checkContracts, reportMissingUpcaster, type Report } from '@tradewind/evolution/check.ts';
-import { releaseRecordOf } from '@tradewind/evolution/release-record.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
+import { loadServices } from '@tradewind/core/systems/load.ts';
 import { missingUpcasterOf } from '@tradewind/messages/contract.ts';
+import { describeFault } from '@tradewind/run/loader/faults/describe-fault.ts';
+import { noteImport } from '@tradewind/run/loader/user-modules.ts';
+import { checkContracts, reportMissingUpcaster, type Report } from '@tradewind/upkeep/evolution/check.ts';
+import { releaseRecordOf } from '@tradewind/upkeep/evolution/release-record.ts';
 import { resolveSystemFile } from '../../system-file.ts';
 import { UserError } from '../../terminal.ts';
 import { RecordFolder } from './record-folder.ts';

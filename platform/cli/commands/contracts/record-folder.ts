@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { formatJson, sortKeys, type Json } from '@tradewind/evolution/json.ts';
-import { serviceRecord, type ServiceRecord } from '@tradewind/evolution/record.ts';
-import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
+import { writeFileAtomically } from '@tradewind/run/os/atomic-write.ts';
+import { formatJson, sortKeys, type Json } from '@tradewind/upkeep/evolution/json.ts';
+import { serviceRecord, type ServiceRecord } from '@tradewind/upkeep/evolution/record.ts';
 import { firstLine, UserError } from '../../terminal.ts';
 
 /**

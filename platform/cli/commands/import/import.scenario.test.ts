@@ -2,8 +2,8 @@ import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { Launched } from '@tradewind/host/launch.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { Launched } from '@tradewind/run/os/launch.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { connectTo, testDatabase } from '../../../../test/harness/database.ts';
 import type { Report } from './report.ts';
 

@@ -1,4 +1,4 @@
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { formatCount, formatNumber } from '../../number-format.ts';
 import { UNCERTAIN } from '../../terminal.ts';
 import type { ImportOptions } from './options.ts';

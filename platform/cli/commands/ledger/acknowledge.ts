@@ -1,8 +1,8 @@
 import { createProgress, showSteps } from '@tradewind/client/progress.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import type { OpenBreach } from '@tradewind/ledger/acknowledgements/list.ts';
-import { MAX_ACKNOWLEDGED } from '@tradewind/ledger/breaches.ts';
-import { formatBreaches } from '@tradewind/ledger/format.ts';
+import type { OpenBreach } from '@tradewind/upkeep/ledger/acknowledgements/list.ts';
+import { MAX_ACKNOWLEDGED } from '@tradewind/upkeep/ledger/breaches.ts';
+import { formatBreaches } from '@tradewind/upkeep/ledger/format.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
 import { formatNumber } from '../../number-format.ts';
@@ -58,7 +58,7 @@ export function acknowledge(parent: Command, context: CommandContext): void {
       if (!breaches) return;
       if (dryRun || reason === undefined) return context.out(json ? toJsonLines(breaches) : formatList(breaches));
       if (breaches.length === 0) throw new UserError('there is no breach to acknowledge');
-      const { acknowledge: add, findAcknowledgement } = await import('@tradewind/ledger/acknowledgements/list.ts');
+      const { acknowledge: add, findAcknowledgement } = await import('@tradewind/upkeep/ledger/acknowledgements/list.ts');
       const store = await acknowledgementsOf(place, context);
       const changed = await store.change((list) => add(list, breaches, sign({ reason, by }, context)));
       const made = toListed(findAcknowledgement(changed));

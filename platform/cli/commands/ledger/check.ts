@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { digestSources } from '@tradewind/running-system/source-digest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { createProgress, showSteps } from '@tradewind/client/progress.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
-import { exitCode } from '@tradewind/ledger/check-result.ts';
-import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import { openBreachGauge, type BreachGauge } from '@tradewind/kubernetes/job/breach-gauge.ts';
 import { ledgerJob } from '@tradewind/kubernetes/job/ledger.ts';
+import { digestSources } from '@tradewind/run/running-system/source-digest.ts';
+import { exitCode } from '@tradewind/upkeep/ledger/check-result.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
+import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
 import { parseDuration } from '../../duration.ts';

@@ -1,8 +1,8 @@
 import path from 'node:path';
-import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
-import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
-import type { LedgerConnection } from '@tradewind/running-system/ledger.ts';
-import type { Acknowledgement } from '@tradewind/ledger/acknowledgements/list.ts';
+import type { LoadedSystem } from '@tradewind/core/systems/load.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/run/running-system/data-folder.ts';
+import type { LedgerConnection } from '@tradewind/run/running-system/ledger.ts';
+import type { Acknowledgement } from '@tradewind/upkeep/ledger/acknowledgements/list.ts';
 import { withConnectionInfo } from '../../connection-info.ts';
 import { withOneDatabase } from '../../one-database.ts';
 import { loadSystemOf } from '../../system-file.ts';
@@ -25,8 +25,8 @@ export async function withLedger<Result>(
   context: CommandContext,
   use: (ledger: LedgerConnection, system: LoadedSystem) => Promise<Result>,
 ): Promise<Result> {
-  const { openLedger } = await import('@tradewind/running-system/ledger.ts');
-  const { databasesOf } = await import('@tradewind/running-system/databases.ts');
+  const { openLedger } = await import('@tradewind/run/running-system/ledger.ts');
+  const { databasesOf } = await import('@tradewind/run/running-system/databases.ts');
   const system = await loadSystemOf(place, context);
   return withConnectionInfo(place, context, databasesOf(system), async (reach) => {
     const opened = await openLedger(system, { ...reach, acknowledgementsFile: await fileOf(place, context) });
@@ -46,14 +46,14 @@ export async function acknowledgementsOf(
     };
   }
   if (place.type === 'database') {
-    const stored = await import('@tradewind/running-system/one-database/acknowledgements.ts');
+    const stored = await import('@tradewind/run/running-system/one-database/acknowledgements.ts');
     return {
       read: () => withOneDatabase(context, ({ url }) => stored.readAcknowledgementsAt(url)),
       change: (change) => withOneDatabase(context, ({ url }) => stored.changeAcknowledgementsAt(url, change)),
     };
   }
   const { readAcknowledgements, changeAcknowledgements } =
-    await import('@tradewind/running-system/acknowledgements-file.ts');
+    await import('@tradewind/run/running-system/acknowledgements-file.ts');
   const file = await fileOf(place, context);
   return { read: () => readAcknowledgements(file), change: (change) => changeAcknowledgements(file, change) };
 }

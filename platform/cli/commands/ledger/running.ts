@@ -1,8 +1,8 @@
 import path from 'node:path';
-import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import type { LoadedSystem } from '@tradewind/core/systems/load.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { ledgerCronJobOf, readReleases } from '@tradewind/kubernetes/releases.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import { readProcessReports } from '../../process-reports.ts';
 import { findOwnRelease } from '../../system-file.ts';
 import type { PlatformTarget } from '../../target.ts';

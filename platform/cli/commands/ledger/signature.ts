@@ -1,5 +1,5 @@
-import { operatorName } from '@tradewind/host/operator-name.ts';
-import type { Signature } from '@tradewind/ledger/acknowledgements/list.ts';
+import { operatorName } from '@tradewind/run/os/operator-name.ts';
+import type { Signature } from '@tradewind/upkeep/ledger/acknowledgements/list.ts';
 import { InvalidArgumentError, Option } from 'commander';
 import { UserError, type CommandContext } from '../../terminal.ts';
 

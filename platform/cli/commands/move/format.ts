@@ -1,4 +1,4 @@
-import type { Inventory } from '@tradewind/move/inventory.ts';
+import type { Inventory } from '@tradewind/run/move/inventory.ts';
 import { formatCount } from '../../number-format.ts';
 
 /** Lists what a move copies, a line for each database, topic and queue. */

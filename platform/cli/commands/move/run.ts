@@ -1,15 +1,15 @@
 import { once } from 'node:events';
 import { createProgress, type Progress } from '@tradewind/client/progress.ts';
-import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
-import { moveBack, requireMark } from '@tradewind/move/back.ts';
-import { checkServers } from '@tradewind/move/check.ts';
-import type { OldDatabase } from '@tradewind/move/ends.ts';
-import { takeInventory, type Inventory } from '@tradewind/move/inventory.ts';
-import { Move, SwitchUnfinished, type Switched } from '@tradewind/move/move.ts';
-import { openNewServers, type NewServers } from '@tradewind/move/new-servers.ts';
-import { openOldDatabase } from '@tradewind/move/old-database.ts';
-import { formatSeconds } from '@tradewind/move/pace.ts';
-import { movedElsewhere } from '@tradewind/move/standing.ts';
+import type { LoadedSystem } from '@tradewind/core/systems/load.ts';
+import { moveBack, requireMark } from '@tradewind/run/move/back.ts';
+import { checkServers } from '@tradewind/run/move/check.ts';
+import type { OldDatabase } from '@tradewind/run/move/ends.ts';
+import { takeInventory, type Inventory } from '@tradewind/run/move/inventory.ts';
+import { Move, SwitchUnfinished, type Switched } from '@tradewind/run/move/move.ts';
+import { openNewServers, type NewServers } from '@tradewind/run/move/new-servers.ts';
+import { openOldDatabase } from '@tradewind/run/move/old-database.ts';
+import { formatSeconds } from '@tradewind/run/move/pace.ts';
+import { movedElsewhere } from '@tradewind/run/move/standing.ts';
 import { requireSystemFile, loadSystemAt } from '../../system-file.ts';
 import {
   firstLine,

@@ -1,21 +1,21 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
-import { databasesOf } from '@tradewind/running-system/databases.ts';
-import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
-import { composeConfig } from '@tradewind/compose/config.ts';
-import { composeProjectOf, startCompose, withComposeServers } from '@tradewind/compose/platform.ts';
-import { serveUntilStopped } from '@tradewind/compose/serve.ts';
-import { findRunningContainers, serverNames } from '@tradewind/compose/servers/docker.ts';
-import { composeOwnerAccess } from '@tradewind/compose/servers/owner-access.ts';
-import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import type { LoadedSystem } from '@tradewind/core/systems/load.ts';
 import { composeVariables } from '@tradewind/deploy/compose.ts';
 import { loadProject } from '@tradewind/deploy/project.ts';
-import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
 import { readOwnerAccess } from '@tradewind/kubernetes/connection-info.ts';
 import { PARTITIONS } from '@tradewind/messages/names.ts';
-import type { Destination } from '@tradewind/move/ends.ts';
-import type { Inventory } from '@tradewind/move/inventory.ts';
+import { composeConfig } from '@tradewind/run/compose/config.ts';
+import { composeProjectOf, startCompose, withComposeServers } from '@tradewind/run/compose/platform.ts';
+import { serveUntilStopped } from '@tradewind/run/compose/serve.ts';
+import { findRunningContainers, serverNames } from '@tradewind/run/compose/servers/docker.ts';
+import { composeOwnerAccess } from '@tradewind/run/compose/servers/owner-access.ts';
+import type { Destination } from '@tradewind/run/move/ends.ts';
+import type { Inventory } from '@tradewind/run/move/inventory.ts';
+import type { ServingTerminal } from '@tradewind/run/os/serve-until-signal.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/run/running-system/data-folder.ts';
+import { databasesOf } from '@tradewind/run/running-system/databases.ts';
+import { localKeysUrl } from '@tradewind/run/running-system/personal-keys.ts';
 
 /** The two parts of a move, between which the new services are started. */
 export interface Stages {

@@ -1,6 +1,6 @@
-import { operatorName } from '@tradewind/host/operator-name.ts';
-import type { Erasure } from '@tradewind/privacy/keys/port.ts';
-import { findObstacles, harms, type Harm } from '@tradewind/privacy/obstacles.ts';
+import type { Erasure } from '@tradewind/core/privacy/keys/port.ts';
+import { findObstacles, harms, type Harm } from '@tradewind/core/privacy/obstacles.ts';
+import { operatorName } from '@tradewind/run/os/operator-name.ts';
 import { Refused, type OperatorApi } from '../../api.ts';
 import { UserError, type CommandContext } from '../../terminal.ts';
 import { assess, type ErasureReport } from './erasure-report.ts';

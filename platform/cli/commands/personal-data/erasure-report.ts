@@ -1,8 +1,8 @@
+import type { Erasure } from '@tradewind/core/privacy/keys/port.ts';
+import { textsIn } from '@tradewind/core/privacy/mentions.ts';
+import type { Obstacle } from '@tradewind/core/privacy/obstacles.ts';
+import type { FoundEvent } from '@tradewind/core/privacy/search.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import type { Erasure } from '@tradewind/privacy/keys/port.ts';
-import { textsIn } from '@tradewind/privacy/mentions.ts';
-import type { Obstacle } from '@tradewind/privacy/obstacles.ts';
-import type { FoundEvent } from '@tradewind/privacy/search.ts';
 import { formatCount } from '../../number-format.ts';
 import { formatTable } from '../../table.ts';
 import { formatTables, type TablesReport } from './own-tables.ts';

@@ -1,5 +1,5 @@
-import { findObstacles, type Harm } from '@tradewind/privacy/obstacles.ts';
-import type { FoundEvent } from '@tradewind/privacy/search.ts';
+import { findObstacles, type Harm } from '@tradewind/core/privacy/obstacles.ts';
+import type { FoundEvent } from '@tradewind/core/privacy/search.ts';
 import { UserError } from '../../terminal.ts';
 import { erasureIn, inTurn, type PersonSearch } from './search.ts';
 import type { Unserved } from './unserved.ts';
@@ -44,7 +44,7 @@ export async function gatherExport(
 
 async function requireOpened(lists: (readonly [string, unknown[]])[]): Promise<void> {
   // This module loads zod, which `--help` does not need.
-  const { sealedIn } = await import('@tradewind/privacy/unmarked-values.ts');
+  const { sealedIn } = await import('@tradewind/core/privacy/unmarked-values.ts');
   const [place] = lists.find(([, found]) => sealedIn(found).length > 0) ?? [];
   if (place)
     throw new UserError(

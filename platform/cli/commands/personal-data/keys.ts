@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { systemOf } from '@tradewind/running-system/data-folder.ts';
-import { KEYS_FOLDER, localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
-import { errorReason } from '@tradewind/host/error-text.ts';
-import { KEYS_VARIABLE, type KeyStore } from '@tradewind/privacy/keys/port.ts';
+import { KEYS_VARIABLE, type KeyStore } from '@tradewind/core/privacy/keys/port.ts';
+import { errorReason } from '@tradewind/run/os/error-text.ts';
+import { systemOf } from '@tradewind/run/running-system/data-folder.ts';
+import { KEYS_FOLDER, localKeysUrl } from '@tradewind/run/running-system/personal-keys.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
 import { dataFolder } from '../../local-platform.ts';
@@ -16,7 +16,7 @@ import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 
 const WHICH_STORE = `The store is the one of the data folder, or the one that ${KEYS_VARIABLE} names. The platform may run, or be stopped.`;
 
-const loadBackup = () => import('@tradewind/privacy/keys/system/backup.ts');
+const loadBackup = () => import('@tradewind/core/privacy/keys/system/backup.ts');
 
 export function backupKeys(parent: Command, context: CommandContext): void {
   addCommand(parent, 'backup-keys <file>', {
@@ -78,7 +78,7 @@ async function useKeyStore<Result>(
   context: CommandContext,
   work: (store: KeyStore, onProgress: (keys: number, of: number) => void) => Promise<Result>,
 ): Promise<Result> {
-  const { openKeyStore } = await import('@tradewind/privacy/keys/open.ts');
+  const { openKeyStore } = await import('@tradewind/core/privacy/keys/open.ts');
   const store = await openKeyStore(url).catch((error: unknown) => {
     throw new UserError(`the key store that ${KEYS_VARIABLE} names cannot be opened: ${errorReason(error)}`);
   });

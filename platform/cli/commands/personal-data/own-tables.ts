@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
-import { textsIn } from '@tradewind/privacy/mentions.ts';
-import type { TableSearch } from '@tradewind/tables/remnants-route.ts';
+import { textsIn } from '@tradewind/core/privacy/mentions.ts';
+import type { TableSearch } from '@tradewind/core/tables/remnants-route.ts';
 import type { OperatorApi } from '../../api.ts';
 import { formatCount } from '../../number-format.ts';
 import { fetchRoutes } from '../../served-routes.ts';
@@ -40,7 +40,7 @@ export async function searchTables(
         (error: unknown) => ({ service, waiting: [], remnants: [], error: errorMessage(error) }),
       );
   const { withTables } = partsIn(await fetchRoutes(api));
-  const { FORGOTTEN_WITHIN_MS } = await import('@tradewind/privacy/keyring.ts');
+  const { FORGOTTEN_WITHIN_MS } = await import('@tradewind/core/privacy/keyring.ts');
   // Until every process has forgotten the key, a step can begin with the person's data.
   if (withTables.length > 0 && !dryRun) await sleep(FORGOTTEN_WITHIN_MS);
   const removed = (await stored?.tables(withTables, texts)) ?? [];

@@ -1,13 +1,13 @@
-import type { Harm } from '@tradewind/privacy/obstacles.ts';
+import type { Harm } from '@tradewind/core/privacy/obstacles.ts';
 import type { Command } from 'commander';
 import { withApi } from '../../api.ts';
 import { addCommand, addCommandGroup, tenantOption } from '../../command-help.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { eraseEverywhere } from './erase.ts';
 import { formatReport } from './erasure-report.ts';
+import { gatherExport } from './gather.ts';
 import { backupKeys, restoreKeys } from './keys.ts';
 import { isUnclean } from './own-tables.ts';
-import { gatherExport } from './gather.ts';
 import { explainAbsence, withSearch } from './search.ts';
 import { withUnserved } from './unserved.ts';
 

@@ -1,10 +1,10 @@
 import { createProgress } from '@tradewind/client/progress.ts';
+import { mentions } from '@tradewind/core/privacy/mentions.ts';
+import type { FoundPage } from '@tradewind/core/privacy/routes.ts';
+import type { FoundEvent } from '@tradewind/core/privacy/search.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { mentions } from '@tradewind/privacy/mentions.ts';
-import type { FoundPage } from '@tradewind/privacy/routes.ts';
-import type { FoundEvent } from '@tradewind/privacy/search.ts';
-import { tenantField } from '@tradewind/messages/tenant.ts';
 import { askIfMeant, findNearNames } from '@tradewind/messages/near-names.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import type { OperatorApi } from '../../api.ts';
 import { formatNumber } from '../../number-format.ts';
 import { fetchRoutes } from '../../served-routes.ts';

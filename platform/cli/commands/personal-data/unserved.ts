@@ -1,5 +1,5 @@
-import type { KeyStore } from '@tradewind/privacy/keys/port.ts';
-import type { UnservedSearch } from '@tradewind/running-system/undeclared/person.ts';
+import type { KeyStore } from '@tradewind/core/privacy/keys/port.ts';
+import type { UnservedSearch } from '@tradewind/run/running-system/undeclared/person.ts';
 import type { Command } from 'commander';
 import { firstLine, type CommandContext } from '../../terminal.ts';
 import { findSite } from '../recover/site.ts';
@@ -42,10 +42,10 @@ async function open(command: Command, context: CommandContext, person: Person, c
     };
   closing.push(site.close);
   // These modules are slow to load, so they are imported lazily to keep `--help` fast.
-  const { findUndeclared } = await import('@tradewind/running-system/undeclared/find.ts');
-  const { describeUnreached, listOutOfReach } = await import('@tradewind/running-system/undeclared/out-of-reach.ts');
-  const { UnservedSearch } = await import('@tradewind/running-system/undeclared/person.ts');
-  const { openKeyStore } = await import('@tradewind/privacy/keys/open.ts');
+  const { findUndeclared } = await import('@tradewind/run/running-system/undeclared/find.ts');
+  const { describeUnreached, listOutOfReach } = await import('@tradewind/run/running-system/undeclared/out-of-reach.ts');
+  const { UnservedSearch } = await import('@tradewind/run/running-system/undeclared/person.ts');
+  const { openKeyStore } = await import('@tradewind/core/privacy/keys/open.ts');
   const found = await findUndeclared(site.system, site.access);
   const keys = site.personalKeys ? await openKeyStore(site.personalKeys) : undefined;
   closing.push(() => keys?.close());

@@ -1,12 +1,12 @@
-import { totalLag } from '@tradewind/log/total-lag.ts';
+import { describeGap, type Gap } from '@tradewind/core/views/rebuild/gap.ts';
 import type { Log } from '@tradewind/log/port.ts';
+import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { Command } from 'commander';
-import { describeGap, type Gap } from '@tradewind/views/rebuild/gap.ts';
 import { withApi, type OperatorApi } from '../../api.ts';
 import { withBrokers } from '../../brokers.ts';
-import { formatNumber } from '../../number-format.ts';
-import { addCommand } from '../../command-help.ts';
 import { colourStates } from '../../colour-states.ts';
+import { addCommand } from '../../command-help.ts';
+import { formatNumber } from '../../number-format.ts';
 import { formatTable } from '../../table.ts';
 import { writeResult, type CommandContext } from '../../terminal.ts';
 import type { Projection, Projections } from './projection.ts';

@@ -1,4 +1,4 @@
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import type { OperatorApi } from '../../api.ts';
 import { formatCount } from '../../number-format.ts';
 import type { Projection } from './projection.ts';

@@ -1,11 +1,11 @@
-import { escapeControls } from '@tradewind/loader/escape-controls.ts';
-import type { System } from '@tradewind/declaration/system.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import { formatReport, needsPerson } from '@tradewind/recovery/system/format.ts';
-import type { SystemProgress } from '@tradewind/recovery/system/options.ts';
-import type { SystemReport } from '@tradewind/recovery/system/report.ts';
-import { DeletionUnfinished } from '@tradewind/running-system/tenants/unfinished.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
+import { DeletionUnfinished } from '@tradewind/run/running-system/tenants/unfinished.ts';
+import { formatReport, needsPerson } from '@tradewind/upkeep/recovery/system/format.ts';
+import type { SystemProgress } from '@tradewind/upkeep/recovery/system/options.ts';
+import type { SystemReport } from '@tradewind/upkeep/recovery/system/report.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
 import { formatNumber } from '../../number-format.ts';
@@ -124,7 +124,7 @@ async function admitAndRecover(cluster: Cluster, options: Options, context: Comm
 }
 
 async function pauseDrill({ system, access }: Site, { err }: CommandContext): Promise<void> {
-  const { pauseCopy } = await import('@tradewind/running-system/pause-copy.ts');
+  const { pauseCopy } = await import('@tradewind/run/running-system/pause-copy.ts');
   await pauseCopy(system, access, err);
 }
 
@@ -148,7 +148,7 @@ async function recoverAt(
   context: CommandContext,
 ): Promise<void> {
   // This module is slow to load, so it is imported lazily to keep `--help` fast.
-  const { recoverPlatform } = await import('@tradewind/running-system/recovery.ts');
+  const { recoverPlatform } = await import('@tradewind/run/running-system/recovery.ts');
   const signal = context.interrupted();
   const shown = createProgress(context.screen);
   const { services } = site;

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { lockDataFolder, systemOf } from '@tradewind/running-system/data-folder.ts';
-import { requestPauses, type Pausable } from '@tradewind/running-system/pause.ts';
-import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
-import type { OwnerAccess } from '@tradewind/running-system/recovery.ts';
-import type { System } from '@tradewind/declaration/system.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { lockDataFolder, systemOf } from '@tradewind/run/running-system/data-folder.ts';
+import { requestPauses, type Pausable } from '@tradewind/run/running-system/pause.ts';
+import { localKeysUrl } from '@tradewind/run/running-system/personal-keys.ts';
+import type { OwnerAccess } from '@tradewind/run/running-system/recovery.ts';
 import type { Command } from 'commander';
 import { dataFolder, readLocalPlatform, type LocalPlatform } from '../../local-platform.ts';
 import { chooseSystemFile, loadSystemAt, loadSystemOf } from '../../system-file.ts';
@@ -57,7 +57,7 @@ export async function findSite(
   if (place.type === 'folder')
     return { ...(await openRunning(system, place.platform, context)), personalKeys: place.platform.personalKeys };
   const { readOwnerAccess } = await import('@tradewind/kubernetes/connection-info.ts');
-  const { databasesOf } = await import('@tradewind/running-system/databases.ts');
+  const { databasesOf } = await import('@tradewind/run/running-system/databases.ts');
   const refuse = () =>
     Promise.reject(new ServicesRun('there is something to recover: stop all services, then add --services-stopped'));
   const services = servicesStopped ? undefined : { pause: refuse, resume: nothing };
@@ -65,8 +65,8 @@ export async function findSite(
 }
 
 async function openOnOneDatabase(file: string | undefined, { edition, env }: CommandContext): Promise<Site> {
-  const { openOneDatabase } = await import('@tradewind/running-system/one-database/open.ts');
-  const pauses = await import('@tradewind/running-system/one-database/pause.ts');
+  const { openOneDatabase } = await import('@tradewind/run/running-system/one-database/open.ts');
+  const pauses = await import('@tradewind/run/running-system/one-database/pause.ts');
   const system = await loadSystemAt(
     chooseSystemFile(file ?? (env.TRADEWIND_SYSTEM || undefined)) ?? edition.system.file,
     edition,
@@ -85,7 +85,7 @@ async function openOnOneDatabase(file: string | undefined, { edition, env }: Com
 async function openRunning(system: System, platform: LocalPlatform, context: CommandContext): Promise<Site> {
   const services = requestPauses(platform.folder, platform.pid, context.interrupted());
   if (platform.topology === 'embedded') return { system, access: () => platform, services, close: nothing };
-  const { announcedPorts, composeOwnerAccess } = await import('@tradewind/compose/servers/owner-access.ts');
+  const { announcedPorts, composeOwnerAccess } = await import('@tradewind/run/compose/servers/owner-access.ts');
   const access = composeOwnerAccess(system, platform.folder, announcedPorts(platform));
   return { system, access, services, close: nothing };
 }
@@ -103,7 +103,7 @@ async function openStopped(
   if (owner === undefined) throw new UserError(`${folder} has no data of a platform; name its folder with --data`);
   const has = (name: string) => existsSync(path.join(folder, name));
   const isCompose = has('compose') && (topology === 'compose' || !has('postgres'));
-  const { readLoadOptions } = await import('@tradewind/running-system/local-config.ts');
+  const { readLoadOptions } = await import('@tradewind/run/running-system/local-config.ts');
   const options = isCompose ? {} : readLoadOptions(env);
   const system = await loadSystemAt(chooseSystemFile(file) ?? edition.system.file, edition, options);
   if (owner !== system.name)
@@ -111,15 +111,15 @@ async function openStopped(
       `${folder} has the data of the system ${owner}, not of ${system.name}; name its file: tradewind recover FILE`,
     );
   if (isCompose) {
-    const { composeOwnerAccess } = await import('@tradewind/compose/servers/owner-access.ts');
-    const { composeConfig } = await import('@tradewind/compose/config.ts');
+    const { composeOwnerAccess } = await import('@tradewind/run/compose/servers/owner-access.ts');
+    const { composeConfig } = await import('@tradewind/run/compose/config.ts');
     const access = composeOwnerAccess(system, folder, composeConfig(system, env).ports);
     const { release } = lockDataFolder(folder, system.name);
     return { system, access, close: async () => release() };
   }
-  const { openHost } = await import('@tradewind/start/host.ts');
-  const { embeddedDatabasesOf } = await import('@tradewind/running-system/databases.ts');
-  const { disposableDatabasesOf } = await import('@tradewind/start/disposable-databases.ts');
+  const { openHost } = await import('@tradewind/run/start/host.ts');
+  const { embeddedDatabasesOf } = await import('@tradewind/run/running-system/databases.ts');
+  const { disposableDatabasesOf } = await import('@tradewind/run/start/disposable-databases.ts');
   const host = await openHost({
     data: folder,
     system: system.name,

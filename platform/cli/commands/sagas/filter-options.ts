@@ -1,4 +1,4 @@
-import type { SagaFilter } from '@tradewind/sagas/inspection/schemas.ts';
+import type { SagaFilter } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { Option, type Command } from 'commander';
 import { parseDuration } from '../../duration.ts';
 

@@ -1,5 +1,5 @@
-import { fetchLastErrors, type LastError } from '@tradewind/sagas/inspection/last-errors.ts';
-import type { SagaStory, SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
+import { fetchLastErrors, type LastError } from '@tradewind/core/sagas/inspection/last-errors.ts';
+import type { SagaStory, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { scopedId, scopedTarget, tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import { Option } from 'commander';
 import { Refused, type OperatorApi } from '../../api.ts';

@@ -1,9 +1,9 @@
+import type { ByHand } from '@tradewind/core/sagas/domain/events.ts';
+import { describeWait } from '@tradewind/core/sagas/inspection/describe-wait.ts';
+import type { InterventionResult, SagaList, SagaStory, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
+import { openStates, sagaStates } from '@tradewind/core/sagas/inspection/states.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
-import type { ByHand } from '@tradewind/sagas/domain/events.ts';
-import { describeWait } from '@tradewind/sagas/inspection/describe-wait.ts';
-import type { InterventionResult, SagaList, SagaStory, SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
-import { openStates, sagaStates } from '@tradewind/sagas/inspection/states.ts';
 import { formatNumber } from '../../number-format.ts';
 import { formatFields, formatTable } from '../../table.ts';
 import type { WithErrors } from './find.ts';

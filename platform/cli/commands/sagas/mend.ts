@@ -1,6 +1,6 @@
+import { names } from '@tradewind/core/sagas/domain/instance.ts';
+import type { SagaStory } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
-import { names } from '@tradewind/sagas/domain/instance.ts';
-import type { SagaStory } from '@tradewind/sagas/inspection/schemas.ts';
 import { Option, type Command } from 'commander';
 import { withApi } from '../../api.ts';
 import { addCommand } from '../../command-help.ts';

@@ -1,12 +1,12 @@
-import { createProgress, showSteps, type Progress } from '@tradewind/client/progress.ts';
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
+import { createProgress, showSteps, type Progress } from '@tradewind/client/progress.ts';
 import {
   INTERVENTION_PATHS,
   interveneAll,
   type InterventionAction,
-} from '@tradewind/sagas/inspection/intervene-all.ts';
-import type { InterventionResult, SagaFilter, SagaList, SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
-import { sagaStates } from '@tradewind/sagas/inspection/states.ts';
+} from '@tradewind/core/sagas/inspection/intervene-all.ts';
+import type { InterventionResult, SagaFilter, SagaList, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
+import { sagaStates } from '@tradewind/core/sagas/inspection/states.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { Option, type Command } from 'commander';
 import { withApi, type OperatorApi } from '../../api.ts';

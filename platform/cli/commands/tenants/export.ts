@@ -1,6 +1,6 @@
 import { open, rename, rm } from 'node:fs/promises';
 import { handOver, SOCKET_VARIABLE } from '@tradewind/kubernetes/job/hand-over.ts';
-import type { ExportSummary } from '@tradewind/running-system/tenants/export.ts';
+import type { ExportSummary } from '@tradewind/run/running-system/tenants/export.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
 import { checkPlaceOfSecret } from '../../secret-file.ts';
@@ -28,7 +28,7 @@ export function exportCommand(parent: Command, context: CommandContext): void {
     .option('--with-copies', 'add its receipts, errors, timers, commands, dead letters and parked records')
     .action(async (tenant: string, { output, json, withCopies }: Options, command: Command) => {
       context.mustFinish?.();
-      const { exportTenant } = await import('@tradewind/running-system/tenants/export.ts');
+      const { exportTenant } = await import('@tradewind/run/running-system/tenants/export.ts');
       const socket = context.env[SOCKET_VARIABLE];
       const print = (summary: ExportSummary | void) =>
         summary &&

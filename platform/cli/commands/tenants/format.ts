@@ -1,8 +1,8 @@
-import { timesOf } from '@tradewind/declaration/retention/period.ts';
-import type { System } from '@tradewind/declaration/system.ts';
+import { timesOf } from '@tradewind/core/retention/period.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import { MAX_SEGMENT_MS } from '@tradewind/log/kafka/topic-settings.ts';
-import type { DeletionReport } from '@tradewind/running-system/tenants/delete.ts';
-import type { Count } from '@tradewind/running-system/tenants/sweep.ts';
+import type { DeletionReport } from '@tradewind/run/running-system/tenants/delete.ts';
+import type { Count } from '@tradewind/run/running-system/tenants/sweep.ts';
 import { formatCount, formatNumber } from '../../number-format.ts';
 import { formatTable } from '../../table.ts';
 

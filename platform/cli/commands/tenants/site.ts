@@ -1,9 +1,9 @@
 import type { Share } from '@tradewind/chassis/share.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import { operatorName } from '@tradewind/host/operator-name.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import type { TenantSite } from '@tradewind/running-system/tenants/site.ts';
+import { operatorName } from '@tradewind/run/os/operator-name.ts';
+import type { TenantSite } from '@tradewind/run/running-system/tenants/site.ts';
 import type { Command } from 'commander';
 import { formatNumber } from '../../number-format.ts';
 import { runCommandInCluster } from '../../run-command-in-cluster.ts';
@@ -36,8 +36,8 @@ export async function workOnTenants<Result>(
   try {
     if (!system.tenants) throw new UserError(`the system ${system.name} has no tenants: see docs/build/tenants.md`);
     // These modules are slow to load, so they are imported lazily to keep `--help` fast.
-    const { withOwnerPorts } = await import('@tradewind/running-system/owner-ports.ts');
-    const { withTenantSite } = await import('@tradewind/running-system/tenants/site.ts');
+    const { withOwnerPorts } = await import('@tradewind/run/running-system/owner-ports.ts');
+    const { withTenantSite } = await import('@tradewind/run/running-system/tenants/site.ts');
     const options = {
       env: { PERSONAL_KEYS_URL: personalKeys, ...context.env },
       isExclusive: work.isExclusive === true,

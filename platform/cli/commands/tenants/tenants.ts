@@ -1,4 +1,4 @@
-import { operatorName } from '@tradewind/host/operator-name.ts';
+import { operatorName } from '@tradewind/run/os/operator-name.ts';
 import type { Command } from 'commander';
 import { addCommand, addCommandGroup } from '../../command-help.ts';
 import { formatTable } from '../../table.ts';
@@ -22,8 +22,8 @@ interface Options {
   abandonSagas?: true;
 }
 
-const loadStanding = () => import('@tradewind/running-system/tenants/standing.ts');
-const loadNames = () => import('@tradewind/running-system/tenants/known-names.ts');
+const loadStanding = () => import('@tradewind/run/running-system/tenants/standing.ts');
+const loadNames = () => import('@tradewind/run/running-system/tenants/known-names.ts');
 const askerOf = ({ env }: CommandContext) => operatorName(env) ?? 'cli';
 
 /** `tradewind tenants`: exports, suspends and deletes a tenant. */
@@ -142,7 +142,7 @@ function remove(parent: Command, context: CommandContext): void {
         throw new UserError(
           `a deletion cannot be undone: see what it does with --dry-run, then repeat the tenant's id as --confirm`,
         );
-      const { deleteTenant } = await import('@tradewind/running-system/tenants/delete.ts');
+      const { deleteTenant } = await import('@tradewind/run/running-system/tenants/delete.ts');
       context.mustFinish?.();
       let hasBegun = false;
       const request = { tenant, by: askerOf(context), dryRun, abandonSagas, onBegin: () => (hasBegun = true) };

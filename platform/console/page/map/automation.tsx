@@ -1,4 +1,4 @@
-import type { ScheduleOutline } from '@tradewind/declaration/outline-types.ts';
+import type { ScheduleOutline } from '@tradewind/core/parts/outline-types.ts';
 import { href } from '../address.ts';
 import { ask } from '../api.ts';
 import { Panel, ServiceLink } from '../parts/layout.tsx';

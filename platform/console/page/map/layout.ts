@@ -1,5 +1,5 @@
 import { Graph, layout, type EdgeLabel, type GraphLabel, type NodeLabel } from '@dagrejs/dagre';
-import type { Link } from '@tradewind/declaration/outline-types.ts';
+import type { Link } from '@tradewind/core/parts/outline-types.ts';
 
 export interface Size {
   width: number;

@@ -1,4 +1,4 @@
-import type { Link, Outline, ServiceOutline } from '@tradewind/declaration/outline-types.ts';
+import type { Link, Outline, ServiceOutline } from '@tradewind/core/parts/outline-types.ts';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { PlatformStatus, Traffic } from '../../status.ts';
 import { href } from '../address.ts';

@@ -1,4 +1,4 @@
-import type { Link, ServiceOutline } from '@tradewind/declaration/outline-types.ts';
+import type { Link, ServiceOutline } from '@tradewind/core/parts/outline-types.ts';
 import type { PlatformStatus, Traffic } from '../../status.ts';
 import { formatCount } from '../format.ts';
 

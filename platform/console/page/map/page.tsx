@@ -1,4 +1,4 @@
-import type { Link, ServiceOutline } from '@tradewind/declaration/outline-types.ts';
+import type { Link, ServiceOutline } from '@tradewind/core/parts/outline-types.ts';
 import type { PageProps } from '../extension.d.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
 import type { SeenEvent, Traffic } from '../../status.ts';

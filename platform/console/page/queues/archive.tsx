@@ -1,4 +1,4 @@
-import type { ArchivedLetter } from '@tradewind/engine/dead-letters/schemas.ts';
+import type { ArchivedLetter } from '@tradewind/core/commands/dead-letters/schemas.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';

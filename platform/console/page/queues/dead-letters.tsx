@@ -1,6 +1,6 @@
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
-import type { CommandReport } from '@tradewind/declaration/commands/report.ts';
-import { deadLettersPath, describeReport, reportPath } from '@tradewind/engine/dead-letters/describe.ts';
+import type { CommandReport } from '@tradewind/core/commands/report.ts';
+import { deadLettersPath, describeReport, reportPath } from '@tradewind/core/commands/dead-letters/describe.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { href, toQuery } from '../address.ts';

@@ -1,4 +1,4 @@
-import type { WorkerReport } from '@tradewind/engine/workers/schemas.ts';
+import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import { call, messageOf } from '../api.ts';
 import { formatTime } from '../format.ts';
 import { Action } from '../parts/action.tsx';

@@ -1,5 +1,5 @@
-import { describeAwaited, isAlarming, isDelayed } from '@tradewind/sagas/inspection/describe-delays.ts';
-import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
+import { describeAwaited, isAlarming, isDelayed } from '@tradewind/core/sagas/inspection/describe-delays.ts';
+import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { href } from '../address.ts';
 import { formatCount, formatDuration, formatTime } from '../format.ts';
 import { Panel } from '../parts/layout.tsx';

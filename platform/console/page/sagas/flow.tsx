@@ -1,4 +1,4 @@
-import type { SagaOutline, StepOutline } from '@tradewind/declaration/outline-types.ts';
+import type { SagaOutline, StepOutline } from '@tradewind/core/parts/outline-types.ts';
 import { useState } from 'preact/hooks';
 import type { Tone } from '../extension.d.ts';
 import { formatDuration } from '../format.ts';

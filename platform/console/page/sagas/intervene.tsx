@@ -3,8 +3,8 @@ import {
   interveneAll,
   MAX_IDS,
   type InterventionAction,
-} from '@tradewind/sagas/inspection/intervene-all.ts';
-import type { InterventionResult, SagaFilter } from '@tradewind/sagas/inspection/schemas.ts';
+} from '@tradewind/core/sagas/inspection/intervene-all.ts';
+import type { InterventionResult, SagaFilter } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { useState } from 'preact/hooks';
 import { call } from '../api.ts';
 import { countOf } from '../format.ts';

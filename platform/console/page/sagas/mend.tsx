@@ -1,5 +1,5 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import type { PossibleAnswer, SagaStory } from '@tradewind/sagas/inspection/schemas.ts';
+import type { PossibleAnswer, SagaStory } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { useId, useState } from 'preact/hooks';
 import { call, parseJson } from '../api.ts';
 import { Action } from '../parts/action.tsx';

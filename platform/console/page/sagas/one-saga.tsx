@@ -1,8 +1,8 @@
-import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
-import { PARENT_STEP } from '@tradewind/sagas/domain/flow.ts';
+import type { SagaOutline } from '@tradewind/core/parts/outline-types.ts';
+import { PARENT_STEP } from '@tradewind/core/sagas/domain/flow.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
-import type { LastError } from '@tradewind/sagas/inspection/last-errors.ts';
-import type { SagaStory, StepProgress } from '@tradewind/sagas/inspection/schemas.ts';
+import type { LastError } from '@tradewind/core/sagas/inspection/last-errors.ts';
+import type { SagaStory, StepProgress } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { href } from '../address.ts';
 import { call } from '../api.ts';

@@ -1,6 +1,6 @@
-import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
-import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
-import { describeOutage, findOutlastedOutage } from '@tradewind/sagas/outages.ts';
+import type { SagaOutline } from '@tradewind/core/parts/outline-types.ts';
+import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
+import { describeOutage, findOutlastedOutage } from '@tradewind/core/sagas/outages.ts';
 import { formatDuration } from '../format.ts';
 
 /** Says how long an outage a saga outlasts, once its service has told its settings. */

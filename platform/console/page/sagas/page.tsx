@@ -1,6 +1,6 @@
-import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
-import type { InterventionAction } from '@tradewind/sagas/inspection/intervene-all.ts';
-import type { SagaList, SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
+import type { SagaOutline } from '@tradewind/core/parts/outline-types.ts';
+import type { InterventionAction } from '@tradewind/core/sagas/inspection/intervene-all.ts';
+import type { SagaList, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
 import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';

@@ -1,6 +1,6 @@
-import { describeWait } from '@tradewind/sagas/inspection/describe-wait.ts';
-import { fetchLastErrors, type LastError } from '@tradewind/sagas/inspection/last-errors.ts';
-import type { SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
+import { describeWait } from '@tradewind/core/sagas/inspection/describe-wait.ts';
+import { fetchLastErrors, type LastError } from '@tradewind/core/sagas/inspection/last-errors.ts';
+import type { SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
 import type { Tone } from '../extension.d.ts';
 import { call } from '../api.ts';
 import { formatCount, formatTime } from '../format.ts';

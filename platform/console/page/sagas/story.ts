@@ -1,4 +1,4 @@
-import type { Outline } from '@tradewind/declaration/outline-types.ts';
+import type { Outline } from '@tradewind/core/parts/outline-types.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOfMessage } from '../message-name.ts';
 

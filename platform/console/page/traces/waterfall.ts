@@ -1,4 +1,4 @@
-import type { FinishedSpan } from '@tradewind/tracing/finished-span.ts';
+import type { FinishedSpan } from '@tradewind/host/tracing/finished-span.ts';
 
 /** One row of the waterfall: a span, its depth in the trace, and its bar's position in percent of the total time. */
 export interface WaterfallRow {

@@ -1,4 +1,4 @@
-import type { ViewOutline } from '@tradewind/declaration/outline-types.ts';
+import type { ViewOutline } from '@tradewind/core/parts/outline-types.ts';
 import type { Traffic } from '../../status.ts';
 import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';

@@ -1,9 +1,9 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
-import { lockDataFolder } from '@tradewind/running-system/data-folder.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import { readWholeNumber } from '@tradewind/run/os/read-whole-number.ts';
+import { lockDataFolder } from '@tradewind/run/running-system/data-folder.ts';
 import shop from '../../system.ts';
 import { crashRounds } from './rounds.ts';
 

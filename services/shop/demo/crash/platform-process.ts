@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cacheToken } from '@tradewind/client/cache-token.ts';
-import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
-import { Launched } from '@tradewind/host/launch.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { cacheToken } from '@tradewind/client/cache-token.ts';
+import { Launched } from '@tradewind/run/os/launch.ts';
+import { tokenIdentity } from '@tradewind/run/running-system/token-identity.ts';
 import { request } from 'undici';
 
 /** What to kill: Node.js, its PostgreSQL, or both at once. */

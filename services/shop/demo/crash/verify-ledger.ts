@@ -1,9 +1,9 @@
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import { openLedger } from '@tradewind/running-system/ledger.ts';
-import { shop } from '../../loaded.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { formatCheckResult } from '@tradewind/ledger/format.ts';
-import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
+import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
+import { openLedger } from '@tradewind/run/running-system/ledger.ts';
+import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
+import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
+import { shop } from '../../loaded.ts';
 
 const SETTLE_WITHIN_MS = 180_000;
 

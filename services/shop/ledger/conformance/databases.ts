@@ -1,14 +1,14 @@
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
+import { openPostgresViewStore } from '@tradewind/core/views/store/postgres/store.ts';
+import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { migrate as migrateStoredRows } from '@tradewind/notifications/stored-rows/postgres/rows.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/simulated-provider/postgres/charge-store.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts';
 import { connectTo, testDatabase } from '../../../../test/harness/database.ts';
 import { storeNames, type SampleRun } from './sample-run.ts';
 import { writeBook, writeLog, writeStore } from './write-sample.ts';

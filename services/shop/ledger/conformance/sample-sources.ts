@@ -1,8 +1,8 @@
 import { notificationsQueue } from '@tradewind/contracts/topology.ts';
-import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
-import type { LedgerSources, OwnSource, StoreRow, StoreSource } from '@tradewind/ledger/sources.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import type { LedgerSources, OwnSource, StoreRow, StoreSource } from '@tradewind/upkeep/ledger/sources.ts';
 import type { ShopReaders } from '../sources/readers.ts';
 import { shopSources } from '../sources/shop-sources.ts';
 import { logIn, storeIn, writtenStores, type WrittenStore } from './sample-notifications.ts';

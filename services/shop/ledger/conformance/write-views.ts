@@ -1,12 +1,12 @@
-import type { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
+import { foldIntents, intentOf } from '@tradewind/core/views/fold/changes.ts';
+import { viewStore } from '@tradewind/core/views/store/declared-port.ts';
+import { DurableViews, memoryViewStore } from '@tradewind/core/views/store/memory/store.ts';
+import type { ViewStore } from '@tradewind/core/views/store/port.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { inbox } from '@tradewind/notifications/inbox.ts';
 import { auditTrail } from '@tradewind/order-history/views/audit-trail.ts';
 import { orderView } from '@tradewind/order-history/views/orders.ts';
-import { foldIntents, intentOf } from '@tradewind/views/fold/changes.ts';
-import { viewStore } from '@tradewind/views/store/declared-port.ts';
-import { DurableViews, memoryViewStore } from '@tradewind/views/store/memory/store.ts';
-import type { ViewStore } from '@tradewind/views/store/port.ts';
 import { logIn, writtenStores } from './sample-notifications.ts';
 import type { SampleRun } from './sample-run.ts';
 

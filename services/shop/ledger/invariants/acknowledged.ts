@@ -1,6 +1,6 @@
+import type { StateTable } from '@tradewind/upkeep/ledger/tables.ts';
 import type { OrderInvariant } from '../order-invariant.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
-import type { StateTable } from '@tradewind/ledger/tables.ts';
 
 /**
  * Marks an order as acknowledged if this response, which is stored under an idempotency key, is a 202 for that order.

@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import type { CheckOptions } from '@tradewind/ledger/check.ts';
-import { checkWithState, verdictOf } from '@tradewind/ledger/conformance/same-verdict.ts';
 import { customers } from '@tradewind/contracts/customers.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
+import type { CheckOptions } from '@tradewind/upkeep/ledger/check.ts';
+import { checkWithState, verdictOf } from '@tradewind/upkeep/ledger/conformance/same-verdict.ts';
+import { States } from '@tradewind/upkeep/ledger/states.ts';
+import { createSpillFile } from '@tradewind/upkeep/ledger/system/spill-file.ts';
 import { checkShop, NOT_CONCERNED } from '../conformance/check-shop.ts';
 import { append, level, sampleRun, SAMPLE_TIME, storeNames, type SampleRun } from '../conformance/sample-run.ts';
 import { sampleSources } from '../conformance/sample-sources.ts';
-import { createSpillFile } from '@tradewind/ledger/system/spill-file.ts';
-import { States } from '@tradewind/ledger/states.ts';
 
 const eur = (amount: number) => ({ amount, currency: 'EUR' });
 
@@ -344,7 +344,7 @@ function beginningOf(run: SampleRun, seed: number): SampleRun {
 test('every invariant is broken by one of these', async () => {
   const { invariants } = await checkShop(sampleSources(sampleRun()), { now: SAMPLE_TIME });
   const broken = new Set(breaks.flatMap((each) => Object.keys(each.broken)));
-  // A sample's views are always the fold of its log. The tests of packages/ledger break that.
+  // A sample's views are always the fold of its log. The tests of packages/upkeep/ledger break that.
   broken.add('views-equal-their-fold');
   expect(invariants.map((each) => each.name).filter((name) => !broken.has(name))).toEqual(NOT_CONCERNED);
 });

@@ -1,7 +1,7 @@
 import { customers } from '@tradewind/contracts/customers.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import { invariant } from '@tradewind/ledger/invariant.ts';
 import type { Money } from '@tradewind/messages/money.ts';
+import { invariant } from '@tradewind/upkeep/ledger/invariant.ts';
 
 interface Credit {
   limit: number;

@@ -1,4 +1,4 @@
-import type { AuditContext } from '@tradewind/ledger/audit.ts';
+import type { AuditContext } from '@tradewind/upkeep/ledger/audit.ts';
 import type { OrderInvariant } from '../order-invariant.ts';
 
 /**

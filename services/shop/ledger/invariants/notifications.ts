@@ -1,9 +1,9 @@
 import { commandDefinitions, type CommandOf } from '@tradewind/contracts/catalogue.ts';
 import { notificationsQueue, refundNotificationsQueue } from '@tradewind/contracts/notifications.ts';
-import type { AuditContext } from '@tradewind/ledger/audit.ts';
-import type { StateTable } from '@tradewind/ledger/tables.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { tasksErrors, type QueueDepth } from '@tradewind/tasks/port.ts';
+import type { AuditContext } from '@tradewind/upkeep/ledger/audit.ts';
+import type { StateTable } from '@tradewind/upkeep/ledger/tables.ts';
 import type { OrderInvariant } from '../order-invariant.ts';
 import type { LedgerOrder } from '../orders.ts';
 

@@ -1,9 +1,9 @@
 import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import { splitRefundId } from '@tradewind/contracts/ids.ts';
 import { refundNotificationsQueue } from '@tradewind/contracts/notifications.ts';
-import type { AuditContext } from '@tradewind/ledger/audit.ts';
-import type { StateTable } from '@tradewind/ledger/tables.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { AuditContext } from '@tradewind/upkeep/ledger/audit.ts';
+import type { StateTable } from '@tradewind/upkeep/ledger/tables.ts';
 import { addDigests, digestLines } from '../lines-digest.ts';
 import type { OrderInvariant } from '../order-invariant.ts';
 import type { LedgerOrder, LedgerOrders, LedgerRefund, RefundEffects } from '../orders.ts';

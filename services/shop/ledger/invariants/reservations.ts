@@ -1,11 +1,11 @@
 import type { InventoryEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
-import { audit } from '@tradewind/ledger/audit.ts';
-import type { StateTable } from '@tradewind/ledger/tables.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
 import type { Money } from '@tradewind/messages/money.ts';
+import { audit } from '@tradewind/upkeep/ledger/audit.ts';
+import type { StateTable } from '@tradewind/upkeep/ledger/tables.ts';
 import { describeUnits, move, NO_UNITS, type Units } from '../product-units.ts';
 
 /** The data that a product's level holds besides its units. */

@@ -1,6 +1,6 @@
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
-import { invariant } from '@tradewind/ledger/invariant.ts';
+import { invariant } from '@tradewind/upkeep/ledger/invariant.ts';
 import { describeUnits, move, NO_UNITS } from '../product-units.ts';
 
 /**

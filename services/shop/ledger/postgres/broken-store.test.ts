@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { postgresSources } from '@tradewind/upkeep/ledger/postgres/sources.ts';
 import { checkShop, NOT_CONCERNED, shop } from '../conformance/check-shop.ts';
 import { execute, openBrokers, writeSampleDatabases, type Databases } from '../conformance/databases.ts';
 import { notification, sampleRun } from '../conformance/sample-run.ts';
-import { postgresSources } from '@tradewind/ledger/postgres/sources.ts';
 import type { ShopCheckResult } from '../summary.ts';
 
 let written: Awaited<ReturnType<typeof writeSampleDatabases>>;

@@ -1,6 +1,6 @@
 import { notifications } from '@tradewind/contracts/notifications.ts';
-import { snapshot } from '@tradewind/ledger/postgres/snapshot.ts';
 import { streamOf } from '@tradewind/notifications/domain/notification.ts';
+import { snapshot } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
 import type { NotificationRow, NotificationsSource, Selection } from '../sources/readers.ts';
 
 /** Selects each notification once: from its events, or from the row of an earlier release that may have no event yet. */

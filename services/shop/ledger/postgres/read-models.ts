@@ -1,6 +1,6 @@
-import type { BookEntry, BookSource, PartRefundEntry, Selection } from '../sources/readers.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
-import { snapshot } from '@tradewind/ledger/postgres/snapshot.ts';
+import { snapshot } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
+import type { BookEntry, BookSource, PartRefundEntry, Selection } from '../sources/readers.ts';
 
 const BOOK = `
   select order_id, amount::float8 as amount, currency, charges, refunds, floor(extract(epoch from at) * 1000)::float8 as at

@@ -1,5 +1,5 @@
 import { notifications } from '@tradewind/contracts/notifications.ts';
-import type { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
 import { keyOf, type Notification } from '@tradewind/notifications/domain/notification.ts';
 import { createMemoryChargeStore } from '@tradewind/payments/simulated-provider/memory/charge-store.ts';
 import { simulatedProvider } from '@tradewind/payments/simulated-provider/port.ts';

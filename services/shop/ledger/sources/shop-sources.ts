@@ -1,4 +1,4 @@
-import type { OwnSource } from '@tradewind/ledger/sources.ts';
+import type { OwnSource } from '@tradewind/upkeep/ledger/sources.ts';
 import { postgresNotifications } from '../postgres/notifications.ts';
 import { postgresBook } from '../postgres/read-models.ts';
 import { memoryReaders } from './memory.ts';

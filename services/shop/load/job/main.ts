@@ -1,14 +1,14 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
-import { RetryingClient } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
-import { registerWorkload } from '../../demo/register.ts';
-import { waitForSignal } from '@tradewind/host/signals.ts';
-import { publishProgress } from '../publish-progress.ts';
-import { createLongWorkload } from '../long-workload.ts';
-import { createLocalLoad } from '../load-run.ts';
-import type { LoadEvent } from '../load-messages.ts';
+import { RetryingClient } from '@tradewind/client/client.ts';
 import { openIssuerFromFile } from '@tradewind/kubernetes/token-issuer.ts';
+import { waitForSignal } from '@tradewind/run/os/signals.ts';
+import { registerWorkload } from '../../demo/register.ts';
+import type { LoadEvent } from '../load-messages.ts';
+import { createLocalLoad } from '../load-run.ts';
+import { createLongWorkload } from '../long-workload.ts';
+import { publishProgress } from '../publish-progress.ts';
 import { config } from './config.ts';
 
 /**

@@ -1,4 +1,7 @@
 import { decodeEventName } from '@tradewind/contracts/codec.ts';
+import { snapshotInMemory } from '@tradewind/core/views/audit.ts';
+import type { View } from '@tradewind/core/views/declared-view.ts';
+import type { RebuildState } from '@tradewind/core/views/rebuild/state.ts';
 import { auditEntry } from '@tradewind/order-history/domain/audit-entry.ts';
 import { orderRow, type OrderRow } from '@tradewind/order-history/domain/order.ts';
 import { auditTrail } from '@tradewind/order-history/views/audit-trail.ts';
@@ -7,9 +10,6 @@ import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import { generationsOf } from '@tradewind/simulation/checks/pending-work.ts';
 import { isDisaster } from '@tradewind/simulation/plan/faults.ts';
 import type { Simulation } from '@tradewind/simulation/runtime/simulation.ts';
-import { snapshotInMemory } from '@tradewind/views/audit.ts';
-import type { View } from '@tradewind/views/declared-view.ts';
-import type { RebuildState } from '@tradewind/views/rebuild/state.ts';
 import type { SimulatedUsers } from '../users.ts';
 
 const SERVICE = 'order-history';

@@ -1,13 +1,13 @@
-import { availableCredit as creditOf, customer, type Customer } from '@tradewind/customers/domain/customer.ts';
-import { foldOf } from '@tradewind/declaration/state/fold.ts';
-import { decodeEvent } from '@tradewind/contracts/codec.ts';
 import type { CustomerEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
+import { decodeEvent } from '@tradewind/contracts/codec.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
+import { foldOf } from '@tradewind/core/state/fold.ts';
+import { availableCredit as creditOf, customer, type Customer } from '@tradewind/customers/domain/customer.ts';
 import { evolveProduct, movementsOf } from '@tradewind/inventory/domain/movements.ts';
 import { availableUnits as stockOf, type Product, type ProductEvent } from '@tradewind/inventory/domain/product.ts';
 import type { ReservationEvent } from '@tradewind/inventory/domain/reservation.ts';
-import type { Simulation } from '@tradewind/simulation/runtime/simulation.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
+import type { Simulation } from '@tradewind/simulation/runtime/simulation.ts';
 
 const invariant = 'rejections-are-just';
 

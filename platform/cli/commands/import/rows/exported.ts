@@ -1,5 +1,5 @@
+import { unguardFormulas } from '@tradewind/core/tables/query/formula-guard.ts';
 import { parseExactJson } from '@tradewind/messages/large-integers.ts';
-import { unguardFormulas } from '@tradewind/tables/query/formula-guard.ts';
 import type { CsvRecord } from '../../../spreadsheets/file/csv-records.ts';
 import type { Field, Schema } from '../route/fields.ts';
 

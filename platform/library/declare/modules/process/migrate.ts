@@ -1,1 +1,1 @@
-export { migrateService } from '@tradewind/service-runner/process/migrate.ts';
+export { migrateService } from '@tradewind/host/process/migrate.ts';

@@ -1,1 +1,1 @@
-export { runService } from '@tradewind/service-runner/process/run.ts';
+export { runService } from '@tradewind/host/process/run.ts';

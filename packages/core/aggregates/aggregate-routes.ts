@@ -1,0 +1,45 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
+import type { RunningAggregate } from '../commands/execution.ts';
+import { checkExposure } from '../http/exposure.ts';
+import { checkOwner, type RouteSpec } from '../http/route.ts';
+import { checkShown } from '../http/shown-fields.ts';
+import { idParam } from '../http/write-request.ts';
+import { engine } from '../parts/engine.ts';
+import type { Part } from '../parts/part.ts';
+import type { AggregateRules } from '../state/fold.ts';
+
+export interface AggregatePart extends Part<RunningAggregate> {
+  readonly rules: AggregateRules;
+  readonly commands: readonly CommandType[];
+}
+
+/** Declares the `GET` route that returns an aggregate's current state from its store. */
+export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): Part<undefined, never> {
+  const { name } = aggregate.rules;
+  const param = idParam(route);
+  checkOwner(route, ...ownedFieldsOf(aggregate.rules));
+  const fields = Object.keys(aggregate.rules.initial ?? {});
+  checkShown(route, fields, `the initial state of a ${name}`);
+  checkExposure(route, { method: 'GET', reach: `every ${name}`, shows: fields });
+  return {
+    kind: 'route',
+    uses: [aggregate],
+    create: (context) => engine().createStateRoute({ aggregate, route, param, fields }, context),
+  };
+}
+
+/** Declares the `POST` route that hands a command to its aggregate, and responds with the resulting events. */
+export function commandRoute(command: CommandType, route: RouteSpec): Part<undefined, never> {
+  const takes = Object.keys(asRecord(asRecord(command.definition.schema)['shape']));
+  checkExposure(route, { method: 'POST', reach: `whatever ${nameOf(command)} names`, takes, shows: [] });
+  return {
+    kind: 'route',
+    serves: { action: 'send', target: command, route },
+    create: (context) => engine().createCommandRoute(command, route, context),
+  };
+}
+
+export function ownedFieldsOf({ name, id, initial }: AggregateRules): [fields: string[], what: string] {
+  return [[id, ...Object.keys(initial ?? {})], `a ${name}: neither its id nor in its initial state`];
+}

@@ -1,0 +1,100 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import { explainUnknownId } from '@tradewind/event-store/unknown-id.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { attributionOf } from '@tradewind/messages/principal.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
+import { z } from 'zod';
+import { describeRoute } from '../../http/describe-route.ts';
+import { toTenantedSpec } from '../../http/route.ts';
+import { streamId } from '../../http/write-request.ts';
+import type { PartContext } from '../../parts/part.ts';
+import { storedNameOf } from '../../parts/stored-names.ts';
+import { foldOf, type AggregateRules } from '../../state/fold.ts';
+import { toShownState } from '../../state/snapshot.ts';
+
+const SHOWN_EVENTS = 20;
+const VERSION = /^\d{1,9}$/;
+const time = z.iso.datetime({ offset: true });
+
+const query = z.strictObject({
+  at: z
+    .string()
+    .refine(
+      (text) => VERSION.test(text) || time.safeParse(text).success,
+      'Write a version, or a time such as 2026-01-31T09:00:00Z',
+    )
+    .optional()
+    .meta({ description: 'A version, or a time with its zone. Default: now.' }),
+});
+
+const pastStateSchema = z.strictObject({
+  id: z.string(),
+  version: z.int().min(0).meta({ description: 'The number of events that this state is folded from.' }),
+  latest: z.int().min(1).meta({ description: 'The version that the aggregate has now.' }),
+  state: z.unknown(),
+  events: z
+    .array(
+      z.strictObject({
+        version: z.int(),
+        time: z.string(),
+        type: z.string(),
+        by: z.string(),
+        roles: z
+          .array(z.string())
+          .optional()
+          .meta({ description: "The roles of the system's own that the caller had." }),
+        data: z.unknown(),
+      }),
+    )
+    .meta({ description: `The last ${SHOWN_EVENTS} of those events, oldest first.` }),
+});
+
+export type PastState = z.infer<typeof pastStateSchema>;
+
+/** Creates the route for operators that folds an aggregate's events up to a version or a time, by today's `evolve`. */
+export function pastStateRoute(rules: AggregateRules, context: PartContext): Route {
+  const { service, events: types } = context.contract;
+  const decoder = new Decoder(Object.values(types));
+  const { initial, evolve } = foldOf(rules);
+  const spec = toTenantedSpec('get', `/aggregates/${service}.${rules.name}/{id}`, {});
+  return defineRoute({
+    ...describeRoute(context, spec, `The state of one ${rules.name} at a version or a time.`),
+    tag: 'Aggregates',
+    method: 'GET',
+    params: z.strictObject({ id: streamId }),
+    query,
+    responses: { 200: { description: 'Its state then.', schema: pastStateSchema } },
+    problems: ['aggregate-unknown'],
+    async handle({ params: { id }, query: { at }, tenant }) {
+      const [{ events: all = [] } = {}] = await context.store.load([
+        { stream: `${storedNameOf(rules)}-${scopedId(tenant, id)}` },
+      ]);
+      if (all.length === 0) {
+        const why = await explainUnknownId(context.store, storedNameOf(rules), tenant, id);
+        throw new Problem('aggregate-unknown', `There is no such ${rules.name}.${why}`);
+      }
+      const past = all.slice(0, versionAt(all, at));
+      const state = past.reduce((before, event) => evolve(before, decoder.decode(event)), initial);
+      const events = past.slice(-SHOWN_EVENTS).map((event, place, shown) => ({
+        version: past.length - shown.length + place + 1,
+        time: event.time,
+        ...decoder.decode(event),
+        ...attributionOf(event),
+      }));
+      return {
+        status: 200,
+        body: { id, version: past.length, latest: all.length, state: toShownState(state), events },
+      };
+    },
+  });
+}
+
+/** The clocks of writers may differ, so a time ends the fold at the first event that is later. */
+function versionAt(events: Envelope[], at: string | undefined): number {
+  if (at === undefined) return events.length;
+  if (VERSION.test(at)) return Number(at);
+  const later = events.findIndex((event) => Date.parse(event.time) > Date.parse(at));
+  return later < 0 ? events.length : later;
+}

@@ -1,0 +1,124 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
+import { Gauge } from 'prom-client';
+import type { TenantGate } from '../../tenants/runtime/gate.ts';
+import { toDetail } from '../engine-events.ts';
+import { isFatal } from '../runtime/copies.ts';
+import { isSentOnce } from '../runtime/senders.ts';
+
+/** A failure is kept from this attempt on, or once its message is this old. Most failures have passed before that. */
+const FROM_ATTEMPT = 3;
+const FROM_AGE_MS = 10_000;
+/** The same error of a command is written at most this often. */
+const AGAIN_AFTER_MS = 60_000;
+const MAX_LABEL_LENGTH = 160;
+
+/** The last error of a command, with its time in epoch milliseconds. */
+interface Failure {
+  error: string;
+  at: number;
+  /** The command's tenant as messages name it, or `.` for the first. The id of a reaction's command does not tell it. */
+  tenant?: string;
+  /** When the copy of the command was sent that has become a dead letter. */
+  dead?: string | undefined;
+}
+
+type Failed = { delivery: Delivery; outcome: Exclude<DeliveryOutcome, { type: 'done' }>; lasts: boolean };
+
+export const failureLevels = new TypedLevels<Failure | undefined>('failure', undefined);
+
+/**
+ * Wraps a service's work queue so that the last error of a command that goes on failing is kept in the event store, and
+ * that of each queue in a metric. A command has one dead letter at most: the copies that its saga sends later get one try each.
+ * @param queues the service's command queues
+ */
+export function keepFailures<Ports extends { store?: EventStore | undefined; tasks?: Tasks | undefined }>(
+  ports: Ports,
+  queues: string[],
+  runtime: ServiceRuntime,
+  gate?: TenantGate,
+): Ports {
+  const { store, tasks } = ports;
+  if (!store || !tasks || queues.length === 0) return ports;
+  const { clock, logger, metrics } = runtime;
+  const lastByQueue = new Map<string, Failure>();
+  registerLastFailures(metrics, lastByQueue);
+  /** @returns whether the failed copy is to be dropped. */
+  const note = async (failed: Failed): Promise<boolean> => {
+    const { queue, envelope } = failed.delivery;
+    if (gate) await gate.refresh();
+    if (gate?.hides(envelope)) return false;
+    const error = toDetail(failed.outcome.reason);
+    const failure = { error, at: clock.now(), ...(gate && { tenant: envelope.tenant ?? '.' }) };
+    if (failed.lasts) lastByQueue.set(queue, failure);
+    if (error.startsWith('store-')) return false;
+    const isSurplus = await retryOnConflict(runtime, () => record(store, failed, failure)).catch((cause: unknown) =>
+      logger.debug({ cause: errorMessage(cause) }, 'the last error of a command was not recorded'),
+    );
+    return isSurplus === true;
+  };
+  const keep = async (delivery: Delivery, outcome: DeliveryOutcome): Promise<DeliveryOutcome> => {
+    if (outcome.type === 'done' || (outcome.type === 'retry' && outcome.postponed)) return outcome;
+    const lasts = isLasting(delivery, outcome, clock.now());
+    if (!lasts && isSentOnce(delivery.envelope.id)) return outcome;
+    return (await note({ delivery, outcome, lasts })) ? { type: 'done' } : outcome;
+  };
+  const consume: Tasks['consume'] = (queue, options, handle) =>
+    tasks.consume(
+      queue,
+      options,
+      queues.includes(queue) ? (each) => handle(each).then((outcome) => keep(each, outcome)) : handle,
+    );
+  return { ...ports, tasks: { ...tasks, consume } };
+}
+
+function isLasting({ attempt, envelope }: Delivery, outcome: DeliveryOutcome, now: number): boolean {
+  return outcome.type !== 'retry' || attempt >= FROM_ATTEMPT || now - Date.parse(envelope.time) >= FROM_AGE_MS;
+}
+
+/** @returns whether the failed copy is to be dropped, since another copy of its command is a dead letter. */
+async function record(store: EventStore, failed: Failed, failure: Failure): Promise<boolean> {
+  const { id, time } = failed.delivery.envelope;
+  const { revision, data: last } = await failureLevels.read(store, id);
+  const dead = deadCopyAfter(failed, last?.dead);
+  const isKept = failed.lasts || dead !== undefined;
+  if (dead !== last?.dead || (isKept && isNews(failure, last)))
+    await failureLevels.write(store, revision, { ...failure, dead }, id);
+  return dead !== undefined && dead !== time && canBeDropped(failed);
+}
+
+function isNews({ error, at }: Failure, last: Failure | undefined): boolean {
+  return last?.error !== error || Math.abs(at - last.at) >= AGAIN_AFTER_MS;
+}
+
+/** A copy that has only met an outage has not had its try. One that is set aside must stay, since only its redrive revives the command. */
+function canBeDropped({ delivery, outcome }: Failed): boolean {
+  if (outcome.reason.startsWith('command-set-aside:')) return false;
+  return isFatal(delivery, outcome) || !/^[a-z-]+-unavailable:/.test(outcome.reason);
+}
+
+/** Returns the copy that is a dead letter after this failure. One that fails and lives on has been redriven. */
+function deadCopyAfter({ delivery, outcome }: Failed, before: string | undefined): string | undefined {
+  const { id, time } = delivery.envelope;
+  if (isSentOnce(id)) return undefined;
+  if (isFatal(delivery, outcome)) return before ?? time;
+  return before === time ? undefined : before;
+}
+
+function registerLastFailures(registry: ServiceRuntime['metrics'], lastByQueue: Map<string, Failure>): void {
+  new Gauge({
+    name: 'command_last_failure_timestamp_seconds',
+    help: 'When a command of a queue last failed again in this process, with the first line of its error.',
+    labelNames: ['queue', 'error'],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const [queue, { error, at }] of lastByQueue)
+        this.set({ queue, error: error.replace(/\n.*/s, '').slice(0, MAX_LABEL_LENGTH).toWellFormed() }, at / 1_000);
+    },
+  });
+}

@@ -1,0 +1,44 @@
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { SagaDirectory } from '../../parts/runtime/saga-directory.ts';
+import type { UndoAttributes } from '../engine-events.ts';
+import type { CommandReport } from '../report.ts';
+import { receiptLevels } from '../runtime/receipt-store.ts';
+import { failureLevels } from './failures.ts';
+
+type CommandName = { id: string } & Pick<UndoAttributes, 'undoes'>;
+
+/** Finds out what has become of a command. A hand-written handler leaves no receipt, so then only the saga can tell. */
+export async function reportOn(
+  command: CommandName,
+  store: Pick<EventStore, 'findLevels'>,
+  directory: SagaDirectory | undefined,
+): Promise<CommandReport> {
+  const { id, undoes = id } = command;
+  const levels = await store.findLevels([
+    ...new Set([failureLevels.nameOf(id), receiptLevels.nameOf(id), receiptLevels.nameOf(undoes)]),
+  ]);
+  const dataOf = (wanted: string) => levels.find(({ name }) => name === wanted)?.data;
+  const failure = failureLevels.pick(dataOf, id);
+  const sent = await directory?.find(id);
+  const superseded = supersededBy(command, dataOf) ?? (sent?.isAnswered && 'answered');
+  return {
+    ...(failure && { failure: { error: failure.error, at: new Date(failure.at).toISOString() } }),
+    ...(superseded && { superseded }),
+    ...(sent && { saga: sent.saga }),
+  };
+}
+
+/**
+ * Says why the receipts let no copy of a command run any more, if that is so.
+ * @param dataOf returns the data of a level by its name
+ */
+export function supersededBy(
+  { id, undoes }: CommandName,
+  dataOf: (level: string) => unknown,
+): CommandReport['superseded'] {
+  const receiptOf = (commandId: string) => receiptLevels.pick(dataOf, commandId);
+  const own = receiptOf(id);
+  const answer = own.answer ?? (undoes === undefined ? undefined : receiptOf(undoes).undone?.[id]);
+  if (answer) return answer.withdrawn ? 'withdrawn' : 'answered';
+  return own.undone && 'undone';
+}

@@ -1,0 +1,113 @@
+import { backoffMs } from '@tradewind/chassis/backoff.ts';
+import { HEARTBEAT_LASTS_MS, isRecent, type SlowCalls } from '../../workers/runtime/slow-calls.ts';
+
+// This file decides whether a command kills its processes. A call that began and never ended counts as a death.
+
+/** After this many deaths, a command is a suspect, and runs alone in its process. */
+const DEATHS_OF_A_SUSPECT = 2;
+/** After this many deaths while it ran alone, a command is set aside. */
+const DEATHS_ALONE = 3;
+/**
+ * For each death alone, the next process must have lived this long without the command. Processes that die anyway then
+ * convict no command, and the other work has that much time between two deaths.
+ */
+const LIFE_FOR_EACH_DEATH_MS = 15_000;
+/** A suspect keeps other calls out for this long at most. It doubles with each further death, for a call that kills slowly. */
+const ALONE_MS = { first: 30_000, longest: 1_800_000 };
+
+/** The code of the log line, and the beginning of the dead letter's reason. */
+export const SET_ASIDE = 'command-set-aside';
+
+/** When each process began a call, in epoch milliseconds by the process's id. */
+type Begins = Record<string, number>;
+
+/** A message as it was delivered. `time` tells it from the other copies of its command. */
+export interface Copy {
+  id: string;
+  time: string;
+  redelivered: boolean;
+}
+
+/** What a receipt keeps of calls that never ended, besides its `runners`. */
+export interface Deaths {
+  /** The calls for a compensation, which has no `runners`. They are recorded once a delivery has come back unsettled. */
+  undoing?: Begins | undefined;
+  /** The calls that ran alone in their process. */
+  alone?: Begins | undefined;
+  /** The processes that do not count: they stopped in order, or a later call has ended without harm. */
+  excused?: string[] | undefined;
+  /** The message that has become the dead letter. */
+  setAside?: Pick<Copy, 'id' | 'time'> | undefined;
+}
+
+export type Verdict =
+  | { type: 'run' }
+  /** It is too early to tell whether a process has died, or whether this one would live without the command. */
+  | { type: 'wait'; ms: number }
+  | { type: 'run-alone'; forMs: number }
+  | { type: 'set-aside' };
+
+/** The process that is about to call. */
+export interface Judge {
+  process: string;
+  now: number;
+  livedMs: number;
+  heartbeats: SlowCalls;
+}
+
+/** Whether the calls that have not ended are enough for a suspicion, so that the heartbeats must be read. */
+export function mayBeSuspect(begins: Begins, deaths: Deaths, process: string): boolean {
+  return unended(begins, deaths, process).length >= DEATHS_OF_A_SUSPECT;
+}
+
+/** @param begins the `runners` of a command, or the `undoing` of a compensation */
+export function judge(begins: Begins, deaths: Deaths, { process, now, livedMs, heartbeats }: Judge): Verdict {
+  const isAlive = ([other]: [string, number]) => isRecent(heartbeats[other]?.at, now);
+  const silent = unended(begins, deaths, process).filter((each) => !isAlive(each));
+  if (silent.length < DEATHS_OF_A_SUSPECT) return { type: 'run' };
+  const alone = unended(deaths.alone ?? {}, deaths, process);
+  const waits = [...silent, ...alone].map(([, at]) => (isRecent(at, now) ? at + HEARTBEAT_LASTS_MS - now : 0));
+  const unsureMs = Math.max(...waits, alone.some(isAlive) ? HEARTBEAT_LASTS_MS : 0);
+  if (unsureMs > 0) return { type: 'wait', ms: unsureMs };
+  if (alone.length >= DEATHS_ALONE) return { type: 'set-aside' };
+  const tooYoungMs = alone.length * LIFE_FOR_EACH_DEATH_MS - livedMs;
+  if (tooYoungMs > 0) return { type: 'wait', ms: tooYoungMs };
+  const forMs = backoffMs(silent.length - DEATHS_OF_A_SUSPECT, ALONE_MS.first, ALONE_MS.longest);
+  return { type: 'run-alone', forMs };
+}
+
+/**
+ * Tells what a delivery of a command that is set aside is. A redrive delivers the dead letter as if it had never been tried.
+ * If that message comes back unsettled instead, its process has died before it became a dead letter.
+ */
+export function classifyCopy({ id, time }: Pick<Copy, 'id' | 'time'>, copy: Copy): 'other' | 'unsettled' | 'redriven' {
+  if (copy.id !== id || copy.time !== time) return 'other';
+  return copy.redelivered ? 'unsettled' : 'redriven';
+}
+
+/** A redriven command gets one more call alone. If that process dies too, the command is set aside again. */
+export function afterRedrive(deaths: Deaths, process: string): Deaths {
+  const alone = unended(deaths.alone ?? {}, deaths, process).slice(1 - DEATHS_ALONE);
+  return { ...deaths, alone: Object.fromEntries(alone), setAside: undefined };
+}
+
+/** Returns the deaths without a call of this process that has ended, or that no longer runs alone. */
+export function without(deaths: Deaths, field: 'alone' | 'undoing', process: string): Deaths {
+  return {
+    ...deaths,
+    [field]: Object.fromEntries(Object.entries(deaths[field] ?? {}).filter(([id]) => id !== process)),
+  };
+}
+
+/** Says why a command is set aside, and what an operator can do. */
+export function explainSettingAside(commandId: string): string {
+  return (
+    `the command ${commandId} is set aside, since ${DEATHS_ALONE} processes have died or frozen while its call was the only ` +
+    'one in them. Look for a lack of memory, a crash or an endless loop in its worker. Then redrive this dead letter, ' +
+    'or end its step by hand. No other copy of the command runs meanwhile'
+  );
+}
+
+function unended(begins: Begins, { excused = [] }: Deaths, process: string): [string, number][] {
+  return Object.entries(begins).filter(([other]) => other !== process && !excused.includes(other));
+}

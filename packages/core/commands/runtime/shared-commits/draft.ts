@@ -1,0 +1,137 @@
+import type { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import type { PlannedAppend } from '@tradewind/event-store/joint-append.ts';
+import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
+import type { NewEvent } from '@tradewind/messages/envelope.ts';
+import type { TakenAttribute } from '../../engine-events.ts';
+
+/** What one saga, aggregate or worker would commit by itself. */
+export interface Step extends PlannedAppend {
+  /** Caches and counts the step, after its commit. */
+  committed?(): void;
+  /** Called instead if the step was not committed, or if that is unknown. */
+  abandoned?(): void;
+  /** For a saga's step: whether its timer sends this command again within seconds, if no answer comes. */
+  resendsSoon?(commandId: string): boolean;
+}
+
+/** A draft's exclusive use of one saga or aggregate in this process. `latest` is its state after the draft's steps. */
+export interface Turn<State> {
+  latest?: State;
+}
+
+/** The steps that are to share a commit, while they are being decided. It does no I/O. */
+export class Draft {
+  readonly steps: Step[] = [];
+  /** The queues that get a command which no step has prepared for. */
+  readonly queued = new Set<string>();
+  /** The commands that go to no queue, since this process calls their workers. */
+  readonly kept = new Set<OutgoingTask>();
+  /** The commands that a step has answered, and the answers that a saga has taken. */
+  readonly #handled = new Set<OutgoingTask | NewEvent>();
+  readonly #turns = new Map<KeyedQueue, Map<string, Turn<unknown>>>();
+  readonly #releases: (() => void)[] = [];
+  #isClosed = false;
+
+  /** Registers a turn that the caller has taken already. The caller keeps that turn until the commit. */
+  hold<State>(queue: KeyedQueue, key: string, turn: Turn<State>): Turn<State> {
+    this.#turns.set(queue, (this.#turns.get(queue) ?? new Map()).set(key, turn));
+    return turn;
+  }
+
+  /**
+   * Takes the turn of a key until the draft is released. A draft waits only for its first turn, so two drafts cannot deadlock.
+   * @returns undefined if other work has the turn, or the draft is stopped
+   */
+  async take<State>(queue: KeyedQueue, key: string, { waits = false } = {}): Promise<Turn<State> | undefined> {
+    if (this.#isClosed) return undefined;
+    const held = this.#turns.get(queue)?.get(key);
+    if (held) return held as Turn<State>;
+    if (queue.isBusy(key) && !(waits && this.#turns.size === 0)) return undefined;
+    const release = await queue.acquire(key);
+    if (this.#isClosed) return void release();
+    this.#releases.push(release);
+    return this.hold<State>(queue, key, {});
+  }
+
+  /**
+   * @param handled the command or answer that the step has consumed
+   * @returns false if the step cannot be part of the commit
+   */
+  add(step: Step, handled?: OutgoingTask | NewEvent): boolean {
+    if (this.#isClosed || !step.writes.every((write) => this.#follows(step.store, write))) return false;
+    if (this.#repeatsLevel(step)) return false;
+    this.steps.push(step);
+    if (handled) this.#handled.add(handled);
+    return true;
+  }
+
+  /** Accepts no further step, and gives out no further turn. */
+  stop(): void {
+    this.#isClosed = true;
+  }
+
+  /** Returns one append for each store, without the commands that are answered already. */
+  toAppends(): PlannedAppend[] {
+    return [...Map.groupBy(this.steps, ({ store }) => store)].map(([store, steps]) => {
+      const all = steps.map(({ effects }) => effects);
+      const writes = joinWrites(steps.flatMap((step) => step.writes));
+      return {
+        store,
+        writes: writes.map((write) => ({ ...write, events: write.events.map((event) => this.#marked(event)) })),
+        effects: {
+          // Only the draft's first step can have an inbox row or a response.
+          ...all[0],
+          tasks: all
+            .flatMap(({ tasks = [] }) => tasks)
+            .filter((task) => !this.#handled.has(task))
+            .map((task) => (this.kept.has(task) ? { ...task, isKept: true } : task)),
+          levels: all.flatMap(({ levels = [] }) => levels),
+          timers: all.map(({ timers }) => timers).reduce(joinTimers),
+        },
+      };
+    });
+  }
+
+  release(): void {
+    this.stop();
+    for (const release of this.#releases.splice(0)) release();
+  }
+
+  #marked(event: NewEvent): NewEvent & TakenAttribute {
+    return this.#handled.has(event) ? { ...event, taken: true } : event;
+  }
+
+  /** Whether a step changes a level that the draft changes already, as when two steps claim one unique value. */
+  #repeatsLevel({ store, effects: { levels = [] } }: Step): boolean {
+    const isChanged = ({ name }: { name: string }) => levels.some((level) => level.name === name);
+    return this.steps.some((step) => step.store === store && step.effects.levels?.some(isChanged));
+  }
+
+  /** Whether a write was decided on the version that the draft leaves its stream in. */
+  #follows(store: Step['store'], { stream, expected }: StreamWrite): boolean {
+    const last = this.steps
+      .flatMap((step) => (step.store === store ? step.writes : []))
+      .findLast((write) => write.stream === stream);
+    return !last || expected === (last.expected === 'any' ? 'any' : last.expected + last.events.length);
+  }
+}
+
+function joinWrites(writes: StreamWrite[]): StreamWrite[] {
+  const joined = new Map<string, StreamWrite>();
+  for (const write of writes) {
+    const first = joined.get(write.stream);
+    joined.set(write.stream, first ? { ...first, events: [...first.events, ...write.events] } : write);
+  }
+  return [...joined.values()];
+}
+
+/** Joins the changes that two steps make to timers. The later change of a timer counts. */
+export function joinTimers(first: AppendEffects['timers'], next: AppendEffects['timers']): AppendEffects['timers'] {
+  if (!first || !next) return next ?? first;
+  const { set = [], clear = [] } = next;
+  const changed = new Set([...clear, ...set.map(({ id }) => id)]);
+  return {
+    set: [...(first.set ?? []).filter(({ id }) => !changed.has(id)), ...set],
+    clear: [...(first.clear ?? []).filter((id) => !changed.has(id)), ...clear],
+  };
+}

@@ -1,0 +1,10 @@
+import type { Withdrawal } from '../../commands/withdrawal.ts';
+import { CallGate } from './call-gate.ts';
+
+/** What the services that run in one process share. */
+export class SharedProcess {
+  /** A call that ends the process ends those of all its services, so they have one gate. */
+  readonly calls = new CallGate();
+  /** By queue: the consumer's way to take a notice at once, which in the queue would wait behind a backlog. */
+  readonly noticeTakers = new Map<string, (withdrawal: Withdrawal) => Promise<void>>();
+}

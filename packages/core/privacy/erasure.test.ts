@@ -1,0 +1,88 @@
+import path from 'node:path';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
+import { ServedBed } from '../tenants/conformance/served-bed.ts';
+import riders from './conformance/riders.ts';
+
+jest.setTimeout(60_000);
+
+class RidersBed extends ServedBed {
+  checkout = { name: 'riders', file: path.join(import.meta.dirname, 'riders.ts') };
+
+  async open(): Promise<void> {
+    await this.openDatabase({});
+    this.running = await this.database.serve(riders, this.env);
+    await this.listen();
+  }
+}
+
+const bed = new RidersBed('riders');
+beforeAll(() => bed.open());
+afterAll(() => bed.close());
+
+const send = (line: string, body?: object) => bed.send(undefined, line, body);
+const erase = (id: string, ...flags: string[]) =>
+  bed.run(['personal-data erase', id, '--confirm', id, ...flags].join(' '));
+const keyOf = async (id: string) => (await send(`GET /personal-data/rides/events?subject=${id}`)).key;
+const says = (code: number, text: RegExp) => ({ code, text: expect.stringMatching(text) });
+
+test('a namesake in another service stops an erasure and an export, until that is accepted', async () => {
+  await send('POST /riders', { riderId: '7', name: 'Ada Lovelace' });
+  await send('POST /drivers', { driverId: '7', address: 'Baker Street' });
+  const stopped = says(1, /^Nothing was erased[^]*as driverId and as riderId.*--accept-namesakes/);
+  expect([await bed.run('personal-data erase 7 --dry-run'), await erase('7', '--accept-open-sagas')]).toEqual([
+    stopped,
+    stopped,
+  ]);
+  expect(await bed.run('personal-data export 7')).toEqual(says(2, /--accept-namesakes/));
+  expect(await send('POST /personal-data/rides/erasures', { subject: '7' })).toBe('erasure-harmful');
+  expect(await keyOf('7')).toBe('live');
+  expect(await erase('7', '--accept-namesakes')).toEqual(says(0, /^7 was erased/));
+});
+
+test('an open saga stops the command and the route, until it has ended', async () => {
+  await send('POST /deliveries', { parcelId: 'p1', riderId: 'bob', name: 'Bob Hope' });
+  expect(await erase('bob')).toEqual(says(1, /open sagas.*delivery p1.*--accept-open-sagas/));
+  expect(await send('POST /personal-data/rides/erasures', { subject: 'bob' })).toBe('erasure-harmful');
+  expect(await keyOf('bob')).toBe('live');
+  await send('POST /parcels', { parcelId: 'p1' });
+  await waitUntil('the erasure is harmless', async () => (await erase('bob')).code === 0);
+  expect(await keyOf('bob')).toBe('erased');
+});
+
+test('an open saga in a service without marks stops the command and the route too', async () => {
+  await send('POST /riders', { riderId: 'gil', name: 'Gil Evans' });
+  await send('POST /reminders', { riderId: 'gil' });
+  const request = () => send('POST /personal-data/rides/erasures', { subject: 'gil' });
+  expect(await erase('gil')).toEqual(says(1, /open sagas.*reminder gil/));
+  expect(await request()).toBe('erasure-harmful');
+  await send('POST /notes', { riderId: 'gil', text: 'Done' });
+  await waitUntil('the erasure is harmless', async () => (await request()) !== 'erasure-harmful');
+  expect(await keyOf('gil')).toBe('erased');
+});
+
+test('a flag accepts an open saga, and a later request with data of the person gets 409', async () => {
+  const cat = { riderId: 'cat', name: 'Cat Stevens' };
+  await send('POST /deliveries', { parcelId: 'p2', ...cat });
+  expect(await erase('cat', '--accept-open-sagas')).toEqual(says(0, /^cat was erased/));
+  const answers = [await send('POST /riders', cat), await send('POST /deliveries', { parcelId: 'p3', ...cat })];
+  expect(answers).toEqual(['person-erased', 'person-erased']);
+  expect(await bed.dump('rider-cat|delivery-p3')).toEqual([]);
+});
+
+test('a copy in a service without marks is named, the key is destroyed, and each run ends with 1', async () => {
+  await send('POST /riders', { riderId: 'dan', name: 'Dan Brown' });
+  await send('POST /notes', { riderId: 'dan', text: 'Call Dan Brown back' });
+  await waitUntil('the note is in the log', async () => JSON.stringify(await send('GET /log/notes')).includes('Brown'));
+  expect(await erase('dan')).toEqual(says(1, /^dan was erased[^]*note-dan #1.*an unmarked field/));
+  expect(await keyOf('dan')).toBe('erased');
+  expect(await erase('dan')).toEqual(says(1, /note-dan #1.*an unmarked field/));
+});
+
+test("an export has the person's rows without the personal fields of others", async () => {
+  const ride = { rideId: 'r1', riderId: 'eve', name: 'Eve Arden', driverId: 'fay', address: 'Elm Street' };
+  const { after } = await send('POST /rides', ride);
+  expect(await send(`GET /views/rides.trips/rows?after=${after}`)).toEqual({ items: [ride] });
+  const { views } = JSON.parse((await bed.run('personal-data export eve')).text);
+  expect(views).toEqual({ 'rides.trips': [{ ...ride, address: '[erased]' }] });
+});

@@ -1,0 +1,276 @@
+import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import type { RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
+import { refuseExpired } from '@tradewind/event-store/horizon.ts';
+import { IdempotentResponses, type RecoveredRequest } from '@tradewind/event-store/idempotent-responses.ts';
+import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import { fold } from '@tradewind/messages/decider.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
+import { isAggregate, type Aggregate } from '../../aggregates/aggregate.ts';
+import { commitCommand, checkOwned, exists } from '../../aggregates/runtime/commit-command.ts';
+import { keepRefusal } from '../../http/keep-refusal.ts';
+import { isOwnedBy, toLineage } from '../../http/write-request.ts';
+import { AFTER_HEADER, decodeWrite, encodeWrite } from '../../http/write-token.ts';
+import type { Part, PartContext } from '../../parts/part.ts';
+import { isSettings } from '../../parts/settings.ts';
+import { checkAbsent } from '../../sagas/routes/accept.ts';
+import { createStartCheck } from '../../sagas/routes/check-start.ts';
+import { checkCancellable } from '../../sagas/routes/saga-routes.ts';
+import { isSaga, type Saga } from '../../sagas/saga.ts';
+import { foldOf } from '../../state/fold.ts';
+import { isolate } from '../../state/isolation.ts';
+import type { Lookups, OwnRequest, OwnRoute, Written } from '../own-route-types.ts';
+import { createLookups, ownerOf, withRequestLogger } from './lookups.ts';
+import { commitByPart, isPartWrite } from './part-write.ts';
+import { readWrite, type RouteWrite } from './read-write.ts';
+import { detailsOf, toResponse } from './replies.ts';
+
+/** Marks a stored response that only names its write. Its value is the number of that write's events. */
+const REFERS = 'tradewind-events';
+
+/** Marks a stored response whose body is bytes, in Base64. */
+const IN_BASE64 = 'tradewind-base64';
+
+/** A write as the store has it. */
+interface Place {
+  stream: string;
+  version: number;
+}
+
+/** One request on its way. `keep` is set if it has a key. */
+interface Call {
+  request: RouteRequest;
+  asked: OwnRequest;
+  keep: ((response: RouteResponse) => StoredResponse) | undefined;
+  /** Gets the write before its commit. */
+  note: (written: Written) => void;
+}
+
+/** Commits the writes of one route, each once for its key, and makes their answers. */
+export class RouteWrites {
+  readonly #own: OwnRoute;
+  readonly #context: PartContext;
+  readonly #targets: (Aggregate | Saga)[];
+  readonly #startChecks: Map<Saga, ReturnType<typeof createStartCheck>>;
+  readonly #responses: IdempotentResponses;
+  /** The refusals that are stored under their request's key. */
+  readonly #kept: { codes: string[]; problems: ProblemKinds };
+
+  constructor(own: OwnRoute, context: PartContext, problems: ProblemKinds) {
+    const codes = Object.entries(own.refusals ?? {}).flatMap(([code, each]) => (asRecord(each)['kept'] ? code : []));
+    this.#kept = { codes, problems };
+    this.#own = own;
+    this.#context = context;
+    this.#targets = own.uses.filter((each) => isAggregate(each) || isSaga(each));
+    this.#startChecks = new Map(
+      own.uses.filter(isSaga).map((each) => [each, createStartCheck(context, each.definition)]),
+    );
+    this.#responses = new IdempotentResponses(context.store);
+  }
+
+  /** @returns with `written` if this request has made the write, and is no repeat */
+  async respond(
+    request: RouteRequest,
+    asked: OwnRequest,
+  ): Promise<{ response: RouteResponse; written?: Written | undefined }> {
+    const { idempotency: key } = request;
+    let written: Written | undefined;
+    const call = { request, asked, keep: undefined, note: (made: Written) => void (written = made) };
+    if (!key) return { response: await this.#write(call), written };
+    let checked: Promise<void> | undefined;
+    // The commit finds a used key too, so a request that looks nothing up saves this read.
+    const before = () => (checked ??= this.#responses.checkUnused(key));
+    const response = await this.#responses.respondOnce(
+      key,
+      this.#context.runtime.clock.now(),
+      (keep) =>
+        this.#write({ ...call, keep: (made) => keep(toStorable(made)) }, before).catch((error: unknown) =>
+          keepRefusal(error, { ...this.#kept, store: this.#context.store, keep, requestId: request.requestId }),
+        ),
+      (recovered) => this.#remake(recovered, call),
+    );
+    return response.headers?.['idempotent-replay']
+      ? { response: await this.#toReplay(response, call) }
+      : { response, written };
+  }
+
+  /** Reads the write of a token from its stream, as `answer` has got it; undefined if that is gone. */
+  async load(after: string | undefined): Promise<Written | undefined> {
+    const write = after === undefined ? undefined : decodeWrite(after);
+    return write && this.#load(write);
+  }
+
+  async #write(call: Call, before?: () => Promise<void>): Promise<RouteResponse> {
+    const { request, asked, keep } = call;
+    const lookups = createLookups(this.#own, this.#context, request, { before });
+    const returned = await this.#own.write?.(asked, lookups);
+    if (isPartWrite(returned)) return commitByPart(this.#own, returned, call, (result) => this.#show(result, call));
+    const write = readWrite(this.#own, returned, request.tenant);
+    if (write) return write.type === 'command' ? this.#send(write, call) : this.#toSaga(write, call);
+    const response = this.#answer(undefined, call);
+    if (keep) await this.#context.store.append([], { response: keep(response) });
+    return response;
+  }
+
+  #send(
+    { aggregate, id, command, hasOwner }: Extract<RouteWrite, { type: 'command' }>,
+    call: Call,
+  ): Promise<RouteResponse> {
+    const { request, keep } = call;
+    const { caller, headers } = request;
+    const checkVersion = this.#own.conditional === false ? undefined : request.checkVersion;
+    const guard = { owner: ownerOf(this.#own, aggregate) };
+    if (hasOwner && !isOwnedBy(caller, guard, command.data)) throw actsForAnother();
+    const versionOf = (found: { version: number; state: unknown }) => (exists(aggregate, found) ? found.version : 0);
+    return commitCommand(this.#context, {
+      aggregate,
+      command,
+      lineage: toLineage(id, request),
+      check(before) {
+        checkOwned(aggregate, { caller, guard, id }, before);
+        checkVersion?.(versionOf(before));
+      },
+      respond: ({ before, opened, after, events, hasNoPeople }) => {
+        if (checkVersion && versionOf(opened) === 0 && headers['if-match'] !== undefined) throw hasNoVersion();
+        const owned = { ...asRecord(after.state), [aggregate.rules.id]: unscopedId(id) };
+        if (before.version === 0 && events.length > 0 && !isOwnedBy(caller, guard, owned)) throw actsForAnother();
+        const written = { ...this.#toWritten(after), version: after.version, state: isolate(after.state), events };
+        const response = this.#answer(written, call);
+        // Only the people in a commit's own events seal its response, and an older state may show others.
+        const mayLeak = this.#context.personal !== undefined && !hasNoPeople;
+        const reference = { status: 200, headers: { [REFERS]: String(events.length) }, body: { after: written.after } };
+        return { response, stored: keep?.(mayLeak ? reference : response) };
+      },
+    });
+  }
+
+  async #toSaga(write: Exclude<RouteWrite, { type: 'command' }>, call: Call): Promise<RouteResponse> {
+    const { request, keep } = call;
+    const { saga, id } = write;
+    const { caller, headers } = request;
+    const [sagas, guard] = [this.#context.use(saga), { owner: ownerOf(this.#own, saga) }];
+    if (headers['if-match'] !== undefined) throw hasNoVersion();
+    let response: RouteResponse = { status: 202 };
+    const options = {
+      cause: toLineage(id, request),
+      respond: (place: Place) => {
+        response = this.#answer(this.#toWritten(place), call);
+        return keep?.(response);
+      },
+    };
+    if (write.type === 'cancel') {
+      await sagas.cancel(id, 'requested', {
+        ...options,
+        check: (state) => checkCancellable(sagas, state, caller, guard),
+      });
+      return response;
+    }
+    if (!isOwnedBy(caller, guard, write.input)) throw actsForAnother();
+    if (this.#context.personal) await this.#context.personal.checkNotErased(saga.definition.input, write.input);
+    await sagas.startParsed(write.input, {
+      ...options,
+      check: (state) => (checkAbsent(sagas, state), this.#startChecks.get(saga)?.(caller, id, write.input)),
+    });
+    return response;
+  }
+
+  #answer(written: Written | undefined, call: Call): RouteResponse {
+    const response = this.#show(written, call);
+    if (!written) return response;
+    call.note(written);
+    return { ...response, headers: { ...response.headers, [AFTER_HEADER]: written.after } };
+  }
+
+  /** Calls the route's `answer`. */
+  #show(result: unknown, { request, asked }: Call): RouteResponse {
+    const use = (part: Part) => {
+      if (isSettings(part) && this.#own.uses.includes(part)) return this.#context.use(part);
+      throw new TypeError(`the answer of ${this.#own.method} ${this.#own.path} can use only settings of its "uses"`);
+    };
+    const given = withRequestLogger({ use: use as Lookups['use'] }, this.#context, request);
+    return toResponse(this.#own, this.#own.answer?.(result as Written, asked, given));
+  }
+
+  /** Makes the answer to a request again whose events a recovery has brought back; undefined if they do not suffice. */
+  async #remake({ events, ...place }: RecoveredRequest, call: Call) {
+    if (this.#targetOf(place.stream)) return this.#answerAgain(place, events.length, call);
+    const write = await this.#own.write?.(call.asked, createLookups(this.#own, this.#context, call.request, {}));
+    const result = isPartWrite(write) ? write.recover?.(events) : undefined;
+    return result === undefined ? undefined : this.#show(result, call);
+  }
+
+  async #toReplay(stored: RouteResponse, call: Call): Promise<RouteResponse> {
+    const { [REFERS]: count, [IN_BASE64]: isEncoded, ...headers } = stored.headers ?? {};
+    const place = count === undefined ? undefined : decodeWrite(String(asRecord(stored.body)['after']));
+    if (place) {
+      const response = (await this.#answerAgain(place, Number(count), call)) ?? refuseExpired();
+      return { ...response, headers: { ...response.headers, 'idempotent-replay': 'true' } };
+    }
+    if (isEncoded) return { ...stored, headers, body: Buffer.from(String(stored.body), 'base64') };
+    return { ...stored, body: await this.#openBody(stored) };
+  }
+
+  async #openBody({ status, body }: RouteResponse): Promise<unknown> {
+    if (Buffer.isBuffer(body)) return body;
+    // The store keeps an absent body as null.
+    if (body === null && !detailsOf(this.#own.answers[status] ?? null).body) return undefined;
+    // A hand-written route that had this key before may have stored values that it had sealed itself.
+    return (await this.#context.personal?.openWithin(body)) ?? body;
+  }
+
+  /** Makes the answer to an earlier write from its stream; undefined if that is gone. */
+  async #answerAgain(place: Place, count: number, call: Call): Promise<RouteResponse | undefined> {
+    const written = await this.#load(place, count);
+    return written && this.#answer(written, call);
+  }
+
+  /** @param count the number of the write's events. Default: those that have the cause of the last one. */
+  async #load(place: Place, count?: number): Promise<Written | undefined> {
+    const { stream, version } = place;
+    const target = this.#targetOf(stream);
+    if (!target || !isAggregate(target)) return target && this.#toWritten(place);
+    const [{ events: all = [] } = {}] = await this.#context.store.load([{ stream }]);
+    if (all.length < version) return undefined;
+    const stored = all.slice(0, version);
+    const first = count === undefined ? findFirstOfLastCause(stored) : version - count;
+    const decoder = new Decoder(Object.values(this.#context.contract.events));
+    const past = stored.map((each) => decoder.decode(each));
+    const written = {
+      ...this.#toWritten(place),
+      version,
+      state: fold(foldOf(target.rules), past),
+      events: past.slice(first),
+    };
+    return written;
+  }
+
+  #targetOf(stream: string): Aggregate | Saga | undefined {
+    return this.#targets.find(({ storedAs }) => stream.startsWith(`${storedAs}-`));
+  }
+
+  #toWritten({ stream, version }: Place): Written {
+    const id = unscopedId(stream.slice(`${this.#targetOf(stream)?.storedAs}-`.length));
+    return { id, after: encodeWrite({ service: this.#context.contract.service, stream, version }) };
+  }
+}
+
+function findFirstOfLastCause(events: Envelope[]): number {
+  return events.findLastIndex(({ causationid }) => causationid !== events.at(-1)?.causationid) + 1;
+}
+
+/** A store keeps a body as JSON. */
+function toStorable(response: RouteResponse): RouteResponse {
+  const { headers, body } = response;
+  if (!Buffer.isBuffer(body)) return response;
+  return { ...response, headers: { ...headers, [IN_BASE64]: 'true' }, body: body.toString('base64') };
+}
+
+function actsForAnother(): Problem {
+  return new Problem('forbidden', 'A customer acts for themselves only.');
+}
+
+function hasNoVersion(): Problem {
+  return new Problem('precondition-failed', 'There is no version of this resource that If-Match could name.');
+}

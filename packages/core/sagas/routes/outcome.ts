@@ -1,0 +1,58 @@
+import type { RouteResponse, RouteRequest } from '@tradewind/chassis/http/route.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
+import { z } from 'zod';
+import {
+  MAX_WAIT_SECONDS,
+  outcomeChannel,
+  OUTCOME_PENDING,
+  ACCEPTED_AS,
+} from '../../http/prefer-wait.ts';
+import { writtenSchema } from '../../http/write-request.ts';
+import { encodeWrite } from '../../http/write-token.ts';
+import { cancellationOf, outcomeOf } from '../domain/state.ts';
+import type { Sagas } from '../runtime/sagas.ts';
+
+export const decidedResponse = {
+  description: `Its outcome, for a request with the header \`Prefer: wait=SECONDS\`, if that is decided in time. The longest wait is ${MAX_WAIT_SECONDS} s.`,
+  schema: writtenSchema.extend({
+    outcome: z.enum(['confirmed', 'cancelled']),
+    reason: z.string().optional(),
+    detail: z.string().optional(),
+  }),
+};
+
+/** Returns a start's first response as the store would give it, if the request is a repetition that has it from the gateway. */
+export function toReplay({
+  accepted,
+  caller,
+  headers: { [ACCEPTED_AS]: sent },
+}: RouteRequest): RouteResponse | undefined {
+  // Only a named caller proves that a request comes from the gateway.
+  const body: unknown =
+    sent === undefined || caller.role === 'anonymous' ? accepted?.body : JSON.parse(decodeURIComponent(sent));
+  return body ? { status: 202, body, headers: { 'idempotent-replay': 'true' } } : undefined;
+}
+
+/** Answers a start that prefers to wait: with the saga's outcome, or with a 202 that tells the gateway to ask again. */
+export async function withOutcome(
+  sagas: Sagas,
+  accepted: RouteResponse,
+  seconds: number,
+  tenant?: string,
+): Promise<RouteResponse> {
+  const written = writtenSchema.safeParse(accepted.body).data;
+  if (!written) return accepted;
+  // The stored response has the id, since each repetition of a request without one makes another.
+  const id = scopedId(tenant, written.id);
+  const cached = sagas.peek(id);
+  // An outcome never changes, and a saga that this request has started is as the cache has it.
+  const isCurrent =
+    outcomeOf(cached.state) || (cached.state.status !== 'absent' && !accepted.headers?.['idempotent-replay']);
+  const { stream, version, state } = isCurrent ? cached : await sagas.loadVersioned(id);
+  const [outcome, { service }] = [outcomeOf(state), sagas.definition.contract];
+  if (!outcome)
+    return { ...accepted, headers: { ...accepted.headers, [OUTCOME_PENDING]: outcomeChannel(service, stream) } };
+  const after = encodeWrite({ service, stream, version });
+  const headers = { ...accepted.headers, 'preference-applied': `wait=${seconds}` };
+  return { status: 200, headers, body: { ...written, after, outcome, ...cancellationOf(state) } };
+}

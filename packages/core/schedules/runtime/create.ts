@@ -1,0 +1,153 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Stoppable } from '@tradewind/chassis/service.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topicsOfEvents } from '@tradewind/messages/names.ts';
+import type { CreatedPart, PartContext } from '../../parts/part.ts';
+import type { Implied } from '../../parts/recovery.ts';
+import { createEventConsumer } from '../../parts/runtime/event-consumer.ts';
+import { findFirstStart } from '../../parts/runtime/first-start.ts';
+import { streamOf, toScheduleTimer, type ScheduleTimer } from '../../parts/schedule-names.ts';
+import { sagaHost } from '../../sagas/host.ts';
+import type { ScheduleDefinition } from '../definition.ts';
+import { triggersOf, groupIn } from '../part.ts';
+import { describeNextTicks } from '../ticks.ts';
+import { findOverruled, readingOf } from './changed-reading.ts';
+import { ReadProgress } from './read-progress.ts';
+import { ScheduleRuns } from './runs.ts';
+
+const PAGE = 200;
+/** The wait after the first review of the stored rules, and after one that could not change them all. */
+const FIRST_REVIEW_MS = 15_000;
+
+export function createSchedule(definition: ScheduleDefinition, context: PartContext): CreatedPart<undefined> {
+  const { name, each, retired } = definition;
+  if (context.tenants && !each && !retired)
+    refuseDeclaration(
+      `the schedule ${name} would run for no tenant: give it key and startOn, so that an event of each tenant starts it`,
+    );
+  const runs = new ScheduleRuns(definition, context);
+  const { readUntil, start, ...served } = each
+    ? forEachId(definition, context, runs)
+    : forSystem(definition, context, runs);
+  context.use(sagaHost).addSchedule(name, async (id) => {
+    await (retired ? runs.retire(id) : runs.handleTimer(id, await readUntil()));
+  });
+  return {
+    ...served,
+    start: async () => {
+      const started = await start();
+      if (!retired) announce(definition, context);
+      return [...started, startReviews(definition, context, runs)];
+    },
+    recovery: { implied: (event) => impliedBy(definition, event) },
+  };
+}
+
+/** Logs when the schedule ticks, so that a reader sees how its rule is understood. */
+function announce(definition: ScheduleDefinition, { runtime: { clock, logger } }: PartContext): void {
+  const { name, rule } = definition;
+  const when =
+    'cron' in rule
+      ? `next at ${describeNextTicks(rule, clock.now()).join(', ')}`
+      : `every ${rule.every} from the moment at which it began`;
+  logger.info({ schedule: name }, `the schedule ${name} ticks ${when} (${rule.zone})`);
+}
+
+function forSystem(definition: ScheduleDefinition, { runtime }: PartContext, runs: ScheduleRuns) {
+  return {
+    readUntil: async () => runtime.clock.now(),
+    start: async (): Promise<Stoppable[]> => {
+      if (!definition.retired) await runs.begin();
+      return [];
+    },
+  };
+}
+
+function forEachId(definition: ScheduleDefinition, context: PartContext, runs: ScheduleRuns) {
+  const group = groupIn(definition, context.contract.service);
+  const topics = topicsOfEvents(triggersOf(definition));
+  const progress = new ReadProgress({ log: context.log, clock: context.runtime.clock, group, topics });
+  const [name, reads] = [definition.name, readingOf(definition)];
+  let since = 0;
+  const handle = (envelope: Envelope) => runs.handleEvent(envelope, since);
+  const wants = () => !definition.retired;
+  const consumer = createEventConsumer(context, { group, events: triggersOf(definition), wants, handle });
+  return {
+    ...consumer,
+    readUntil: () => progress.readUntil(),
+    async start() {
+      const { at, former } = await findFirstStart(context, group, { reads });
+      const overruled = former && findOverruled(name, former, reads);
+      if (overruled) context.runtime.logger.warn({ code: 'declaration-doubtful' }, overruled);
+      since = at;
+      return consumer.start();
+    },
+  };
+}
+
+/**
+ * Gives the stored schedules the declared rule, at the start and then ever more rarely. In a rolling deployment, old
+ * processes still begin some with the former rule.
+ */
+function startReviews(definition: ScheduleDefinition, context: PartContext, runs: ScheduleRuns): Stoppable {
+  const { clock, logger } = context.runtime;
+  const stopping = new AbortController();
+  const loop = async () => {
+    for (let waitMs = FIRST_REVIEW_MS; !stopping.signal.aborted; waitMs = Math.min(4 * waitMs, 7 * 86_400_000)) {
+      const isDone = await review(definition, context, runs, stopping.signal).catch((error: unknown) =>
+        logger.warn({ err: error, schedule: definition.name }, 'the stored rules of a schedule cannot be reviewed'),
+      );
+      if (!isDone) waitMs = FIRST_REVIEW_MS;
+      await clock.sleep(waitMs, stopping.signal);
+    }
+  };
+  const ended = loop();
+  return { stop: () => (stopping.abort(), ended) };
+}
+
+/** @returns whether all stored schedules have the declared rule now. */
+async function review(
+  definition: ScheduleDefinition,
+  context: PartContext,
+  runs: ScheduleRuns,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { name, rule, retired, each } = definition;
+  const update = async ({ id, rule: stored }: ScheduleTimer) => {
+    if (retired || (each && id === name && (await runs.isOfSystem(id)))) return runs.retire(id).then(() => true);
+    return isDeepStrictEqual(stored, rule) || runs.adoptRule(id);
+  };
+  let stray: string | undefined;
+  let isDone = true;
+  runs.beginAdoption();
+  for (let after = streamOf(name, ''); !signal.aborted;) {
+    const page = await context.store.listTimers(after, PAGE);
+    const own = page.flatMap((timer) => toScheduleTimer(timer) ?? []).filter(({ schedule }) => schedule === name);
+    isDone = (await Promise.all(own.map(update))).every(Boolean) && isDone;
+    stray ??= own.find(({ id }) => id !== name)?.id;
+    if (own.length < PAGE) break;
+    after = page.at(-1)?.id ?? '';
+  }
+  warnOfStray(definition, context, stray);
+  if (isDone) runs.endAdoption();
+  return isDone;
+}
+
+/** @param id has a timer, although the schedule may be for the whole system. */
+function warnOfStray(definition: ScheduleDefinition, { runtime }: PartContext, id: string | undefined): void {
+  const { name, each, retired } = definition;
+  if (id === undefined || each || retired) return;
+  runtime.logger.warn(
+    { code: 'declaration-doubtful' },
+    `the schedule ${name} is for the whole system, but still ticks for ids such as ${id}: retire it, and give the new schedule another name`,
+  );
+}
+
+/** Gives each recovered stream a timer that is due. Handling it sets the real timer, or clears it. */
+function impliedBy(definition: ScheduleDefinition, { subject, time }: Envelope): Implied {
+  const prefix = streamOf(definition.name, '');
+  if (!subject.startsWith(prefix)) return {};
+  const data: ScheduleTimer = { saga: '', schedule: definition.name, id: subject.slice(prefix.length) };
+  return { timers: [{ id: subject, dueAt: Date.parse(time), data }] };
+}

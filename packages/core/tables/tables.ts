@@ -1,0 +1,102 @@
+import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
+import type pg from 'pg';
+import { engine } from '../parts/engine.ts';
+import { port } from '../parts/port.ts';
+import type { StepWork, Uncommitted } from '../workers/transactional.ts';
+import { storeOf, type Tables, type TablesDefinition } from './definition.ts';
+import { tableErrors } from './errors.ts';
+import type { TableStore } from './port.ts';
+import { StandIns } from './stand-ins.ts';
+
+const OPTIONS: KnownOptions<TablesDefinition> = {
+  migrations: 'plain',
+  orm: 'plain',
+  schema: 'guard',
+  simulate: 'plain',
+  strict: 'guard',
+};
+
+/** A program that only declares or simulates its tables needs no driver. */
+const loadPostgres = () => import('./postgres/store.ts');
+
+/**
+ * Declares a service's own tables, which projections and workers write, and which queries read.
+ * @throws CodedError `declaration-invalid`
+ */
+export function tables<Db = Pick<pg.Pool, 'query'>, StandIn = Record<string, unknown>>(
+  definition: TablesDefinition<Db, StandIn>,
+): Tables<Db, StandIn>;
+export function tables(definition: TablesDefinition): Tables {
+  const doubts = reviewOptions('tables(…)', definition, OPTIONS);
+  checkDefinition(definition);
+  const { simulate = () => ({}) } = definition;
+  const declared: Tables = {
+    ...port<{ standIn(tenant?: string): unknown }>('tables', {
+      database: 'service',
+      open: async (context) => ({
+        ...(await (await loadPostgres()).openTables(definition, { ...context, logger: context.runtime.logger })),
+        standIn: refuseStandIn,
+      }),
+      simulate: ({ durable }) =>
+        new StandIns(
+          durable(() => new Map()),
+          simulate,
+        ),
+      errors: {
+        refused: () => tableErrors.error('tables-unavailable'),
+        lost: () => tableErrors.error('tables-unavailable', 'the answer got lost'),
+      },
+    }),
+    definition,
+    migrationFor: (tenants, waiting) => async (url) =>
+      void (await (
+        await import('./postgres/migrating/prepare.ts')
+      ).prepareTables(definition, { ...waiting, url, tenants })),
+    warnings: () => doubts,
+    create: (context) => ({
+      routes: context.personal ? [engine().remnantsRoute(declared, context)] : [],
+      async unreadyReasons() {
+        const store = storeOf(context, declared);
+        return store ? storeUnreadyReasons(store) : [];
+      },
+    }),
+    begin(context, work) {
+      const store = storeOf(context, declared);
+      return store
+        ? beginStep(store, work)
+        : (context.use(declared) as StandIns<unknown>).begin(work.tenant, work.simulate);
+    },
+  };
+  return declared;
+}
+
+function checkDefinition(definition: TablesDefinition): void {
+  const { migrations, schema } = asRecord(definition) as TablesDefinition;
+  if (schema !== undefined && !/^[a-z_][a-z0-9_]{0,62}$/.test(schema))
+    refuseDeclaration('the schema of tables(…) must be a name of lower-case letters, digits and underscores');
+  if (migrations === undefined ? schema === undefined : typeof migrations !== 'object')
+    refuseDeclaration("tables(…) needs its migrations, as in { migrations: new URL('migrations', import.meta.url) }");
+}
+
+async function beginStep<Result>(
+  store: TableStore,
+  { tenant, signal, run }: StepWork<unknown, unknown, Result>,
+): Promise<Uncommitted<Result>> {
+  const transaction = await store.begin('step');
+  signal.addEventListener('abort', () => void transaction.end());
+  try {
+    signal.throwIfAborted();
+    const result = await transaction.runFor(tenant, run);
+    return { result, transaction };
+  } catch (error) {
+    await transaction.end();
+    throw error;
+  }
+}
+
+function refuseStandIn(): never {
+  throw new Error('tables have a stand-in only in a simulation: give the worker the option "transaction"');
+}

@@ -1,0 +1,207 @@
+import type { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
+import type { Personal } from '../../privacy/personal-data.ts';
+import { isHistory } from '../../retention/history.ts';
+import type { View } from '../declared-view.ts';
+import type { FindRecord } from '../durations.ts';
+import { viewErrors } from '../errors.ts';
+import { foldIntents, intentOf, keysOfIntent, type Folded, type Intent, type Known } from '../fold/changes.ts';
+import { allTermsOf } from '../indexes/entries.ts';
+import { totalChangesOf } from '../indexes/totals.ts';
+import { partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
+import type { CheckTenants } from './deleted-tenants.ts';
+import { foldSealed } from './fold-sealed.ts';
+import { checksAll, WriterMemory, type Names } from './memory.ts';
+
+/** The most attempts to commit a batch whose rows other processes keep changing. */
+const MAX_ATTEMPTS = 20;
+
+/** The most index terms in a commit of several rows. With many long texts, a commit would outlast its timeout each time. */
+export const MAX_TERMS = 20_000;
+
+/** A batch has so many terms that it must be committed in several parts. */
+class TooManyTerms extends Error {}
+
+type TopicPartition = Pick<Position, 'topic' | 'partition'>;
+
+type LeavesOut = (record: LogRecord) => boolean;
+type Written = Pick<Folded, 'count' | 'error'>;
+
+interface Batch {
+  records: LogRecord[];
+  intents: (Intent | undefined)[];
+  wanted: Names;
+}
+
+/** The dependencies that all writers of a view share in one process. */
+export interface WriterParts {
+  checkTenants?: CheckTenants | undefined;
+  view: Pick<View, 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'fold'>;
+  store: Pick<ViewStore, 'load' | 'commit' | 'positions'>;
+  /** Batches that touch the same row take turns, so that only other processes cause conflicts. */
+  turns: KeyedQueue;
+  /** Encrypts and decrypts the personal fields of rows, if they have any. */
+  personal?: Pick<Personal, 'rows'> | undefined;
+  /** Called after each commit of records. */
+  onFolded: ((folded: Folded, findRecord: FindRecord) => void) | undefined;
+}
+
+/**
+ * Folds records into one generation. Each commit checks that the stored log offsets are still those that this writer
+ * last saw, so a writer that another has overtaken changes nothing. Its methods then throw CodedError `view-overtaken`.
+ * After any error, open a new writer.
+ */
+export class GenerationWriter {
+  readonly #parts: WriterParts;
+  readonly #target: Target;
+  readonly #positions: Map<string, number>;
+  readonly #memory: WriterMemory | undefined;
+
+  static async open(parts: WriterParts, target: Target): Promise<GenerationWriter> {
+    return new GenerationWriter(parts, target, await parts.store.positions(target.generation));
+  }
+
+  private constructor(parts: WriterParts, target: Target, positions: Position[]) {
+    this.#parts = parts;
+    this.#target = target;
+    // A fold of personal data may create keys, so it must not run on a guess.
+    this.#memory = target.isLive && !parts.personal ? new WriterMemory() : undefined;
+    this.#positions = new Map(positions.map((each) => [partitionName(each), each.next]));
+  }
+
+  /** Returns the next offset to fold in a partition. */
+  positionOf(place: TopicPartition): number {
+    return this.#positions.get(partitionName(place)) ?? 0;
+  }
+
+  /**
+   * Takes one partition's position from a writer that was just opened. This writer's other positions may be newer, since
+   * their commits go on meanwhile.
+   * @returns undefined if that writer is for another generation
+   */
+  learnFrom(opened: GenerationWriter, place: TopicPartition): GenerationWriter | undefined {
+    if (opened.#target.generation !== this.#target.generation) return undefined;
+    this.#positions.set(partitionName(place), opened.positionOf(place));
+    return this;
+  }
+
+  /**
+   * Commits the records up to the first that cannot be folded. A record below its partition's stored offset, such as a
+   * redriven one, does not move that offset.
+   * @param leavesOut selects records that are not folded, and only advance the offset.
+   */
+  async write(records: LogRecord[], leavesOut?: LeavesOut): Promise<Written> {
+    try {
+      return await this.#writeAtOnce(records, leavesOut);
+    } catch (error) {
+      if (!(error instanceof TooManyTerms)) throw error;
+    }
+    const half = Math.ceil(records.length / 2);
+    const first = await this.write(records.slice(0, half), leavesOut);
+    if (first.count < half) return first;
+    const second = await this.write(records.slice(half), leavesOut);
+    return { ...second, count: half + second.count };
+  }
+
+  #writeAtOnce(records: LogRecord[], leavesOut: LeavesOut | undefined): Promise<Written> {
+    const { view, store, turns, personal } = this.#parts;
+    const intents = records.map((record) => (leavesOut?.(record) ? undefined : intentOf(view.fold, record)));
+    const wanted = namesOf(intents);
+    const batch = { records, intents, wanted };
+    return turns.run(wanted.keys, async () => {
+      const guessed = await this.#writeOnGuess(batch);
+      if (guessed) return guessed;
+      for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
+        const stored = await store.load(this.#target.generation, wanted);
+        const folded = personal ? await foldSealed(intents, stored, view.fold, personal) : foldIntents(intents, stored);
+        if (folded.count === 0 || (await this.#commitFolded(batch, stored, folded))) return folded;
+      }
+      throw viewErrors.error('view-overtaken', `other processes keep changing the same rows of ${view.name}`);
+    });
+  }
+
+  /**
+   * Commits records as `write` does, but all of them.
+   * @throws the error of a record that cannot be folded
+   */
+  async writeAll(records: LogRecord[], leavesOut?: LeavesOut): Promise<void> {
+    const { count, error } = await this.write(records, leavesOut);
+    if (count < records.length) throw error;
+  }
+
+  /** Deletes rows by their scoped keys, in a generation that is not live. */
+  async remove(keys: string[]): Promise<void> {
+    const stored = await this.#parts.store.load(this.#target.generation, { keys, streams: [] });
+    const rows = [...stored.rows].map(([key, before]) => ({ key, before, after: undefined }));
+    if (!(await this.#commit([], { rows, streams: [] }))) throw viewErrors.error('view-overtaken');
+  }
+
+  /** Moves a position without folding anything. */
+  async skipTo(position: Position): Promise<void> {
+    await this.#commit([position], { rows: [], streams: [] });
+  }
+
+  /** @returns undefined if nothing was committed, since there is no guess, or it was wrong */
+  async #writeOnGuess(batch: Batch): Promise<Folded | undefined> {
+    const memory = this.#memory;
+    const guess = memory?.guess(batch.intents, batch.wanted);
+    if (!memory || !guess) return undefined;
+    const { assumed, missing } = guess;
+    const known = missing
+      ? join(guess.known, await this.#parts.store.load(this.#target.generation, missing))
+      : guess.known;
+    const folded = foldIntents(batch.intents, known);
+    const isRight = folded.count > 0 && checksAll(assumed, folded) && (await this.#commitFolded(batch, known, folded));
+    memory.judge(isRight);
+    return isRight ? folded : undefined;
+  }
+
+  async #commitFolded({ records, intents, wanted }: Batch, before: Known, folded: Folded): Promise<boolean> {
+    const reached = records
+      .slice(0, folded.count)
+      .filter((record) => !isHistory(record))
+      .map((record) => ({ ...record, next: record.offset + 1 }));
+    if (this.#parts.checkTenants) await this.#parts.checkTenants(records);
+    if (!(await this.#commit(reached, folded))) return false;
+    this.#memory?.keep(wanted, before, folded);
+    this.#parts.onFolded?.(folded, (key) => records.findLast((_, at) => intents[at]?.step?.key === key));
+    return true;
+  }
+
+  /**
+   * Commits a folded batch.
+   * @returns false if a row or a stream has changed since it was loaded
+   */
+  async #commit(reached: Position[], { rows, streams }: Pick<Folded, 'rows' | 'streams'>): Promise<boolean> {
+    const { view, store } = this.#parts;
+    const lasts = new Map(reached.map((each) => [partitionName(each), each]));
+    const changes: Changes = {
+      positions: [...lasts.values()].map(({ topic, partition, next }) => {
+        const from = this.positionOf({ topic, partition });
+        return { topic, partition, from, next: Math.max(from, next) };
+      }),
+      streams,
+      rows: rows.map((each) => ({ ...each, terms: each.after === undefined ? [] : allTermsOf(each.after, view) })),
+      totals: totalChangesOf(rows, view.indexes.totals),
+    };
+    if (rows.length > 1 && changes.rows.reduce((sum, { terms }) => sum + terms.length, 0) > MAX_TERMS)
+      throw new TooManyTerms();
+    const result = await store.commit({ view: view.storedAs, version: view.version, ...this.#target }, changes);
+    if (result === 'conflict') return false;
+    if (result !== 'committed')
+      throw viewErrors.error('view-overtaken', `generation ${this.#target.generation}: ${result}`);
+    for (const each of changes.positions) this.#positions.set(partitionName(each), each.next);
+    return true;
+  }
+}
+
+function join(one: Known, other: Known): Known {
+  return { rows: new Map([...one.rows, ...other.rows]), streams: new Map([...one.streams, ...other.streams]) };
+}
+
+function namesOf(intents: (Intent | undefined)[]): Names {
+  return {
+    keys: [...new Set(intents.flatMap(keysOfIntent))],
+    streams: [...new Set(intents.flatMap((each) => (each ? [each.stream, ...(each.expired?.streams ?? [])] : [])))],
+  };
+}

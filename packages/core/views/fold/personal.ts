@@ -1,0 +1,63 @@
+import { isDeepStrictEqual } from 'node:util';
+import { blank, personalFieldsOf, replacePersonal } from '@tradewind/messages/personal.ts';
+import type { z } from 'zod';
+import { PersonalMessages } from '../../privacy/personal-messages.ts';
+import { viewErrors } from '../errors.ts';
+import type { Fold, Step } from './step.ts';
+
+export type PlainFold = Pick<Fold, 'events' | 'handlers' | 'key' | 'folds' | 'topics' | 'stepOf'>;
+
+/**
+ * Makes a fold refuse a row whose key, or a field not marked as personal, depends on personal data: an erasure would
+ * not remove it there. To detect that, each event is folded a second time with placeholders for its personal values,
+ * and the results are compared. So a rebuild after an erasure gives the same rows.
+ * @throws CodedError `declaration-invalid`
+ */
+export function withPersonalData(view: string, schema: z.ZodType, plain: PlainFold): Fold {
+  const personal = personalFieldsOf(`the view ${view}`, schema);
+  const messages = new PersonalMessages({ messages: plain.events, inputs: [], rows: personal });
+  const blankRow = (row: string) =>
+    personal.length > 0 ? JSON.stringify(replacePersonal(personal, JSON.parse(row), blank)) : row;
+  const blankAny = (row: string | undefined) => (row === undefined ? undefined : blankRow(row));
+  const foldWith = (stepOf: Fold['stepOf']): Fold => ({
+    ...plain,
+    stepOf,
+    personal,
+    blank: blankRow,
+    get blind() {
+      return blind;
+    },
+  });
+  const blindStepOf: Fold['stepOf'] = (envelope) => {
+    const step = plain.stepOf(messages.blank(envelope));
+    return step && { key: step.key, apply: (row) => blankAny(step.apply(blankAny(row))) };
+  };
+  const blind = foldWith(messages.fields.length > 0 ? blindStepOf : plain.stepOf);
+  if (messages.fields.length === 0) return blind;
+  return foldWith((envelope): Step | undefined => {
+    const [step, shadow] = [plain.stepOf(envelope), blindStepOf(envelope)];
+    if (step?.key !== shadow?.key)
+      throw viewErrors.error(
+        'view-key-invalid',
+        `${view}: a key must not depend on personal data, as for ${envelope.type}`,
+      );
+    if (!step || !shadow) return undefined;
+    return {
+      key: step.key,
+      apply(before) {
+        const after = step.apply(before);
+        const fault = findDependence(blankAny(after), shadow.apply(before));
+        if (fault) throw viewErrors.error('view-row-invalid', `${view}, on ${envelope.type}: ${fault}`);
+        return after;
+      },
+    };
+  });
+}
+
+function findDependence(row: string | undefined, shadow: string | undefined): string | undefined {
+  if (row === shadow) return undefined;
+  if (row === undefined || shadow === undefined) return 'whether a row exists must not depend on personal data';
+  const [one, other] = [row, shadow].map((each) => JSON.parse(each) as Record<string, unknown>);
+  const field = Object.keys({ ...one, ...other }).find((name) => !isDeepStrictEqual(one?.[name], other?.[name]));
+  return field && `${field} depends on personal data: mark it with personal(…) in the schema of the row`;
+}

@@ -1,0 +1,263 @@
+import { messageFields } from '@tradewind/chassis/log-fields.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { Gauge } from 'prom-client';
+import type { PartContext } from '../../parts/part.ts';
+import { CallGate } from '../../parts/runtime/call-gate.ts';
+import { workerErrors } from './errors.ts';
+import { isRecent, joinByWorker, slowCallsLevel, type OverdueWorker } from './slow-calls.ts';
+
+/** How often a process with slow calls sends a heartbeat. */
+const HEARTBEAT_EVERY_MS = 5_000;
+/** A call that still runs at this age is in a heartbeat. */
+const IN_HEARTBEAT_AFTER_MS = 8_000;
+/** The deadline of a worker that declares none. The heartbeat checks it, so that a call needs no timer of its own. */
+const DEFAULT_DEADLINE_MS = 300_000;
+/** A call without a declared deadline is overdue after this time, or sooner if its saga sends the command again. */
+const OVERDUE_AFTER_MS = 30_000;
+/** A service that stops without `finishCalls`, as for a pause, waits for a call until the call is this old. */
+const STOP_PATIENCE_MS = 10_000;
+
+export interface CallRequest {
+  /** The worker's queue. */
+  worker: string;
+  /** The lineage of the call's events. Its `causationid` is the id of the command. */
+  lineage: Lineage;
+  deadlineMs: number | undefined;
+  /** Called if the user's code returns after the runtime has stopped waiting for it. */
+  onLateEnd?: (() => void) | undefined;
+}
+
+/** One run of a worker's `run`, from its start until its promise settles, which may be never. */
+interface Call extends CallRequest {
+  since: number;
+  began: number;
+  isOverdue: boolean;
+  /** Aborts the call's signal, and stops waiting for the call. */
+  giveUp(error: Error): void;
+  timers: (() => void)[];
+  /** What waits for the end of the user's code. */
+  atEnd: (() => void)[];
+}
+
+/**
+ * Knows the calls that the workers of one service run in this process. It ends the wait for a call at its deadline and
+ * at a stop, names the calls that are overdue, and tells the other processes that slow calls still run.
+ */
+export class WorkerCalls {
+  /** Counts the calls of all services in this process. */
+  readonly gate: CallGate;
+  readonly #context: Pick<PartContext, 'runtime' | 'store'>;
+  readonly #workers = new Set<string>();
+  readonly #calls = new Map<string, Set<Call>>();
+  #process: string | undefined;
+  #cancelHeartbeat: (() => void) | undefined;
+  #hasHeartbeat = false;
+  #isStopping = false;
+  #patienceMs = STOP_PATIENCE_MS;
+
+  constructor(context: Pick<PartContext, 'runtime' | 'store' | 'sharedProcess'>) {
+    this.gate = context.sharedProcess?.calls ?? new CallGate();
+    this.#context = context;
+  }
+
+  /** The id by which a receipt names this process. */
+  get process(): string {
+    return (this.#process ??= this.#context.runtime.random.id());
+  }
+
+  /** Adds a worker to the metrics. */
+  add(worker: string): void {
+    if (this.#workers.size === 0) this.#registerMetrics();
+    this.#workers.add(worker);
+  }
+
+  /**
+   * Runs the user's code for a command.
+   * @throws CodedError `worker-deadline-passed` · `worker-unavailable`, or what `work` throws
+   */
+  run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    const { clock } = this.#context.runtime;
+    const { lineage, deadlineMs } = request;
+    const { promise, resolve, reject } = Promise.withResolvers<Result>();
+    const controller = new AbortController();
+    const giveUp = (error: Error) => (reject(error), controller.abort(error));
+    const call: Call = {
+      ...request,
+      since: clock.now(),
+      began: clock.elapsed(),
+      isOverdue: false,
+      giveUp,
+      timers: [],
+      atEnd: [this.gate.count(clock.elapsed())],
+    };
+    if (deadlineMs !== undefined) call.timers.push(clock.after(deadlineMs, () => this.#passDeadline(call)));
+    this.#calls.set(lineage.causationid, (this.#calls.get(lineage.causationid) ?? new Set()).add(call));
+    if (this.#isStopping) this.#giveUpSoon(call);
+    else this.#cancelHeartbeat ??= clock.after(HEARTBEAT_EVERY_MS, () => void this.#heartbeat());
+    const end = () => this.#end(call, controller.signal.aborted);
+    work(controller.signal).then(
+      (result) => (end(), resolve(result)),
+      (error: unknown) => (end(), reject(error)),
+    );
+    return promise;
+  }
+
+  /** Whether the user's code still runs for a command in this process, even past its deadline. */
+  isRunning(commandId: string): boolean {
+    return this.#calls.has(commandId);
+  }
+
+  /** Resolves when the calls that now run for a command in this process have ended, which may be never. */
+  async untilEnded(commandId: string): Promise<void> {
+    const calls = [...(this.#calls.get(commandId) ?? [])];
+    await Promise.all(calls.map(({ atEnd }) => new Promise<void>((resolve) => atEnd.push(resolve))));
+  }
+
+  /**
+   * Whether the user's code may still run for a command, here or elsewhere.
+   * @param runners when each process began its last call, as the command's receipt has it.
+   */
+  async mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean> {
+    return this.isRunning(commandId) || this.mayRunElsewhere(runners);
+  }
+
+  /** Whether another of these processes may still run a call that it began after `since`. */
+  async mayRunElsewhere(runners: Record<string, number> = {}, since = 0, graceMs = Infinity): Promise<boolean> {
+    const { runtime, store } = this.#context;
+    const others = Object.entries(runners).filter(([process, at]) => process !== this.#process && at > since);
+    const now = runtime.clock.now();
+    if (others.some(([, at]) => isRecent(at, now) && now - at < graceMs)) return true;
+    if (others.length === 0) return false;
+    const { data: heartbeats } = await slowCallsLevel.read(store);
+    return others.some(([process]) => isRecent(heartbeats[process]?.at, runtime.clock.now()));
+  }
+
+  /**
+   * Like `mayRunElsewhere`, but waits less long for a first heartbeat. So the first copy that a saga sends takes over from a
+   * process that has died.
+   */
+  isCalledElsewhere(runners: Record<string, number> | undefined, since: number | undefined): Promise<boolean> {
+    return this.mayRunElsewhere(runners, since, IN_HEARTBEAT_AFTER_MS);
+  }
+
+  /** Notes that a saga has stopped waiting for a command, and has sent it again. */
+  noteResent(commandId: string): void {
+    for (const call of this.#calls.get(commandId) ?? []) if (call.deadlineMs === undefined) this.#markOverdue(call);
+  }
+
+  start(): void {
+    this.#isStopping = false;
+  }
+
+  /** Limits the wait for all calls, so that the consumers can stop. A call is aborted once it is `patienceMs` old. */
+  stop(patienceMs = STOP_PATIENCE_MS): void {
+    if (this.#isStopping) return;
+    this.#isStopping = true;
+    this.#patienceMs = patienceMs;
+    this.#cancelHeartbeat?.();
+    this.#cancelHeartbeat = undefined;
+    for (const call of this.#all()) this.#giveUpSoon(call);
+  }
+
+  #giveUpSoon(call: Call): void {
+    const { clock } = this.#context.runtime;
+    const giveUp = () => {
+      call.timers.forEach((cancel) => cancel());
+      call.giveUp(workerErrors.error('worker-unavailable', `the process of the worker ${call.worker} stops`));
+    };
+    call.timers.push(clock.after(call.isOverdue ? 0 : this.#patienceMs - (clock.elapsed() - call.began), giveUp));
+  }
+
+  #end(call: Call, isLate: boolean): void {
+    const { causationid } = call.lineage;
+    const ofCommand = this.#calls.get(causationid);
+    call.timers.forEach((cancel) => cancel());
+    if (ofCommand?.delete(call) && ofCommand.size === 0) this.#calls.delete(causationid);
+    call.atEnd.forEach((tell) => tell());
+    if (isLate && !this.#isStopping) call.onLateEnd?.();
+  }
+
+  #passDeadline(call: Call): void {
+    const { worker, deadlineMs } = call;
+    const limit =
+      deadlineMs === undefined
+        ? `${DEFAULT_DEADLINE_MS} ms: give it a deadline if it needs longer`
+        : `${deadlineMs} ms`;
+    this.#markOverdue(call);
+    call.giveUp(workerErrors.error('worker-deadline-passed', `the worker ${worker} has not returned within ${limit}`));
+  }
+
+  #markOverdue(call: Call): void {
+    if (call.isOverdue) return;
+    call.isOverdue = true;
+    const { clock, logger } = this.#context.runtime;
+    const { worker, lineage, deadlineMs } = call;
+    const seconds = Math.round((clock.elapsed() - call.began) / 100) / 10;
+    const cure =
+      deadlineMs === undefined
+        ? `its signal is aborted after ${DEFAULT_DEADLINE_MS / 1_000} s`
+        : 'its signal is aborted';
+    logger.warn(
+      { code: 'worker-overdue', worker, ...messageFields(lineage) },
+      `the worker ${worker} has not returned for ${lineage.correlationid} after ${seconds} s: ${cure}`,
+    );
+  }
+
+  /** Tells the other processes and the console of the slow calls, for as long as there are any. */
+  async #heartbeat(): Promise<void> {
+    const { clock, logger } = this.#context.runtime;
+    const ageOf = (call: Call) => clock.elapsed() - call.began;
+    for (const call of this.#all().filter(({ deadlineMs }) => deadlineMs === undefined)) {
+      if (ageOf(call) >= DEFAULT_DEADLINE_MS) this.#passDeadline(call);
+      else if (ageOf(call) >= OVERDUE_AFTER_MS) this.#markOverdue(call);
+    }
+    const hasSlow = this.#all().some((call) => call.isOverdue || ageOf(call) >= HEARTBEAT_EVERY_MS / 2);
+    const goesOn = this.#calls.size > 0;
+    this.#cancelHeartbeat = goesOn ? clock.after(HEARTBEAT_EVERY_MS, () => void this.#heartbeat()) : undefined;
+    if (!hasSlow && !this.#hasHeartbeat) return;
+    this.#hasHeartbeat = hasSlow;
+    await retryOnConflict(this.#context.runtime, () => this.#writeHeartbeat(hasSlow)).catch((err: unknown) =>
+      logger.info({ err }, 'the slow calls of workers were not recorded'),
+    );
+  }
+
+  async #writeHeartbeat(hasSlow: boolean): Promise<void> {
+    const { runtime, store } = this.#context;
+    const { revision, data: heartbeats } = await slowCallsLevel.read(store);
+    const now = runtime.clock.now();
+    const others = Object.entries(heartbeats).filter(
+      ([process, { at }]) => process !== this.process && isRecent(at, now),
+    );
+    const own = hasSlow ? { [this.process]: { at: now, overdue: this.#overdue() } } : {};
+    const data = { ...Object.fromEntries(others), ...own };
+    await slowCallsLevel.write(store, revision, data);
+  }
+
+  #overdue(): OverdueWorker[] {
+    const overdue = this.#all().filter(({ isOverdue }) => isOverdue);
+    return joinByWorker(
+      overdue.map(({ worker, since, lineage }) => ({ worker, calls: 1, since, oldest: lineage.correlationid })),
+    );
+  }
+
+  #all(): Call[] {
+    return [...this.#calls.values()].flatMap((calls) => [...calls]);
+  }
+
+  #registerMetrics(): void {
+    const counts = () => {
+      const overdue = this.#overdue();
+      return [...this.#workers].map((worker) => overdue.find((each) => each.worker === worker) ?? { worker, calls: 0 });
+    };
+    new Gauge({
+      name: 'worker_calls_overdue',
+      help: 'Calls of a worker that still run, although their deadline has passed or their saga has stopped waiting.',
+      labelNames: ['worker'],
+      registers: [this.#context.runtime.metrics],
+      collect() {
+        for (const { worker, calls } of counts()) this.set({ worker }, calls);
+      },
+    });
+  }
+}

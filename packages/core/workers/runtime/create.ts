@@ -1,0 +1,120 @@
+import { messageFields, withLogger } from '@tradewind/chassis/log-fields.ts';
+import { inTenant } from '@tradewind/chassis/tenant.ts';
+import { within } from '@tradewind/chassis/tracer.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { scopedText } from '@tradewind/messages/tenant.ts';
+import type { Execution } from '../../commands/execution.ts';
+import { commandSettings } from '../../commands/handler.ts';
+import { dispatcherPart } from '../../commands/runtime/dispatcher.ts';
+import type { Executor } from '../../commands/runtime/executor.ts';
+import { checkEvents, EventWriter } from '../../parts/own-events.ts';
+import type { PartContext, CreatedPart } from '../../parts/part.ts';
+import type { PartRecovery } from '../../parts/recovery.ts';
+import { firstOf } from '../../tenants/tenants.ts';
+import type { Uncommitted } from '../transactional.ts';
+import type { WorkContext, Worked, WorkerDefinition, DeclaredWorker } from '../worker.ts';
+import { Confinement } from './confinement.ts';
+import { Gate } from './gate.ts';
+import { Limiter } from './limiter.ts';
+import { decideReport, readReport } from './reports.ts';
+
+/** Creates the executor that calls a worker's code, and turns its result into the write of its answer. */
+export function createWorker<Command extends CommandType, Db, StandIn>(
+  { name, storedAs, command, definition, deadlineMs, keyIn, retry }: DeclaredWorker<Command, Db, StandIn>,
+  context: PartContext,
+): CreatedPart<undefined> {
+  const { contract, runtime, http, use } = context;
+  const { calls, states } = use(dispatcherPart);
+  const { limits } = definition;
+  const keyOf = ({ data }: Pick<Named, 'data'>, { tenant }: Lineage) =>
+    keyIn ? scopedText(tenant, keyIn(data), context.tenants !== undefined) : '';
+  calls.add(command.queue);
+  const limited = limits && {
+    limiter: new Limiter(context, { worker: command.queue, limits, prefetch: use(commandSettings).PREFETCH }),
+    keyOf,
+  };
+  const confinement = new Confinement(name, definition, context);
+  const toExecution = (
+    { result, transaction }: Uncommitted<Worked>,
+    lineage: Lineage,
+  ): Promise<Execution> | Execution => {
+    const report = readReport(name, definition, result);
+    if (report) return decideReport(context, report, lineage);
+    const { correlationid } = lineage;
+    const events = new EventWriter(context, correlationid, lineage).events(checkEvents(contract, result ?? undefined));
+    return { write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events }, transaction };
+  };
+  const executor: Executor = {
+    actsOutside: true,
+    isConfined: () => confinement.holds,
+    limited,
+    retry,
+    isPatient: definition.retries?.attempts === undefined,
+    gate: new Gate(context, states, command.queue),
+    inTurn: (_command, _lineage, work) => work(),
+    async execute({ data }, { lineage, undoes, confined, onLateEnd }) {
+      const { causationid: key, tenant = firstOf(context.tenants) } = lineage;
+      const noteEnd = limits && context.watchCall?.({ worker: command.queue, limits, key: keyOf({ data }, lineage) });
+      let worked: Uncommitted<Worked> | undefined;
+      try {
+        worked = await calls.run({ worker: command.queue, lineage, deadlineMs, onLateEnd }, (signal) => {
+          const call = (reach = { use, http }) =>
+            perform(definition, data, {
+              key,
+              tenant,
+              undoes,
+              signal,
+              lineage,
+              runtime: withLineage(runtime, lineage),
+              ...reach,
+            });
+          const run = () => inTenant(lineage.tenant, () => (confined ? confinement.run(call) : call()));
+          return within(runtime.tracer, lineage.traceparent, run);
+        });
+        return await toExecution(worked, lineage);
+      } catch (refusal) {
+        void worked?.transaction?.end();
+        if (refusal instanceof Refusal) return { refusal };
+        throw refusal;
+      } finally {
+        noteEnd?.();
+      }
+    },
+  };
+  const recovery = definition.transaction && lostWritesOf(name, storedAs, command.definition.type);
+  return { start: use(dispatcherPart).register([command], executor), ...(recovery && { recovery }) };
+}
+
+/** Returns the runtime with a logger whose lines name the command's saga and trace. */
+function withLineage(runtime: PartContext['runtime'], lineage: Lineage): PartContext['runtime'] {
+  return withLogger(runtime, runtime.logger, () => messageFields(lineage));
+}
+
+/** Calls the user's code, in a transaction if the worker asks for one. */
+async function perform<Command extends CommandType, Db, StandIn>(
+  { run, simulate, transaction }: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>,
+  data: DataOf<Command>,
+  context: WorkContext,
+): Promise<Uncommitted<Worked>> {
+  if (!transaction) return { result: await run(data, context as WorkContext & { db: Db }) };
+  const { key, tenant, undoes, signal } = context;
+  return transaction.begin<Worked>(context, {
+    tenant,
+    signal,
+    run: (db) => run(data, { ...context, db }),
+    simulate: (db) => simulate?.(data, { key, tenant, undoes, db }),
+  });
+}
+
+/** Tells a recovery which events are the answers of a worker with a transaction, whose rows the log does not have. */
+function lostWritesOf(name: string, storedAs: string, handles: string): PartRecovery {
+  return {
+    implied({ subject, data }, { commandType }) {
+      const isEventless = commandType === handles && asRecord(data)['outcome'] === 'accepted';
+      return isEventless || subject.startsWith(`${storedAs}:`) ? { lostWrites: [`the worker ${name}`] } : {};
+    },
+  };
+}

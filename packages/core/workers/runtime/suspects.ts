@@ -1,0 +1,233 @@
+import { messageFields } from '@tradewind/chassis/log-fields.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { OutcomeError } from '@tradewind/tasks/command-handler.ts';
+import { Counter } from 'prom-client';
+import {
+  afterRedrive,
+  classifyCopy,
+  explainSettingAside,
+  judge,
+  mayBeSuspect,
+  SET_ASIDE,
+  without,
+  type Deaths,
+} from '../../commands/runtime/deaths.ts';
+import type { Delivered, Watch } from '../../commands/runtime/delivered.ts';
+import type { ReceiptStore, StoredReceipt } from '../../commands/runtime/receipt-store.ts';
+import type { Receipt } from '../../commands/runtime/receipt.ts';
+import type { PartContext } from '../../parts/part.ts';
+import type { CallGate } from '../../parts/runtime/call-gate.ts';
+import type { WorkerCalls } from './calls.ts';
+import { slowCallsLevel } from './slow-calls.ts';
+import { Trial } from './trial.ts';
+
+/** A command that cannot begin now goes back to its queue for a time between these two. */
+const POSTPONED_MS = { shortest: 250, longest: 5_000 };
+/** A record that the database did not take is tried again at this interval, since it would count as a death. */
+const RECORD_AGAIN_MS = 2_000;
+
+/**
+ * Keeps one command from killing process after process. It lets a suspect run alone, records that in the receipt, and sets
+ * the command aside when deaths.ts says so. A command without a death costs no statement here.
+ */
+export class Suspects {
+  readonly #context: PartContext;
+  readonly #receipts: ReceiptStore;
+  readonly #calls: WorkerCalls;
+  readonly #gate: CallGate;
+  readonly #trials = new Set<Trial>();
+  readonly #setAside: Counter<'queue'>;
+  #startedAt = 0;
+  #isStopping = false;
+
+  constructor(context: PartContext, receipts: ReceiptStore, calls: WorkerCalls) {
+    this.#context = context;
+    this.#receipts = receipts;
+    this.#calls = calls;
+    this.#gate = calls.gate;
+    this.#setAside = new Counter({
+      name: 'commands_set_aside_total',
+      help: 'Commands that became dead letters because processes died while they ran alone.',
+      labelNames: ['queue'],
+      registers: [context.runtime.metrics],
+    });
+  }
+
+  start(queues: string[]): void {
+    this.#startedAt = this.#context.runtime.clock.elapsed();
+    this.#isStopping = false;
+    for (const queue of queues) this.#setAside.inc({ queue }, 0);
+  }
+
+  /** Ends the trials, since a process that is told to stop may be killed for taking too long. */
+  stop(): void {
+    this.#isStopping = true;
+    for (const trial of this.#trials) trial.end();
+  }
+
+  /**
+   * Judges a command by its receipt, before it waits for anything else.
+   * @returns the receipt as it is stored now; undefined if another message is the command's dead letter
+   * @throws OutcomeError that postpones the message, or makes it the dead letter
+   */
+  async screen(delivered: Delivered, found: StoredReceipt): Promise<StoredReceipt | undefined> {
+    const { setAside } = found.receipt.deaths ?? {};
+    if (!setAside) return this.#judge(delivered, found).then(() => found);
+    const copy = classifyCopy(setAside, delivered.copy);
+    if (copy === 'other') return undefined;
+    if (copy === 'unsettled') throw deadLetter(delivered);
+    const stored = await this.#save(delivered, found, afterRedrive(found.receipt.deaths ?? {}, this.#calls.process));
+    return this.#judge(delivered, stored).then(() => stored);
+  }
+
+  /**
+   * Lets a call begin: a suspect's when the other calls have ended, and any other unless a suspect runs.
+   * @returns the receipt as it is stored now
+   * @throws OutcomeError that postpones the message
+   */
+  async admit(delivered: Delivered, stored: StoredReceipt): Promise<StoredReceipt> {
+    const { watch, compensation, copy } = delivered;
+    const isAlone =
+      watch.aloneForMs === undefined ? this.#count(watch) : await this.#isolate(delivered, watch.aloneForMs);
+    const { deaths } = stored.receipt;
+    const isUndoInDoubt = compensation !== undefined && (copy.redelivered || deaths !== undefined);
+    if (!isAlone && !isUndoInDoubt) return stored;
+    const own = { [this.#calls.process]: this.#context.runtime.clock.now() };
+    watch.isRecorded = true;
+    return this.#save(delivered, stored, {
+      ...deaths,
+      ...(isAlone && { alone: { ...deaths?.alone, ...own } }),
+      ...(isUndoInDoubt && { undoing: { ...deaths?.undoing, ...own } }),
+    });
+  }
+
+  /** Ends the watch when a delivery has been handled. A call that runs on past its deadline stays watched. */
+  async release(delivered: Delivered): Promise<void> {
+    const { watch, lineage } = delivered;
+    delivered.watch = {};
+    watch.uncount?.();
+    const runsOn = watch.wasCalled === true && this.#calls.isRunning(lineage.causationid);
+    if (runsOn && this.#isStopping) await this.#amend(delivered, ({ deaths }) => this.#excuseSelf(deaths));
+    else if (runsOn) return void this.#awaitLateEnd(delivered, watch);
+    else await this.#recordEnd(delivered, watch);
+    watch.trial?.end();
+  }
+
+  async #judge(delivered: Delivered, stored: StoredReceipt): Promise<void> {
+    const { runtime, store } = this.#context;
+    const { deaths = {}, runners } = stored.receipt;
+    const [begins = {}, { process }] = [delivered.compensation ? deaths.undoing : runners, this.#calls];
+    delivered.watch.aloneForMs = undefined;
+    if (!mayBeSuspect(begins, deaths, process)) return;
+    const { data: heartbeats } = await slowCallsLevel.read(store);
+    const [now, livedMs] = [runtime.clock.now(), runtime.clock.elapsed() - this.#startedAt];
+    const verdict = judge(begins, deaths, { process, now, livedMs, heartbeats });
+    if (verdict.type === 'wait')
+      throw this.#postponed('its next call, since processes died during earlier ones', verdict.ms);
+    if (verdict.type === 'run-alone') delivered.watch.aloneForMs = verdict.forMs;
+    if (verdict.type !== 'set-aside') return;
+    const { id, time } = delivered.copy;
+    await this.#save(delivered, stored, { ...deaths, setAside: { id, time } });
+    this.#setAside.inc({ queue: delivered.copy.queue });
+    this.#log('error', SET_ASIDE, delivered, explainSettingAside(delivered.lineage.causationid));
+    throw deadLetter(delivered);
+  }
+
+  #count(watch: Watch): false {
+    if (!watch.uncount && !watch.trial && this.#gate.closedAt !== undefined) throw this.#postponedForGate();
+    watch.uncount ??= this.#gate.count(this.#context.runtime.clock.elapsed());
+    return false;
+  }
+
+  /** @returns whether the suspect is still alone, which it may not be when its record is tried again after a conflict */
+  async #isolate(delivered: Delivered, forMs: number): Promise<boolean> {
+    const { watch } = delivered;
+    watch.uncount?.();
+    const trial = (watch.trial ??= this.#openTrial(delivered));
+    await trial.begin(forMs);
+    if (this.#isStopping) throw this.#postponed('another process, since this one stops', 0);
+    return !trial.isOver;
+  }
+
+  #openTrial(delivered: Delivered): Trial {
+    const [{ clock }, { watch, lineage }, gate] = [this.#context.runtime, delivered, this.#gate];
+    const closure = this.#isStopping ? undefined : gate.close(clock.elapsed());
+    if (!closure) throw this.#postponedForGate();
+    const text = `processes have died during calls for ${lineage.causationid}, so its next call runs alone in this process`;
+    this.#log('warn', 'command-suspected', delivered, text);
+    const onEnd = () => {
+      this.#trials.delete(trial);
+      if (watch.isRecorded)
+        void this.#amend(delivered, ({ deaths }) => deaths && without(deaths, 'alone', this.#calls.process));
+    };
+    const trial = new Trial({ clock, gate, closure, onEnd });
+    this.#trials.add(trial);
+    return trial;
+  }
+
+  async #awaitLateEnd(delivered: Delivered, watch: Watch): Promise<void> {
+    if (!watch.isRecorded && !watch.trial) return;
+    await this.#calls.untilEnded(delivered.lineage.causationid);
+    await this.#recordEnd(delivered, watch);
+    watch.trial?.end();
+  }
+
+  /** A call that has ended in a living process clears its command of the earlier deaths. */
+  async #recordEnd(delivered: Delivered, watch: Watch): Promise<void> {
+    if (!watch.isRecorded && !watch.trial) return;
+    watch.isRecorded = false;
+    const { process } = this.#calls;
+    const isCleared = watch.wasCalled === true && !this.#isStopping;
+    await this.#amend(delivered, ({ deaths, runners, answer }) => {
+      if (!isCleared) return deaths && without(without(deaths, 'alone', process), 'undoing', process);
+      return runners && !answer ? { excused: Object.keys(runners).filter((other) => other !== process) } : undefined;
+    });
+  }
+
+  #excuseSelf(deaths: Deaths | undefined): Deaths {
+    return { ...deaths, excused: [...(deaths?.excused ?? []), this.#calls.process] };
+  }
+
+  /** Changes the deaths in a receipt. If the database does not answer, that is tried again until the process stops. */
+  async #amend(delivered: Delivered, change: (receipt: Receipt) => Deaths | undefined): Promise<void> {
+    const { runtime } = this.#context;
+    await retryOnConflict(runtime, async () => {
+      const stored = await this.#receipts.find(delivered.receiptId);
+      const deaths = change(stored.receipt);
+      if (JSON.stringify(deaths) !== JSON.stringify(stored.receipt.deaths)) await this.#save(delivered, stored, deaths);
+    }).catch(() => {
+      if (this.#isStopping) return;
+      runtime.clock.after(RECORD_AGAIN_MS, () => void (this.#isStopping || this.#amend(delivered, change)));
+    });
+  }
+
+  #save({ receiptId }: Delivered, stored: StoredReceipt, deaths: Deaths | undefined): Promise<StoredReceipt> {
+    return this.#receipts.save(receiptId, stored, { ...stored.receipt, deaths });
+  }
+
+  /** The wait grows with the time that the gate has been closed, so that a backlog does not spin. */
+  #postponedForGate(): OutcomeError {
+    const now = this.#context.runtime.clock.elapsed();
+    return this.#postponed('a call that runs alone in its process', (now - (this.#gate.closedAt ?? now)) / 2);
+  }
+
+  #postponed(what: string, ms: number): OutcomeError {
+    const jitterMs = POSTPONED_MS.shortest * this.#context.runtime.random.next();
+    const delayMs = Math.ceil(Math.min(Math.max(ms, POSTPONED_MS.shortest), POSTPONED_MS.longest) + jitterMs);
+    return new OutcomeError({
+      type: 'retry',
+      reason: `the command waits for ${what}`,
+      delayMs,
+      uncounted: true,
+      postponed: true,
+    });
+  }
+
+  #log(level: 'warn' | 'error', code: string, { copy, lineage }: Delivered, text: string): void {
+    this.#context.runtime.logger[level]({ code, queue: copy.queue, message: copy.id, ...messageFields(lineage) }, text);
+  }
+}
+
+function deadLetter({ lineage }: Delivered): OutcomeError {
+  return new OutcomeError({ type: 'dead', reason: `${SET_ASIDE}: ${explainSettingAside(lineage.causationid)}` });
+}

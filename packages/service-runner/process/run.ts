@@ -1,7 +1,0 @@
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { runDeclared } from '../run-declared.ts';
-
-/** Runs one service as this process, on the servers that `env` names, until a signal stops it. */
-export async function runService(service: DeclaredService, env: Record<string, string | undefined>): Promise<void> {
-  await runDeclared(service, env);
-}

@@ -1,0 +1,101 @@
+import type { Fold } from '@tradewind/core/views/fold/fold.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+
+/** A row as JSON; null if there is none; `FAILED` once its fold has thrown. */
+export type Row = string | null;
+export const FAILED = 'failed';
+
+/** A sequence of events whose order is fixed. */
+export interface Lane {
+  length: number;
+  at(index: number): Envelope | undefined;
+}
+
+/** Limits of the search through all orders of one row's events. */
+const MAX_EVENTS = 64;
+const MAX_STEPS = 5_000;
+
+export function foldStep(fold: Fold, envelope: Envelope, row: Row, onFailure?: (error: unknown) => void): Row {
+  if (row === FAILED) return FAILED;
+  try {
+    const step = fold.stepOf(envelope);
+    return step ? (step.apply(row ?? undefined) ?? null) : row;
+  } catch (error) {
+    onFailure?.(error);
+    return FAILED;
+  }
+}
+
+/**
+ * Checks whether some order of a row's events gives the stored row. If there are too many orders to try, it tries only
+ * the order of timestamps, and one order with each partition last. If those all give the same row, the order is assumed
+ * not to matter; otherwise the answer is `unknown`.
+ * @param start the row before these events.
+ */
+export function explainRow(
+  fold: Fold,
+  partitions: Lane[],
+  stored: Row,
+  start: Row = null,
+): 'possible' | 'impossible' | 'unknown' {
+  const orders = [byTime(partitions), ...partitions.map((_, first) => rotated(partitions, first))];
+  const rows = new Set<Row>();
+  for (const order of orders) {
+    let row = start;
+    for (const envelope of order) row = foldStep(fold, envelope, row);
+    if (row === stored) return 'possible';
+    rows.add(row);
+  }
+  const events = partitions.reduce((sum, { length }) => sum + length, 0);
+  const found = events <= MAX_EVENTS ? search(fold, byKey(partitions), stored, start) : 'unknown';
+  return found === 'unknown' && rows.size === 1 ? 'impossible' : found;
+}
+
+function* byTime(lanes: Lane[]): Iterable<Envelope> {
+  const heads = lanes.map((lane) => ({ lane, index: 0, envelope: lane.at(0) }));
+  const timeOf = ({ envelope }: (typeof heads)[number]) => (envelope ? Date.parse(envelope.time) : Infinity);
+  for (;;) {
+    const [head] = heads.toSorted((a, b) => timeOf(a) - timeOf(b));
+    if (!head?.envelope) return;
+    yield head.envelope;
+    head.envelope = head.lane.at((head.index += 1));
+  }
+}
+
+function* rotated(lanes: Lane[], first: number): Iterable<Envelope> {
+  for (const lane of [...lanes.slice(first), ...lanes.slice(0, first)]) yield* eventsOf(lane);
+}
+
+function* eventsOf(lane: Lane): Iterable<Envelope> {
+  for (let index = 0, envelope = lane.at(0); envelope; envelope = lane.at((index += 1))) yield envelope;
+}
+
+/**
+ * Splits partitions by record key. Only the events of one key are sure to be handled in order, since the rest of a
+ * partition overtakes a key whose records are parked.
+ */
+function byKey(partitions: Lane[]): Envelope[][] {
+  return partitions.flatMap((lane) => [...Map.groupBy(eventsOf(lane), ({ partitionkey }) => partitionkey).values()]);
+}
+
+/** Searches the interleavings depth first, visiting each pair of progress and row once. */
+function search(fold: Fold, lanes: Envelope[][], stored: Row, start: Row): 'possible' | 'impossible' | 'unknown' {
+  const open = [{ taken: lanes.map(() => 0), row: start }];
+  const seen = new Set<string>();
+  let steps = 0;
+  for (let node = open.pop(); node; node = open.pop()) {
+    const { taken, row } = node;
+    const next = taken.flatMap((count, lane) => {
+      const envelope = lanes[lane]?.[count];
+      return envelope ? [{ taken: taken.with(lane, count + 1), row: foldStep(fold, envelope, row) }] : [];
+    });
+    if (next.length === 0 && row === stored) return 'possible';
+    if ((steps += next.length) > MAX_STEPS) return 'unknown';
+    for (const each of next) {
+      const name = `${each.taken.join()} ${each.row}`;
+      if (each.row !== FAILED && !seen.has(name)) open.push(each);
+      seen.add(name);
+    }
+  }
+  return 'impossible';
+}

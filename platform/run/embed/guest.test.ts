@@ -1,0 +1,73 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { propagation, context, trace } from '@opentelemetry/api';
+import { startNodeSdk } from '@opentelemetry/sdk-node';
+import { NoopSpanProcessor, type ReadableSpan } from '@opentelemetry/sdk-trace';
+import { pino } from 'pino';
+import { contract, post, saga, service, system, worker, z } from 'tradewind';
+import { testDatabase } from '../../../test/harness/database.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
+import { embed } from './embed.ts';
+import type { Embedded } from './types.ts';
+
+// An application that has its own OpenTelemetry and its own logger embeds a system.
+
+const letter = z.object({ letterId: z.string() });
+const letters = contract('letters', { commands: { Send: letter }, events: { Sent: letter } });
+const sending = worker(letters.Send, {
+  run(data, { runtime: { logger } }) {
+    trace.getTracer('app').startSpan('print').end();
+    const err = Object.assign(new Error('cannot reach postgres://app:hunter2@db/app'), { input: 'hunter2' });
+    logger.warn({ err }, 'the archive is down');
+    return letters.Sent(data);
+  },
+});
+const mailing = saga(letters, 'mailing', { input: letter, id: 'letterId' }).step(letters.Send, {
+  done: letters.Sent,
+  pivot: true,
+});
+
+const spans: ReadableSpan[] = [];
+const lines: string[] = [];
+const collecting = Object.assign(new NoopSpanProcessor(), { onEnd: (span: ReadableSpan) => void spans.push(span) });
+const sdk = startNodeSdk({ spanProcessors: [collecting], metricReaders: [], logRecordProcessors: [] });
+let database: Awaited<ReturnType<typeof testDatabase>>;
+let office: Embedded;
+let traceId: string;
+
+beforeAll(async () => {
+  database = await testDatabase();
+  const services = [service(letters, [sending, mailing, post('/mailings', mailing)])];
+  const logger = pino({ level: 'warn' }, { write: (line: string) => void lines.push(line) });
+  office = await embed(system('office', { services }), { databaseUrl: database.url, env: {}, logger });
+  await trace.getTracer('app').startActiveSpan('click', async (span) => {
+    traceId = span.spanContext().traceId;
+    await office.as({ operator: 'app' }).start(mailing, { letterId: 'a' });
+    span.end();
+  });
+  await waitUntil('the letter is printed', () => spans.some(({ name }) => name === 'print'));
+});
+afterAll(async () => {
+  await office.stop();
+  await Promise.all([database.drop(), sdk.shutdown()]);
+});
+
+test("the application's spans and propagation go on working", () => {
+  const headers: Record<string, string> = {};
+  trace.getTracer('app').startActiveSpan('later', (span) => {
+    propagation.inject(context.active(), headers);
+    span.end();
+  });
+  expect(spans.map(({ name }) => name)).toContain('later');
+  expect(headers['traceparent']).toMatch(/^00-/);
+});
+
+test("the handle, the saga and the worker's own span and log line are in the application's trace", () => {
+  const inTrace = spans.filter((span) => span.spanContext().traceId === traceId).map(({ name }) => name);
+  expect(inTrace).toEqual(expect.arrayContaining(['click', 'POST /mailings', 'print']));
+  expect(lines.find((line) => line.includes('the archive is down'))).toContain(traceId);
+});
+
+test("the application's logger gets no password", () => {
+  expect(lines.join()).toContain('cannot reach postgres://');
+  expect(lines.join()).not.toContain('hunter2');
+});

@@ -1,0 +1,136 @@
+import path from 'node:path';
+import { readConfig } from '@tradewind/chassis/config.ts';
+import { listen } from '@tradewind/chassis/http/express/listen.ts';
+import { withHealth } from '@tradewind/chassis/http/health.ts';
+import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
+import { createMultiIssuerVerifier } from '@tradewind/chassis/jose/multi-issuer.ts';
+import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import { Rest } from '@tradewind/chassis/rest.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
+import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { bundle } from '@tradewind/console/bundle.ts';
+import { mountConsole } from '@tradewind/console/mount.ts';
+import { TraceStore } from '@tradewind/console/traces/store.ts';
+import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
+import { outlineOf } from '@tradewind/core/systems/runtime/outline.ts';
+import type { System } from '@tradewind/core/systems/system.ts';
+import { admissionConfig, identityConfig } from '@tradewind/gateway/config.ts';
+import { mountConsoleRedirect } from '@tradewind/gateway/express/console.ts';
+import { frontOf } from '@tradewind/gateway/express/front.ts';
+import { createTokenVerifier } from '@tradewind/gateway/tokens/system/open.ts';
+import { Registry } from 'prom-client';
+import { z } from 'zod';
+import { assemble } from '../assembly/assemble.ts';
+import { readStatusOf } from '../assembly/status.ts';
+import { openStoppable, type Closing } from '../os/close-all.ts';
+import { operatorName } from '../os/operator-name.ts';
+import { requireDatabaseUrl } from '../running-system/brokers.ts';
+import { openConsoleSecret } from '../running-system/console-secret.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '../running-system/data-folder.ts';
+import { createLedgerChecks, toLedgerReport } from '../running-system/ledger-check.ts';
+import { recordVerdicts } from '../running-system/ledger-metrics.ts';
+import { startConfig, type Environment } from '../running-system/local-config.ts';
+import { localKeysUrl, withKeyStore } from '../running-system/personal-keys.ts';
+import type { RunningServices } from '../running-system/platform.ts';
+import { writeScrapeTargets } from '../running-system/scrape-targets.ts';
+import { measureStorage } from '../running-system/storage/measure.ts';
+import { tokenIdentity } from '../running-system/token-identity.ts';
+import { createFaultLines } from './fault-lines.ts';
+import { createSocketCalls } from './socket-calls.ts';
+
+/** Size limit of platform.log, and of platform.log.1, which holds the earlier lines. */
+const MAX_LOG_BYTES = 50_000_000;
+
+export interface OneProcessOptions {
+  system: System;
+  /** Port of the gateway; 0 picks a free one. */
+  port: number;
+  /** The admin port. Default: a free one. */
+  adminPort?: number;
+  /** The folder for the issuer's key and platform.log. */
+  folder: string;
+  /** The connection string of each database of `embeddedDatabasesOf`. */
+  databases: Record<string, string>;
+  /** The level of the log file in the data folder. Default `warn`. */
+  logLevel?: 'info' | 'warn' | 'error' | 'silent';
+  /** Settings of the services and the gateway, and the variables of OpenTelemetry. Default: none. */
+  env?: Environment;
+  /** Called with a line for each error of the user's code, parked record and failed compensation. */
+  sayFault?: ((line: string) => void) | undefined;
+}
+
+/** Starts a system in this process, with the ports, the tokens, the log file and the console of a laptop. */
+export function startInOneProcess(options: OneProcessOptions): Promise<RunningServices> {
+  return openStoppable(async (closing) => {
+    let { sayFault } = options;
+    const observe = sayFault && createFaultLines((line) => sayFault?.(line), clock);
+    const file = path.join(options.folder, 'platform.log');
+    const logger = systemLogger({ level: options.logLevel ?? 'warn', file, maxFileBytes: MAX_LOG_BYTES, observe });
+    closing.push(logUncaught(logger));
+    const running = await start(options, logger, closing);
+    // Errors from work that the stop interrupts are not reported as faults.
+    closing.push(() => void (sayFault = undefined));
+    return running;
+  });
+}
+
+async function start(options: OneProcessOptions, logger: Logger, closing: Closing) {
+  const { system, port, adminPort = 0, folder, databases, env: given = {} } = options;
+  const config = readConfig(z.object({ ...admissionConfig, ...startConfig }), given);
+  const personalKeys = localKeysUrl(folder, given);
+  const env = { ...given, PERSONAL_KEYS_URL: personalKeys };
+  const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
+  const own = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, declared: system, clock });
+  const provider =
+    given['TOKENS_ISSUER'] &&
+    createTokenVerifier(readConfig(z.object(identityConfig), given), { clock, logger }, system);
+  const tokens = provider ? createMultiIssuerVerifier(provider, { [tokenIdentity.issuer]: own }) : own;
+  const [traces, metrics] = [new TraceStore(), new Registry()];
+  const manner =
+    config.RUN_LIKE === 'serve'
+      ? { rest: new Rest(clock) }
+      : { rest: new Rest(clock, { holdsBelowMs: 0, keepsLeases: true }), openCalls: createSocketCalls };
+  const collect = traces.add.bind(traces);
+  const starting = assemble({ system, env, databases, tokens, logger, metrics, collect, ...manner });
+  closing.push(async () => (await starting.catch(() => undefined))?.stop());
+  const bundling = bundle(system.console);
+  // A bundle ends by stopping esbuild. If it outlived a failed start, it would hang the bundle of the next one.
+  await Promise.allSettled([starting, bundling]);
+  const [assembly, files] = await Promise.all([starting, bundling]);
+  const { gateway, brokers } = assembly;
+
+  const url = (name: string) => requireDatabaseUrl(withKeyStore({ databases, personalKeys }), name);
+  const acknowledgementsFile = path.join(folder, ACKNOWLEDGEMENTS_FILE);
+  const checkLedger = recordVerdicts(createLedgerChecks(system, url, brokers, { acknowledgementsFile }).check, metrics);
+  const token = (actor?: string) => issuer.issue({ operator: 'console', actor });
+  const status = () => readStatusOf(system, assembly, async () => ({ origin, token: await token() }));
+  const consoleSecret = openConsoleSecret(folder, given);
+  const sources = {
+    system: outlineOf(system, manifestOf(system)),
+    brokers: () => Promise.resolve(brokers),
+    status,
+    storage: () => measureStorage(system, options.databases),
+    ledger: async () => toLedgerReport(await checkLedger()),
+    token,
+    operator: operatorName(process.env),
+    traces,
+  };
+  const front = frontOf(gateway, config, (app) => {
+    app.get('/metrics', async (_request, response) => {
+      response.type(Registry.PROMETHEUS_CONTENT_TYPE).send(await assembly.readMetrics());
+    });
+    mountConsoleRedirect(app, gateway.prefix);
+    mountConsole(app, files, sources, consoleSecret);
+  });
+
+  const admin = await listen(assembly.admin, { port: adminPort, clock });
+  closing.push(admin.stop);
+  const server = await listen(withHealth(gateway.handler, gateway), { ...front, port, clock });
+  closing.push(server.stop, () => gateway.interruptWaits?.());
+  const origin: string = server.url;
+  writeScrapeTargets(system, folder, [{ targets: [new URL(origin).host], labels: {} }]);
+  const issue: RunningServices['token'] = (subject) => issuer.issue(subject);
+  return { origin, admin: { platform: admin.url }, personalKeys, consoleSecret, token: issue, status, checkLedger };
+}

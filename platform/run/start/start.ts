@@ -1,0 +1,28 @@
+import { closeAll } from '../os/close-all.ts';
+import { embeddedDatabasesOf } from '../running-system/databases.ts';
+import type { Platform } from '../running-system/platform.ts';
+import { disposableDatabasesOf } from './disposable-databases.ts';
+import { openHost } from './host.ts';
+import { startServices, toAnnouncement, type ServicesOptions } from './services.ts';
+
+export interface EmbeddedOptions extends Omit<ServicesOptions, 'folder' | 'databases'> {
+  /** The data folder, used by one running platform at a time. */
+  data: string;
+}
+
+/** Starts a system on a PostgreSQL of its own. @throws FolderInUse, or an Error in one line for a user. */
+export async function startEmbedded({ data, ...options }: EmbeddedOptions): Promise<Platform> {
+  const { system } = options;
+  const services = system.services.reduce((sum, { name }) => sum + (options.replicas?.[name] ?? 1), 0);
+  const host = await openHost({ ...options, data, system: system.name, services });
+  const { folder } = host;
+  try {
+    const databases = await host.openDatabases(embeddedDatabasesOf(system), disposableDatabasesOf(system));
+    const running = await startServices({ ...options, folder, databases });
+    host.announce(toAnnouncement(system, running, databases));
+    return { ...running, folder, stop: () => closeAll([() => running.stop(), () => host.close()]) };
+  } catch (error) {
+    await host.close().catch(() => undefined);
+    throw error;
+  }
+}
