@@ -1,5 +1,5 @@
 const { globSync, readFileSync } = process.getBuiltinModule('node:fs');
-const { dirname, join } = process.getBuiltinModule('node:path');
+const { join } = process.getBuiltinModule('node:path');
 
 const TESTS = '\\.(test|conformance)\\.ts$|/conformance/';
 /**
@@ -8,34 +8,42 @@ const TESTS = '\\.(test|conformance)\\.ts$|/conformance/';
 const TEMPLATE = '^platform/deploy/new-project/template/';
 const WORKSPACE = '^((?:packages|services|platform)/[^/]+|operator)/';
 
-const DECLARING = /^packages\/(declaration|sagas|views|tables)\//;
-/** The declarations know the type of the engine. */
-const JOINT = '^packages/core/engine\\.ts$';
+/** The workspaces of the toolkit, from the bottom up. The source of each may import only those before it. */
+const WORKSPACES = [
+  ...['messages', 'chassis', 'resilience', 'balancer', 'log', 'tasks', 'event-store'].map((name) => `packages/${name}`),
+  ...['core', 'upkeep', 'host', 'gateway', 'simulation'].map((name) => `packages/${name}`),
+  ...['node', 'bundle', 'client', 'console', 'run', 'kubernetes'].map((name) => `platform/${name}`),
+  ...['deploy', 'simulator', 'cli', 'library'].map((name) => `platform/${name}`),
+];
+/** The folders of packages/core, from the bottom up. Each may name the types of any other. */
+const CORE = [
+  ...['privacy', 'parts', 'retention', 'tenants', 'state', 'unique', 'http', 'feed', '(commands|aggregates|workers)'],
+  ...['questions', 'webhooks', 'sources', 'sagas', 'reactions', 'schedules', 'views', 'tables', 'routes', 'identify'],
+  ...['services', 'programs', 'systems'],
+].map((name) => `packages/core/${name}`);
+/** The folders of platform/run, from the bottom up. */
+const RUN = [
+  ...['os', 'loader', 'running-system', 'move', 'programs', 'assembly'],
+  ...['compose', 'serve', 'embed', 'start'],
+].map((name) => `platform/run/${name}`);
+const UPKEEP = ['evolution', 'ledger', 'recovery', 'retention'].map((name) => `packages/upkeep/${name}`);
+
+/** The list of what runs each kind of part, and the file through which the declarations call that code. */
+const JOINT = '^packages/core/(services/runtime|parts)/engine\\.ts$';
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 
-/**
- * Makes a rule for each workspace: it must not import a workspace that depends on it, even indirectly or only for
- * tests. The dependencies come from the package.json files, which knip and `workspaces-are-imported-by-name` keep
- * accurate.
- */
-function forbidCirclesOfWorkspaces() {
-  const workspaces = globSync('{{packages,services,platform}/*,operator}/package.json').map((file) => {
-    const { name, dependencies, devDependencies } = JSON.parse(readFileSync(file, 'utf8'));
-    return { name, folder: dirname(file), needs: { ...dependencies, ...devDependencies } };
-  });
-  return workspaces.flatMap((workspace) => {
-    const above = new Set([workspace]);
-    for (const { name } of above) for (const each of workspaces) if (name in each.needs) above.add(each);
-    const folders = [...above].slice(1).map(({ folder }) => `^${folder}/`);
-    return folders.length > 0
-      ? forbid(
-          'no-circles-of-workspaces',
-          { path: `^${workspace.folder}/` },
-          { path: folders, ...(DECLARING.test(`${workspace.folder}/`) && { pathNot: '^packages/core/' }) },
-        )
-      : [];
-  });
+/** Makes a rule for each folder of a list: its source must not import a later one. A test may. */
+function forbidUpwards(name, folders, to = {}) {
+  return folders
+    .slice(0, -1)
+    .map((folder, index) =>
+      forbid(
+        name,
+        { path: `^${folder}/`, pathNot: [TESTS, TEMPLATE, JOINT] },
+        { path: `^(${folders.slice(index + 1).join('|')})/`, ...to },
+      ),
+    );
 }
 
 /** Lists the files elsewhere that packages import by their paths, as patterns. */
@@ -55,18 +63,22 @@ function listBorrowedByPackages() {
 module.exports = {
   forbidden: [
     forbid('no-circles', {}, { circular: true, viaOnly: { pathNot: JOINT } }),
+    // So `import 'tradewind'` loads no runtime.
     forbid(
-      'declarations-import-no-engine',
-      { path: DECLARING.source, pathNot: [JOINT, TESTS] },
-      { path: '^packages/core/' },
+      'declarations-import-no-runtime',
+      { path: '^packages/core/[^/]+/[^/]+$', pathNot: [TESTS, JOINT, '^packages/core/feed/'] },
+      { path: '^packages/core/.*/runtime/', dependencyTypesNot: ['type-only'] },
     ),
-    ...forbidCirclesOfWorkspaces(),
+    ...forbidUpwards('workspaces-have-an-order', WORKSPACES),
+    ...forbidUpwards('folders-have-an-order', CORE, { dependencyTypesNot: ['type-only'] }),
+    ...forbidUpwards('folders-have-an-order', UPKEEP),
+    ...forbidUpwards('folders-have-an-order', RUN),
     forbid(
       'workspaces-are-imported-by-name',
       { path: WORKSPACE, pathNot: TEMPLATE },
       { path: WORKSPACE, pathNot: '^$1/', dependencyTypes: ['local'], dependencyTypesNot: ['aliased-tsconfig-paths'] },
     ),
-    forbid('packages-know-no-platform', { path: '^packages/' }, { path: '^(platform|operator)/' }),
+    forbid('packages-know-no-operator', { path: '^packages/' }, { path: '^operator/' }),
     forbid('packages-know-no-shop', { path: '^packages/' }, { path: '^(services|examples)/' }),
     // Tests of packages may use test/ to start servers. `reachable` searches each pair of files, so it begins at few.
     forbid(
@@ -120,12 +132,12 @@ module.exports = {
     ),
     forbid(
       'domain-is-pure',
-      { path: '^((?:packages|services)/[^/]+)/domain/', pathNot: TESTS },
+      { path: '^((?:packages/core|services)/[^/]+)/domain/', pathNot: TESTS },
       {
         pathNot: [
           '^$1/domain/',
           '^services/contracts/',
-          '^packages/(messages/|declaration/commands/engine-events\\.ts$)',
+          '^packages/(messages/|core/commands/engine-events\\.ts$)',
           '^node_modules/zod/',
           '^platform/library/index\\.ts$',
         ],

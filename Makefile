@@ -15,8 +15,6 @@ FAVOUR_PROXY = kubectl --context $(KUBE_CONTEXT) --namespace kube-system set res
 INTO ?= .packages
 IMAGES := gateway orders customers inventory payments notifications order-history platform
 CHART ?= charts/platform
-# ONLY=packages/core/sagas selects that package's folder of test/ too.
-TESTED = $(ONLY) $(wildcard $(patsubst packages/%,test/%/,$(patsubst platform/%,packages/%,$(filter packages/% platform/%,$(ONLY:/=)))))
 export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
@@ -111,7 +109,7 @@ packages: ## pack the reusable packages as npm tarballs: messages, log, tasks, e
 
 test: ## run the quick tests, which need neither a container nor a whole platform (ONLY=path)
 	@./scripts/install complete
-	@npm test --silent -- $(or $(strip $(TESTED)),--config test/jest/quick.config.js)
+	@npm test --silent -- $(or $(strip $(ONLY)),--config test/jest/quick.config.js)
 	@echo 'Not part of this target: long simulations and charts (make test-slow), whole platforms (make test-scenarios), real brokers (make test-brokers), packed packages (make test-packages), earlier releases (make compat).'
 
 test-slow: ## run the tests that make test leaves out for their length: many seeds, many processes, the charts
@@ -120,11 +118,11 @@ test-slow: ## run the tests that make test leaves out for their length: many see
 
 test-scenarios: ## run the tests that start a whole platform, without containers (ONLY=path)
 	@./scripts/install complete
-	@npm run --silent test:scenarios -- $(TESTED)
+	@npm run --silent test:scenarios -- $(ONLY)
 
 test-brokers: ## test the adapters against real servers, in temporary containers (needs Docker; ONLY=path BROKERS_SHORT=1)
 	@./scripts/install complete
-	@npm run --silent test:brokers -- $(TESTED)
+	@npm run --silent test:brokers -- $(ONLY)
 
 test-packages: ## pack the project, install it in other folders, and test it there
 	@./scripts/install complete

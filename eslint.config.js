@@ -179,7 +179,7 @@ export default tseslint.config(
   {
     files: [
       'packages/host/**/*.ts',
-      'packages/*/{postgres,system,express,undici,jose,kafka,rabbitmq}/**/*.ts',
+      'packages/{*,core/*,upkeep/*}/{postgres,system,express,undici,jose,kafka,rabbitmq}/**/*.ts',
       'services/*/{postgres,system}/**/*.ts',
     ],
     // PGSSLMODE completes a URL wherever it is used, as PGPASSWORD does in the driver.

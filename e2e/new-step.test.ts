@@ -91,7 +91,12 @@ async function createFraudProcess(folder: string): Promise<ServiceProcess> {
   return new ServiceProcess({
     service: 'fraud',
     name: 'fraud',
-    program: [tree.path('platform/run/compose/fleet/main.ts'), 'fraud', 'service', tree.path('services/fraud/service.ts')],
+    program: [
+      tree.path('platform/run/compose/fleet/main.ts'),
+      'fraud',
+      'service',
+      tree.path('services/fraud/service.ts'),
+    ],
     url: `http://127.0.0.1:${port}`,
     admin: `http://127.0.0.1:${adminPort}`,
     log: path.join(folder, 'fraud-process.log'),

@@ -38,7 +38,7 @@ USER 1000:1000
 RUN node --max-semi-space-size=2 --heap-growing-percent=25 --liftoff-only platform/.bundles/operator/compile.mjs \
  && node platform/.bundles/console/compile.mjs \
  && node --import ./packages/log/kafka/kafkajs/broker-connection.ts --import ./services/shop/loaded.ts \
-      --import ./packages/views/store/postgres/store.ts --import ./platform/client/client.ts \
+      --import ./packages/core/views/store/postgres/store.ts --import ./platform/client/client.ts \
       --import ./platform/kubernetes/console/run.ts platform/cli/main.ts --help >/dev/null
 
 # For `skaffold dev` only. The user owns the files, so that skaffold can replace changed ones. A pod starts from its bundle, and restarts

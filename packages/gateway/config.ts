@@ -2,13 +2,7 @@ import { defaultClaims, LISTENER_ROLE, TENANT_CLAIM } from '@tradewind/chassis/a
 import { count } from '@tradewind/chassis/config.ts';
 import { DEFAULT_UNFINISHED_BYTES } from '@tradewind/chassis/http/node/unfinished-bodies.ts';
 import { removedConfig } from '@tradewind/core/services/removed-settings.ts';
-import {
-  addressesOf,
-  databaseConfig,
-  peersConfig,
-  peerVariable,
-  processConfig,
-} from '@tradewind/host/config.ts';
+import { addressesOf, databaseConfig, peersConfig, peerVariable, processConfig } from '@tradewind/host/config.ts';
 import { z } from 'zod';
 import { isProxyList } from './http/client-address.ts';
 import { parsePathPrefix } from './http/path-prefix.ts';

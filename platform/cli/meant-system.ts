@@ -70,7 +70,9 @@ export class MeantSystem {
 
 /** Turns an error of the user's code into a one-line message that starts with its file and line. */
 export async function toUsersFault(cause: unknown): Promise<UserError> {
-  return new UserError((await import('@tradewind/run/loader/faults/describe-fault.ts')).describeFault(cause), { cause });
+  return new UserError((await import('@tradewind/run/loader/faults/describe-fault.ts')).describeFault(cause), {
+    cause,
+  });
 }
 
 /**

@@ -164,7 +164,7 @@ test('a problem is thrown at once, with its code', async () => {
     errors: [{ pointer: '/body/cents' }],
   });
   await expect(connect({ token: undefined }).watch('/jars').next()).rejects.toMatchObject({ code: 'token-missing' });
-  await expect(api.get('/jars/{jarId}', { jarId: '../../test' })).rejects.toThrow('needs jarId');
+  await expect(api.get('/jars/{jarId}', { jarId: '..' })).rejects.toThrow('needs jarId');
   await expect(api.get('/jars', {}, { signal: AbortSignal.abort(new Error('left')) })).rejects.toThrow('left');
   expect(sent).toHaveLength(3);
 });

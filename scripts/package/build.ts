@@ -14,7 +14,7 @@ const ENTRY = path.join(ROOT, PUBLIC_MODULES.tradewind);
 /** What Node.js never loads from an installed package. An image's build and the console's bundler read the sources. */
 const NOT_RUN = [
   '**/{*.test.ts,*.conformance.ts,*.d.ts,conformance,node_modules,dist}',
-  'platform/{bundle,new-project/template,deploy/pod}',
+  'platform/{bundle,deploy/new-project/template,deploy/pod}',
   'platform/kubernetes/{images,schemas}',
   'services/shop/{deploy,deploy.config.ts,tour,demo/crash}',
 ];

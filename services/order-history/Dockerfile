@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (81d266f4). Once you edit it, it is left alone.
+# Written by `tradewind generate` (4d496884). Once you edit it, it is left alone.
 # Every service's Dockerfile comes from services/shop/deploy/Dockerfile.template, so that the images share their first layers. Each
 # service has its own copy, because a Dockerfile cannot include another, and so that `docker build --file services/NAME/Dockerfile .`
 # needs no build argument.
@@ -73,7 +73,7 @@ COPY --from=bundled /app/platform/.bundles platform/.bundles
 COPY --from=compiled --chown=1000:1000 /tmp/compiled .compiled
 USER 1000:1000
 RUN sh platform/kubernetes/restart/compile --max-semi-space-size=6 \
- && ! node --max-semi-space-size=6 --import ./packages/log/kafka/kafkajs/broker-connection.ts --import ./packages/tracing/sdk/from-environment.ts \
+ && ! node --max-semi-space-size=6 --import ./packages/log/kafka/kafkajs/broker-connection.ts --import ./packages/host/tracing/sdk/from-environment.ts \
       services/order-history/main.ts 2>/dev/null
 EXPOSE 8080 9090
 ENTRYPOINT ["node"]

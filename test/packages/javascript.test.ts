@@ -49,7 +49,7 @@ test('a path that is not public is refused by name, by a plain node and by the c
 
 test("a plain node loads the shop's services, which a system names by their sources", () => {
   const program = `
-    import { loadSystem } from './node_modules/tradewind/dist/packages/declaration/system/load.js';
+    import { loadSystem } from './node_modules/tradewind/dist/packages/core/systems/load.js';
     console.log((await loadSystem('own-shop.mjs')).services.length);`;
   project.write(
     'own-shop.mjs',

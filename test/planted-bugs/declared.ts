@@ -10,19 +10,19 @@ const inFile =
     patches: [{ file: `packages/${file}`, find, replace }],
   });
 
-const inReceipt = inFile('engine/commands/receipt.ts');
-const inExecutor = inFile('engine/aggregates/executor.ts');
-const inRoutes = inFile('engine/aggregates/commit-command.ts');
+const inReceipt = inFile('core/commands/runtime/receipt.ts');
+const inExecutor = inFile('core/aggregates/runtime/executor.ts');
+const inRoutes = inFile('core/aggregates/runtime/commit-command.ts');
 
 /** Planted bugs in the engine: receipts, states, routes and views. */
 export const declaredBugs: Mutant[] = [
-  inFile('engine/commands/receipt-store.ts')(
+  inFile('core/commands/runtime/receipt-store.ts')(
     'receipt-unchecked',
     'a receipt is overwritten, whatever was stored meanwhile',
     'levels: [level]',
     "levels: [{ ...level, expected: 'any' as const }]",
   ),
-  inFile('engine/commands/handle-command.ts')(
+  inFile('core/commands/runtime/handle-command.ts')(
     'receipt-after-the-events',
     "a command's receipt is a second commit, after its events",
     'return commitStep(context, step);',
@@ -58,7 +58,7 @@ export const declaredBugs: Mutant[] = [
     "if (begun) return { type: 'finish', command: begun };",
     '',
   ),
-  inFile('engine/commands/handle-command.ts')(
+  inFile('core/commands/runtime/handle-command.ts')(
     'compensation-overtakes-call',
     'a compensation does not wait for a call that runs past its deadline',
     'compensation && (await calls.mayBeRunning(receiptId, stored.receipt.runners))',
@@ -70,19 +70,19 @@ export const declaredBugs: Mutant[] = [
     'expected: before.version, events: encoded',
     "expected: 'any' as const, events: encoded",
   ),
-  inFile('declaration/state/fold.ts')(
+  inFile('core/state/fold.ts')(
     'state-shared',
     '`evolve` gets the Set of the initial state itself',
     'step(isolate(state), data)',
     'step(state, data)',
   ),
-  inFile('declaration/parts/handler.ts')(
+  inFile('core/commands/handler.ts')(
     'command-converted-again',
     "a worker's queue converts the euros of a saga's command once more",
     'envelope.converted ? decoder.check(envelope) : decoder.parse(envelope)',
     'decoder.parse(envelope)',
   ),
-  inFile('sagas/runtime/inputs.ts')(
+  inFile('core/sagas/runtime/inputs.ts')(
     'event-ends-two-waits',
     'one event ends every step that waits for its type',
     'oneForEachSaga([...answers, ...awaited])',
@@ -106,31 +106,31 @@ export const declaredBugs: Mutant[] = [
     'this.#states.loadOne(this.#streamOf(scoped), fresh)',
     'this.#states.loadOne(this.#streamOf(scoped))',
   ),
-  inFile('views/reading/routes.ts')(
+  inFile('core/views/reading/routes.ts')(
     'view-lists-any-owner',
     "a view lists everybody's rows to a customer",
     '{ [owner]: asked, ...others }',
     'others',
   ),
-  inFile('views/reading/own-writes.ts')(
+  inFile('core/views/reading/own-writes.ts')(
     'view-ignores-after',
     'a read of a view does not wait for the write that `after` names',
     '>= write.version',
     '>= 0',
   ),
-  inFile('views/fold/changes.ts')(
+  inFile('core/views/fold/changes.ts')(
     'view-folds-duplicates',
     'a view folds an event again that the log has twice',
     'version <= (streams.get(stream) ?? known.streams.get(stream) ?? 0)',
     'false',
   ),
-  inFile('views/fold/changes.ts')(
+  inFile('core/views/fold/changes.ts')(
     'view-batch-loses-a-change',
     'two events of one batch are both folded into the row as it was loaded',
     'rows.has(step.key) ? rows.get(step.key) : known.rows.get(step.key)',
     'known.rows.get(step.key)',
   ),
-  inFile('views/consumer/writer.ts')(
+  inFile('core/views/consumer/writer.ts')(
     'view-index-stale',
     "a view's index keeps the values that a row had before",
     'allTermsOf(each.after, view)',

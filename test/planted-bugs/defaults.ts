@@ -21,7 +21,11 @@ export const defaultBugs: Mutant[] = [
     description: "a webhook's event that comes before its saga is not kept",
     system,
     patches: [
-      { file: 'packages/core/sagas/runtime/early-events.ts', find: "causationid.startsWith('webhook:')", replace: 'false' },
+      {
+        file: 'packages/core/sagas/runtime/early-events.ts',
+        find: "causationid.startsWith('webhook:')",
+        replace: 'false',
+      },
     ],
   },
 ];

@@ -6,6 +6,8 @@ export const limitBugs: Mutant[] = [
     name: 'limit-for-each-process',
     description: "a process keeps a worker's limits, but does not count the calls of the others",
     system: 'test/systems/mailer/system.ts',
-    patches: [{ file: 'packages/core/workers/runtime/limiter.ts', find: 'deal(joinedWith(own),', replace: 'deal(own,' }],
+    patches: [
+      { file: 'packages/core/workers/runtime/limiter.ts', find: 'deal(joinedWith(own),', replace: 'deal(own,' },
+    ],
   },
 ];

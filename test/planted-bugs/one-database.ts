@@ -11,7 +11,7 @@ const planted =
 const [inShop, inFerry] = [planted(), planted('test/systems/ferry/system.ts')];
 const inHotel = planted('examples/hotel/system.ts');
 const inRush = planted('test/systems/rush/system.ts');
-const sharing = 'declaration/runtime/shared-commits/shared-commits.ts';
+const sharing = 'core/commands/runtime/shared-commits/shared-commits.ts';
 
 /** Planted bugs in claims, shared commits, kept commands, batches and the signals between pods. */
 export const oneDatabaseBugs: Mutant[] = [
@@ -40,7 +40,7 @@ export const oneDatabaseBugs: Mutant[] = [
   inHotel(
     'shared-step-unchecked',
     "an aggregate's answer is added to a shared commit, whatever version its stream has by then",
-    'engine/commands/receiver.ts',
+    'core/commands/runtime/receiver.ts',
     'return { ...step, committed',
     "return { ...step, writes: step.writes.map((write) => ({ ...write, expected: 'any' as const })), committed",
   ),
@@ -61,14 +61,14 @@ export const oneDatabaseBugs: Mutant[] = [
   inFerry(
     'early-begin-unrecorded',
     "a worker is called without a receipt, as if its sender's commit had stored one",
-    'engine/commands/early-begins.ts',
+    'core/workers/runtime/early-begins.ts',
     'committed: () => settle({ revision: 1, receipt }),',
     'effects: {}, committed: () => settle({ revision: 0, receipt }),',
   ),
   inHotel(
     'kept-before-the-commit',
     'a pod calls its own worker although the commit that sends the command is refused',
-    'engine/commands/own-commands.ts',
+    'core/workers/runtime/own-commands.ts',
     'if (kept.length === 0) return store.append(writes, effects);',
     `if (kept.length === 0) return store.append(writes, effects);
     for (const task of kept) void lines.get(task.routingKey)?.keep(task, enqueue);`,
@@ -76,7 +76,7 @@ export const oneDatabaseBugs: Mutant[] = [
   inFerry(
     'batch-on-one-state',
     'the commands of a batch are all decided on the state before it',
-    'engine/commands/batch.ts',
+    'core/aggregates/runtime/batch.ts',
     'latest = execution.after ?? execution.before;',
     'latest = execution.after ? { ...execution.after, state: execution.before.state } : execution.before;',
   ),
@@ -97,7 +97,7 @@ export const oneDatabaseBugs: Mutant[] = [
   inRush(
     'pods-backlog-taken-for-read',
     "a saga takes the log's end for its own position, and sends commands again whose answers are unread",
-    'sagas/runtime/backlog.ts',
+    'core/sagas/runtime/backlog.ts',
     '[partitionName(each), each.committed]',
     '[partitionName(each), each.next]',
   ),

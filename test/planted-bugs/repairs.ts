@@ -13,23 +13,23 @@ const bug = (
 /** Planted bugs by which a recovery does harm. The search in test/explore/repairs finds them. */
 export const harmfulRepairs: Mutant[] = [
   bug('believes-any-dump', "a recovery fills the log from another installation's database", [
-    'recovery/system/history.ts',
+    'upkeep/recovery/system/history.ts',
     'if (!other) return;',
     'if (!other || other) return;',
   ]),
   bug(
     'runs-archived-command',
     'a recovery sends a command again that an operator has archived',
-    ['engine/dead-letters/give-up.ts', 'if (receipt.answer) return;', 'if (receipt) return;'],
-    ['recovery/reactions/judge.ts', "if (trace === 'given-up') return { type: 'leave-out' };", ''],
+    ['core/commands/dead-letters/give-up.ts', 'if (receipt.answer) return;', 'if (receipt) return;'],
+    ['upkeep/recovery/reactions/judge.ts', "if (trace === 'given-up') return { type: 'leave-out' };", ''],
   ),
   bug('decides-anew', 'a later release acts on an event that an earlier one has left out', [
-    'declaration/runtime/left-out.ts',
+    'core/parts/runtime/left-out.ts',
     'return events.filter(({ id }) => !found.has(id));',
     'return events;',
   ]),
   bug('releases-two-histories', 'a recovery lets a service with two histories serve', [
-    'recovery/events/database.ts',
+    'upkeep/recovery/events/database.ts',
     '!(diverged && (await this.#isRefusingWork()))',
     'true',
   ]),

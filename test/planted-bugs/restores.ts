@@ -56,7 +56,11 @@ export const restoreBugs: Mutant[] = [
     description: 'a recovery does not compensate what the commands of a lost saga have done',
     scenario,
     patches: [
-      { file: 'packages/upkeep/recovery/sagas/reconciliation.ts', find: 'traces.some(wasSent) &&', replace: 'false &&' },
+      {
+        file: 'packages/upkeep/recovery/sagas/reconciliation.ts',
+        find: 'traces.some(wasSent) &&',
+        replace: 'false &&',
+      },
     ],
   },
   {
@@ -111,7 +115,9 @@ export const restoreBugs: Mutant[] = [
     name: 'raise-keeps-old-records',
     description: 'a raise of the partitions leaves the old records where they are',
     scenario,
-    patches: [{ file: 'packages/upkeep/recovery/log/raise.ts', find: 'if (first < next) await', replace: 'if (false) await' }],
+    patches: [
+      { file: 'packages/upkeep/recovery/log/raise.ts', find: 'if (first < next) await', replace: 'if (false) await' },
+    ],
   },
   {
     name: 'raise-forgotten-by-backup',

@@ -38,7 +38,7 @@ export const rolloutBugs: Mutant[] = [
   inRollback(
     'done-step-still-needed',
     'a step that is done keeps the release before it from starting',
-    'sagas/domain/needed-steps.ts',
+    'core/sagas/domain/needed-steps.ts',
     'new Set([...open, ...undoable.flat()])',
     'new Set([...open, ...reached, ...undoable.flat()])',
   ),

@@ -23,13 +23,17 @@ export const projectionBugs: (Mutant & { foundAs: string })[] = [
     name: 'projection-takes-a-repeat',
     description: "a projection takes a stream's last event a second time",
     foundAs: 'with repeats',
-    patches: [{ file: 'packages/core/tables/projection/fold.ts', find: 'if (version <= (', replace: 'if (version < (' }],
+    patches: [
+      { file: 'packages/core/tables/projection/fold.ts', find: 'if (version <= (', replace: 'if (version < (' },
+    ],
   },
   {
     name: 'projection-erases-another-tenant',
     description: "a projection erases a person without entering that person's tenant",
     foundAs: 'keeps personal data',
-    patches: [{ file: 'packages/core/tables/projection/effects.ts', find: '[tenantOf(subject), ', replace: '[undefined, ' }],
+    patches: [
+      { file: 'packages/core/tables/projection/effects.ts', find: '[tenantOf(subject), ', replace: '[undefined, ' },
+    ],
   },
 ];
 
@@ -51,14 +55,20 @@ export const leaks: (Mutant & { quickSeed: number })[] = [
     name: 'table-in-public',
     description: 'a table outside of the schema is not protected',
     quickSeed: 1,
-    patches: [{ file: 'packages/core/tables/postgres/tenants/catalog.ts', find: 'where m."isOwn" or ', replace: 'where ' }],
+    patches: [
+      { file: 'packages/core/tables/postgres/tenants/catalog.ts', find: 'where m."isOwn" or ', replace: 'where ' },
+    ],
   },
   {
     name: 'foreign-key-crosses',
     description: "a foreign key reaches another tenant's row",
     quickSeed: 1,
     patches: [
-      { file: 'packages/core/tables/postgres/tenants/triggers.ts', find: 'if is_broken then', replace: 'if false then' },
+      {
+        file: 'packages/core/tables/postgres/tenants/triggers.ts',
+        find: 'if is_broken then',
+        replace: 'if false then',
+      },
     ],
   },
   {

@@ -9,7 +9,11 @@ export const uniqueBugs: Mutant[] = [
     description: 'a commit claims a unique value, though another has claimed it since it was read',
     system,
     patches: [
-      { file: 'packages/core/unique/runtime/levels.ts', find: 'toChange(revision,', replace: "toChange('any' as never," },
+      {
+        file: 'packages/core/unique/runtime/levels.ts',
+        find: 'toChange(revision,',
+        replace: "toChange('any' as never,",
+      },
     ],
   },
   {

@@ -6,32 +6,25 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 
 const root = path.join(import.meta.dirname, '../..');
 
-/** A small sample repository: each workspace with those that it depends on. */
-const workspaces: Record<string, string[]> = {
-  'packages/low': [],
-  'packages/middle': ['low'],
-  'packages/high': ['middle'],
-  'packages/core/sagas': [],
-  'packages/core': [],
-  'packages/core': ['sagas'],
-  'platform/cli': [],
-  'platform/library': [],
-  'services/contracts': [],
-  'services/orders': [],
-  'services/payments': [],
-  'services/shop': [],
-};
+/** The workspaces of a small sample repository. */
+const workspaces = [
+  ...['packages/chassis', 'packages/core', 'packages/host', 'platform/cli', 'platform/library'],
+  ...['services/contracts', 'services/orders', 'services/payments', 'services/shop'],
+];
 
 /** The test cases: a file, its one import, and the rule that forbids it. */
 const imports: [file: string, specifier: string, rule?: string][] = [
-  ['packages/high/fine.ts', '@tradewind/low/a.ts'],
-  ['packages/low/deep/circle.test.ts', '@tradewind/high/a.ts', 'no-circles-of-workspaces'],
-  ['packages/high/relative.ts', '../low/a.ts', 'workspaces-are-imported-by-name'],
-  ['packages/low/port.conformance.ts', '@tradewind/cli/a.ts', 'packages-know-no-platform'],
-  ['packages/low/conformance/suite.ts', '@tradewind/contracts/a.ts', 'packages-know-no-shop'],
-  ['packages/low/detour.test.ts', '../../test/bed.ts'],
-  ['packages/low/contract.ts', '../../test/a.ts', 'sources-need-no-tests'],
-  ['packages/core/sagas/heavy.ts', '@tradewind/core/a.ts', 'declarations-import-no-engine'],
+  ['packages/host/fine.ts', '@tradewind/chassis/a.ts'],
+  ['packages/chassis/deep/up.ts', '@tradewind/host/a.ts', 'workspaces-have-an-order'],
+  ['packages/chassis/up.test.ts', '@tradewind/host/a.ts'],
+  ['packages/host/relative.ts', '../chassis/a.ts', 'workspaces-are-imported-by-name'],
+  ['packages/chassis/platform.ts', '@tradewind/cli/a.ts', 'workspaces-have-an-order'],
+  ['packages/chassis/conformance/suite.ts', '@tradewind/contracts/a.ts', 'packages-know-no-shop'],
+  ['packages/chassis/detour.test.ts', '../../test/bed.ts'],
+  ['packages/chassis/contract.ts', '../../test/a.ts', 'sources-need-no-tests'],
+  ['packages/core/sagas/heavy.ts', './runtime/a.ts', 'declarations-import-no-runtime'],
+  ['packages/core/http/runtime/up.ts', '../../sagas/runtime/a.ts', 'folders-have-an-order'],
+  ['packages/core/views/runtime/down.ts', '../../sagas/runtime/a.ts'],
   ['test/bed.ts', './shop.ts', 'test-beds-of-packages-know-no-shop'],
   ['test/shop.ts', '@tradewind/orders/a.ts'],
   ['platform/cli/start.test.ts', '@tradewind/contracts/a.ts', 'platform-knows-no-shop'],
@@ -44,10 +37,10 @@ const imports: [file: string, specifier: string, rule?: string][] = [
   ['services/orders/domain/driver.ts', 'pg', 'domain-is-pure'],
   ['services/shop/system.ts', '@tradewind/payments/a.ts'],
   ['examples/inn/fine.ts', 'tradewind'],
-  ['examples/inn/deep.ts', '@tradewind/low/a.ts', 'examples-import-only-tradewind'],
+  ['examples/inn/deep.ts', '@tradewind/chassis/a.ts', 'examples-import-only-tradewind'],
   ['examples/inn/driver.ts', 'pg', 'examples-import-only-tradewind'],
   ['platform/deploy/new-project/template/fine.ts', 'tradewind'],
-  ['platform/deploy/new-project/template/deep.ts', '@tradewind/low/a.ts', 'template-imports-only-tradewind'],
+  ['platform/deploy/new-project/template/deep.ts', '@tradewind/chassis/a.ts', 'template-imports-only-tradewind'],
   ['operator/main.ts', '@tradewind/cli/a.ts', 'operator-uses-packages-only'],
 ];
 
@@ -62,15 +55,15 @@ function write(file: string, text = 'export {};'): void {
 beforeAll(() => {
   folder = realpathSync(mkdtempSync(path.join(tmpdir(), 'arrows-')));
   mkdirSync(path.join(folder, 'node_modules/@tradewind'), { recursive: true });
-  for (const [workspace, needs] of Object.entries(workspaces)) {
+  for (const workspace of workspaces) {
     const name = `@tradewind/${path.basename(workspace)}`;
-    const dependencies = Object.fromEntries(needs.map((each) => [`@tradewind/${each}`, '*']));
-    write(`${workspace}/package.json`, JSON.stringify({ name, dependencies }));
+    write(`${workspace}/package.json`, JSON.stringify({ name }));
     write(`${workspace}/a.ts`);
     symlinkSync(path.join(folder, workspace), path.join(folder, 'node_modules', name));
   }
   const empty = [
     'test/a.ts',
+    'packages/core/sagas/runtime/a.ts',
     'platform/library/generated/types.d.ts',
     'services/contracts/ids.ts',
     'platform/library/index.ts',

@@ -10,5 +10,6 @@ export function joinEngine(given: Engine): void {
 
 /** Returns the code that runs declared parts. It is loaded now if a program calls a part's `create` by itself. */
 export function engine(): Engine {
-  return (joined ??= (createRequire(import.meta.url)('../services/runtime/engine.ts') as { partsEngine: Engine }).partsEngine);
+  return (joined ??= (createRequire(import.meta.url)('../services/runtime/engine.ts') as { partsEngine: Engine })
+    .partsEngine);
 }

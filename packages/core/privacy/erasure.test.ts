@@ -7,7 +7,7 @@ import riders from './conformance/riders.ts';
 jest.setTimeout(60_000);
 
 class RidersBed extends ServedBed {
-  checkout = { name: 'riders', file: path.join(import.meta.dirname, 'riders.ts') };
+  checkout = { name: 'riders', file: path.join(import.meta.dirname, 'conformance/riders.ts') };
 
   async open(): Promise<void> {
     await this.openDatabase({});

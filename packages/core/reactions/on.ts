@@ -2,11 +2,11 @@ import { nameOf, type CommandType, type DataOf, type EventType, type Named } fro
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { commandExchange, kebabCase, pascalCase } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
+import { hasOwnQueue } from '../commands/queues.ts';
 import { toBeginning, type Beginning } from '../parts/beginning.ts';
 import type { Decided, NamesIn } from '../parts/own-events.ts';
 import type { Part } from '../parts/part.ts';
 import { withWarnings } from '../parts/with-warnings.ts';
-import { hasOwnQueue } from '../services/service.ts';
 import { worker, type WorkContext } from '../workers/worker.ts';
 import { Reaction } from './reaction.ts';
 

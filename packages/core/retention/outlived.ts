@@ -1,8 +1,7 @@
 import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
-import { isAggregate } from '../aggregates/aggregate.ts';
 import type { DeclaredService } from '../services/service.ts';
 import { expiringOf, type Expiring, type Folds } from './expires-with.ts';
-import { areKin, findWriters, hasField, nameOfKind, placeParts, type Placed } from './writers.ts';
+import { areKin, findWriters, hasField, nameOfKind, placeParts, rulesOf, type Placed } from './writers.ts';
 
 // `checkFolds` refuses a fold if none of the parts that may keep an event is in its `expiresWith`. This file finds the folds that
 // pass that check, and whose keys outlive some events all the same. They are treated as those with `'never'`.
@@ -64,7 +63,7 @@ export function findOutlived(
     const isKeyed = ({ part }: Placed) => keyed.some((each) => areKin(each.part, part));
     // An aggregate waits for the sagas that have changed it, which may be in a service that is not at hand.
     const isHeld = listed.length < expiresWith.length || findWriters(event, all).senders.some(isKeyed);
-    const early = findEnders(event, all, keyed).find((each) => !isKeyed(each) && !(isHeld && isAggregate(each.part)));
+    const early = findEnders(event, all, keyed).find((each) => !isKeyed(each) && !(isHeld && rulesOf(each.part)));
     if (early) return `${read.name}, which expires with ${nameOfKind(early)} while its key stays`;
   }
   return undefined;
@@ -84,7 +83,8 @@ function findEnders(event: EventType, all: Placed[], keyed: Placed[]): Placed[] 
 }
 
 function writersOf({ part }: Placed): readonly unknown[] {
-  return isAggregate(part) ? Object.values(part.rules.decide) : (part.expires?.writers ?? []);
+  const rules = rulesOf(part);
+  return rules ? Object.values(rules.decide) : (part.expires?.writers ?? []);
 }
 
 function idOf({ part }: Placed): string {

@@ -1,6 +1,6 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
-import { isAggregate } from '../aggregates/aggregate.ts';
+import type { Aggregate } from '../aggregates/aggregate.ts';
 import type { Needs, Part } from '../parts/part.ts';
 import type { DeclaredService } from '../services/service.ts';
 
@@ -40,8 +40,12 @@ export function findWriters(event: EventType, all: Placed[]): Record<'own' | 'kn
   const [own, commands] = [all.filter(({ service }) => service === event.service), all.flatMap(commandsOf)];
   const known = own.filter(
     ({ part, needs }) =>
-      (isAggregate(part) && event.type in part.rules.evolve) ||
-      needs.handles?.some(({ type }) => commands.includes(type)),
+      event.type in (rulesOf(part)?.evolve ?? {}) || needs.handles?.some(({ type }) => commands.includes(type)),
   );
   return { own, known, senders: all.filter((each) => commandsOf(each).length > 0) };
+}
+
+/** Returns the rules of a part that is an aggregate. */
+export function rulesOf(part: Part): Aggregate['rules'] | undefined {
+  return part.kind === 'aggregate' ? (part as Aggregate).rules : undefined;
 }

@@ -2,7 +2,14 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { contract, on, RetryAfter, service, worker } from 'tradewind';
 import { expectLedgerToHold } from '../../../test/harness/endings.ts';
 import type { Replica } from '../../../test/harness/system-test-bed.ts';
-import { billingService, carrier, CarrierBed, order, orders, ordersService } from '../../../test/systems/carrier/bed.ts';
+import {
+  billingService,
+  carrier,
+  CarrierBed,
+  order,
+  orders,
+  ordersService,
+} from '../../../test/systems/carrier/bed.ts';
 import { handler } from '../commands/handler.ts';
 import { EventWriter } from '../parts/own-events.ts';
 import { readAnswer, toRequest } from '../programs/runtime/messages.ts';

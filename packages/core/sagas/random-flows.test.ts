@@ -2,7 +2,15 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { outcomeOf, stepsAt } from './domain/state.ts';
-import { apply, beginRun, deliver, pass, start, type SagaRun, type SentCommand } from '@tradewind/simulation/given/saga-run.ts';
+import {
+  apply,
+  beginRun,
+  deliver,
+  pass,
+  start,
+  type SagaRun,
+  type SentCommand,
+} from '@tradewind/simulation/given/saga-run.ts';
 import { contract, id, saga, z } from 'tradewind';
 
 const job = z.object({ jobId: id, what: z.string() });

@@ -2,7 +2,7 @@ import { nameOf, type CommandType, type EventType } from '@tradewind/messages/co
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
-import { hasOwnQueue } from '../services/service.ts';
+import { hasOwnQueue } from '../commands/queues.ts';
 import type { ChildStep, CommandStep, EventStep, SagaDefinition, StepDefinition, TimeStep } from './definition.ts';
 import type { Plan, StepFlow } from './domain/events.ts';
 import { checkPivot, oweUndo } from './lasting-effects.ts';

@@ -4,11 +4,11 @@ import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-er
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { shapeOf } from '@tradewind/messages/shape.ts';
 import { z } from 'zod';
+import { hasOwnQueue } from '../commands/queues.ts';
 import type { Part } from '../parts/part.ts';
 import type { TextField } from '../parts/stream-id.ts';
 import { withWarnings } from '../parts/with-warnings.ts';
 import { isSaga, type Saga } from '../sagas/saga.ts';
-import { hasOwnQueue } from '../services/service.ts';
 import type { ScheduleDefinition, Tick } from './definition.ts';
 import type { PERIODS } from './events.ts';
 import { Schedule } from './part.ts';

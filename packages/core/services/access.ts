@@ -1,10 +1,11 @@
 import type { TopicSpec } from '@tradewind/log/port.ts';
 import { PARTITIONS, topicOf, type Exchange } from '@tradewind/messages/names.ts';
 import type { Topology } from '@tradewind/tasks/port.ts';
+import { queuesOf } from '../commands/queues.ts';
 import type { Port } from '../parts/part.ts';
 import { storedNameOf } from '../parts/stored-names.ts';
 import { expiringOf } from '../retention/expires-with.ts';
-import { hasOwnQueue, type DeclaredService, type ServiceNeeds } from './service.ts';
+import type { DeclaredService } from './service.ts';
 
 /**
  * The databases, topics, queues and services that a service may access. Its credentials, permissions and process
@@ -97,17 +98,6 @@ export function taskTopologyOf({ needs }: DeclaredService): Topology {
       patterns.map((pattern) => ({ exchange: command.exchange.name, queue: name, pattern })),
     ),
   };
-}
-
-/**
- * Returns the durable queues of a service: one for each command that it gets through the shared command exchange, and
- * those that its parts declare in `queues`.
- */
-export function queuesOf({ handles, queues }: Pick<ServiceNeeds, 'handles' | 'queues'>): ServiceNeeds['queues'] {
-  const own = handles
-    .filter(hasOwnQueue)
-    .map((command) => ({ name: command.queue, command, patterns: [command.queue] }));
-  return [...own, ...queues];
 }
 
 function unique(names: string[]): string[] {

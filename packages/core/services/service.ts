@@ -3,9 +3,9 @@ import { pruningConfig } from '@tradewind/event-store/pruning.ts';
 import { nameOf, type Contract, type EventIn } from '@tradewind/messages/contract.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
-import { commandExchange } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { z } from 'zod';
+import { hasOwnQueue } from '../commands/queues.ts';
 import type { Handling } from '../commands/handling.ts';
 import type { Endpoints } from '../http/endpoint.ts';
 import { checkConversions } from '../parts/guessed-conversions.ts';
@@ -251,11 +251,6 @@ function checkStreams(name: string, ofParts: Needs[]): void {
     const other = owners.find((each, index) => index !== at && `${each}-`.startsWith(`${one}-`));
     if (other) refuseDeclaration(`${one} and ${other} of ${name} would share streams: rename one`);
   }
-}
-
-/** Whether a command is sent through the shared command exchange, to a queue named after the command. */
-export function hasOwnQueue({ exchange }: { exchange: { name: string } }): boolean {
-  return exchange.name === commandExchange.name;
 }
 
 function joinMigrations(migrations: NonNullable<Needs['storeMigration']>[]): Needs['storeMigration'] {

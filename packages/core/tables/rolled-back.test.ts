@@ -163,7 +163,7 @@ describe('in memory', () => {
 
 test('in some seeds with faults, each saga of a failing step ends, and the ledger holds', async () => {
   const { lines } = await runCommand({
-    file: path.join(import.meta.dirname, 'seats.ts'),
+    file: path.join(import.meta.dirname, 'conformance/seats.ts'),
     scenarios: ['platform', 'restores'],
     seeds: { from: 1, count: 4 },
     threads: 1,

@@ -16,7 +16,7 @@ test('a simulated port sends its webhook, sometimes twice, and each of its messa
 }, 60_000);
 
 test('a port whose webhook is never taken fails the simulation', async () => {
-  await expect(simulate(new URL('../../../test/systems/postroom/astray.ts', import.meta.url), { seeds: 1 })).rejects.toThrow(
-    '/webhooks/other is answered with 404',
-  );
+  await expect(
+    simulate(new URL('../../../test/systems/postroom/astray.ts', import.meta.url), { seeds: 1 }),
+  ).rejects.toThrow('/webhooks/other is answered with 404');
 }, 60_000);

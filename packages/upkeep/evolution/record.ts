@@ -2,10 +2,11 @@ import { handlingsOf } from '@tradewind/core/commands/handling.ts';
 import { storedNameOf } from '@tradewind/core/parts/stored-names.ts';
 import { bodiesOf } from '@tradewind/core/questions/runtime/protocol.ts';
 import type { Saga } from '@tradewind/core/sagas/saga.ts';
-import { hasOwnQueue, type DeclaredService } from '@tradewind/core/services/service.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { writtenVersion } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType, type EventType } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
+import { hasOwnQueue } from '@tradewind/core/commands/queues.ts';
 import { partRecord, partRecordsOf, sagasOf } from './part-record.ts';
 import { describeSchema, recordedSchema } from './schema/describe.ts';
 

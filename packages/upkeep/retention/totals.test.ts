@@ -8,7 +8,7 @@ import { sales } from './conformance/sales.ts';
 jest.setTimeout(120_000);
 
 class SalesBed extends ServedBed {
-  checkout = { name: 'sales', file: `${import.meta.dirname}/sales.ts` };
+  checkout = { name: 'sales', file: `${import.meta.dirname}/conformance/sales.ts` };
 
   async open(): Promise<Calendar> {
     await this.openDatabase({});

@@ -41,10 +41,7 @@ export { query } from '@tradewind/core/tables/query/query.ts';
 export { post } from '@tradewind/core/routes/post.ts';
 export { get } from '@tradewind/core/http/route.ts';
 export { route } from '@tradewind/core/routes/own-route.ts';
-export type {
-  Lookups as RouteContext,
-  OwnRequest as RouteRequest,
-} from '@tradewind/core/routes/own-route-types.ts';
+export type { Lookups as RouteContext, OwnRequest as RouteRequest } from '@tradewind/core/routes/own-route-types.ts';
 export { identify } from '@tradewind/core/identify/identify.ts';
 export { webhook } from '@tradewind/core/webhooks/webhook.ts';
 export { source } from '@tradewind/core/sources/source.ts';

@@ -28,11 +28,11 @@ var RequestFailed = class extends Error {
   }
 };
 
-// packages/declaration/routes/write-token.ts
+// packages/core/http/write-token.ts
 var MAX_AWAITED_WRITES = 20;
 var AFTER_HEADER = "tradewind-after";
 
-// packages/declaration/routes/prefer-wait.ts
+// packages/core/http/prefer-wait.ts
 var MAX_WAIT_SECONDS = 30;
 
 // packages/chassis/backoff.ts

@@ -3,9 +3,9 @@
 
 declare module 'tradewind' {
   export * from 'tradewind/internal/platform/library/declare/index.ts';
-  export { embed } from 'tradewind/internal/platform/embed/embed.ts';
+  export { embed } from 'tradewind/internal/platform/run/embed/embed.ts';
   export { RequestFailed } from 'tradewind/internal/chassis/http/request-failed.ts';
-  export type { AppCaller, Embedded, Handle, Transaction } from 'tradewind/internal/platform/embed/types.ts';
+  export type { AppCaller, Embedded, Handle, Transaction } from 'tradewind/internal/platform/run/embed/types.ts';
 }
 
 declare module 'tradewind/chassis/batcher.ts' {
@@ -220,10 +220,10 @@ declare module 'tradewind/client' {
 
 declare module 'tradewind/declaration/runtime/create-service.ts' {
   import { type Service, type ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
-  import type { CreatedPart } from 'tradewind/internal/declaration/part.ts';
-  import { type ServicePorts, type SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
-  import { type DeclaredService } from 'tradewind/internal/declaration/service.ts';
   import { type RelayOptions } from 'tradewind/internal/event-store/relay/relay.ts';
+  import type { CreatedPart } from 'tradewind/internal/core/parts/part.ts';
+  import { type DeclaredService } from 'tradewind/internal/core/services/service.ts';
+  import { type ServicePorts, type SettingValues } from 'tradewind/internal/core/services/runtime/service-ports.ts';
   /**
    * Parses a service's settings from environment variables.
    * @throws CodedError `config-invalid`
@@ -249,9 +249,9 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
   import { DurableLog } from 'tradewind/internal/log/memory/durable.ts';
   import { DurableParkingLot } from 'tradewind/internal/log/parking/memory/lot.ts';
   import { DurableTasks } from 'tradewind/internal/tasks/memory/durable.ts';
-  import type { Port } from 'tradewind/internal/declaration/part.ts';
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
-  import { type ServicePorts, type SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
+  import type { Port } from 'tradewind/internal/core/parts/part.ts';
+  import type { DeclaredService } from 'tradewind/internal/core/services/service.ts';
+  import { type ServicePorts, type SettingValues } from 'tradewind/internal/core/services/runtime/service-ports.ts';
   /** The in-memory storage of one service. */
   interface ServiceMemory {
     store: DurableState;
@@ -263,7 +263,7 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
     #private;
     readonly log: DurableLog;
     readonly tasks: DurableTasks;
-    readonly keys: import("tradewind/internal/privacy/keys/port.ts").KeyStore;
+    readonly keys: import("tradewind/internal/core/privacy/keys/port.ts").KeyStore;
     readonly wakeup: import("tradewind/internal/chassis/wakeup.ts").Wakeup;
     of(service: string): ServiceMemory;
     /** Returns the state that a port's simulated adapter gets from `durable`. `create` must build it as the port does. */
@@ -1380,32 +1380,107 @@ declare module 'tradewind/internal/chassis/wakeup.ts' {
   }
 }
 
-declare module 'tradewind/internal/declaration/access.ts' {
+declare module 'tradewind/internal/core/aggregates/aggregate.ts' {
+  import { type CommandType, type Contract, type DataOf, type EventIn } from 'tradewind/internal/messages/contract.ts';
+  import type { RunningAggregate } from 'tradewind/internal/core/commands/execution.ts';
+  import type { Readable } from 'tradewind/internal/core/http/route.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/core/parts/own-events.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import { type Renamable } from 'tradewind/internal/core/parts/stored-names.ts';
+  import type { TextField } from 'tradewind/internal/core/parts/stream-id.ts';
+  import type { AggregateRules } from 'tradewind/internal/core/state/fold.ts';
+  import { type Unique } from 'tradewind/internal/core/unique/rule.ts';
+  type Decisions<C extends Contract, State> = {
+    [Name in keyof C['commands']]?: (command: DataOf<C['commands'][Name]>, state: State, world: {
+      now: number;
+    }) => Decided<EventIn<C>>;
+  };
+  /** The text fields that at least one command of a contract has. */
+  type IdField<C extends Contract> = {
+    [Name in keyof C['commands']]: TextField<DataOf<C['commands'][Name]>>;
+  }[keyof C['commands']];
+  /** Gives each entry of `decide` that cannot work a type that no function has, whose field says why. */
+  type Decidable<C extends Contract, D, Id extends string> = {
+    [Name in keyof D]: Name extends keyof C['commands'] ? Id extends TextField<DataOf<C['commands'][Name]>> ? unknown : {
+      'this command lacks the id of the aggregate': Id;
+    } : {
+      'the contract has no such command': Name;
+    };
+  };
   /**
-   * The databases, topics, queues and services that a service may access. Its credentials, permissions and process
-   * settings are derived from this.
+   * The type of an `evolve` function. The conditional type is resolved before the function's body is checked, which keeps
+   * a literal such as 'open' from widening to string.
    */
-  export interface ServiceAccess {
-    /** The service's database names, keyed by the environment variable that holds each URL. */
-    databases: Record<string, string>;
-    /** The log topics that the service writes and reads, and the name prefixes of its consumer groups. */
-    log?: {
-      writes: string[];
-      reads: string[];
-      groups: string[];
-    };
-    /** `queues` is the name prefix of the service's own queues. `publishes` and `binds` list exchanges. */
-    tasks?: {
-      queues: string;
-      publishes: string[];
-      binds: string[];
-    };
-    /** The services that this service calls over HTTP. */
-    calls: string[];
+  type Evolution<State, Data> = [State] extends [unknown] ? (state: State, event: Data) => State : never;
+  type Evolutions<C extends Contract, State> = {
+    [Name in keyof C['events']]?: Evolution<State, DataOf<C['events'][Name]>>;
+  };
+  type Emitted<D> = {
+    [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never;
+  }[keyof D];
+  export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> extends Renamable {
+    /** The field in each command that holds the aggregate's id. */
+    id: Id;
+    /** The state before the first event. It can hold no function, and no object of a class but sets, maps and dates. */
+    initial: State;
+    /**
+     * A function for each command that returns the resulting events, or throws a `Refusal` if the state does not allow
+     * it.
+     */
+    decide: D & NoInfer<Decidable<C, D, Id>>;
+    /** A function for each event that changes the state. It returns the new state. */
+    evolve: Evolutions<C, NoInfer<State>>;
+    /**
+     * Turns on snapshots, which store the state every 200 events. They are ignored once `initial`, `evolve` or an upcaster
+     * has changed. Change this name if a helper or a constant that those use has changed.
+     */
+    snapshots?: string;
+    /**
+     * Values that only one aggregate of a tenant may have, each computed from the state. A command that would give one to a
+     * second aggregate is refused with `value-taken`. `undefined`, `null`, `false` and `''` are no values.
+     * An entry is a function, or `{ value, version, acrossTenants }`.
+     */
+    unique?: Unique<NoInfer<State>>;
+    /** Whether the aggregate's life is over. With `retention`, it is deleted once it has been closed and unchanged for that long. */
+    closed?(state: NoInfer<State>, world: {
+      now: number;
+    }): boolean;
+    /** Whether the aggregate is deleted. Routes then treat it as one that has never existed. Its commands are still decided. */
+    gone?(state: NoInfer<State>): boolean;
+    /**
+     * Says that a hand-written handler had the aggregate's commands and streams before, and has committed its `inbox`. The aggregate
+     * then repeats none of its commands, and undoes its steps.
+     */
+    replaces?: 'handler';
+    /**
+     * Keeps personal values sealed in the state, so that no command waits for a key. `evolve` must keep each under the name of its
+     * field, and `decide` cannot read it. Routes get the state in clear.
+     */
+    leavesSealed?: boolean;
+    /** The field of a command whose value is the correlation id of its events, in the place of the sender's. */
+    correlatedBy?: IdField<C>;
   }
+  export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<RunningAggregate<State>, Emits>, Readable<State> {
+    readonly kind: 'aggregate';
+    readonly name: string;
+    readonly contract: C;
+    readonly rules: AggregateRules;
+    readonly commands: readonly CommandType[];
+    /** A phantom field that is never set. It only carries the type of the state and the names of the commands. */
+    readonly types?: {
+      state: State;
+      decides: Decides;
+    };
+  }
+  /**
+   * Declares an event-sourced aggregate, as pure functions. Each instance has the stream `NAME-ID`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>, Id extends IdField<C> = IdField<C>>(contract: C, name: string, definition: AggregateDefinition<C, State, D, Id>): Aggregate<Emitted<D>, C, State, keyof D & string>;
+  export {};
 }
 
-declare module 'tradewind/internal/declaration/commands/engine-events.ts' {
+declare module 'tradewind/internal/core/commands/engine-events.ts' {
   import { z } from 'zod';
   /** A message embedded in another message, in the version in which it was written. */
   export const wireMessage: z.ZodObject<{
@@ -1418,14 +1493,14 @@ declare module 'tradewind/internal/declaration/commands/engine-events.ts' {
   }
 }
 
-declare module 'tradewind/internal/declaration/commands/execution.ts' {
+declare module 'tradewind/internal/core/commands/execution.ts' {
   import type { VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { LevelChange, StreamWrite } from 'tradewind/event-store/port.ts';
   import type { Named } from 'tradewind/internal/messages/contract.ts';
   import type { Refusal } from 'tradewind/internal/messages/decider.ts';
   import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
-  import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
-  import type { OpenTransaction } from 'tradewind/internal/declaration/workers/transactional.ts';
+  import type { OpenTransaction } from 'tradewind/internal/core/workers/transactional.ts';
+  import type { Draft } from 'tradewind/internal/core/commands/runtime/shared-commits/draft.ts';
   export interface ExecutionContext {
     /** The lineage for the resulting events. Its `causationid` is the id of the command. */
     lineage: Lineage;
@@ -1479,7 +1554,39 @@ declare module 'tradewind/internal/declaration/commands/execution.ts' {
   }
 }
 
-declare module 'tradewind/internal/declaration/commands/handling.ts' {
+declare module 'tradewind/internal/core/commands/handler.ts' {
+  import type { CommandType } from 'tradewind/internal/messages/contract.ts';
+  import type { Envelope, Lineage } from 'tradewind/internal/messages/envelope.ts';
+  import type { Part, PartContext } from 'tradewind/internal/core/parts/part.ts';
+  /** The metadata of a command that its handler gets besides the data. */
+  export interface CommandContext {
+    /** The correlation and causation ids for the events that the command produces. */
+    lineage: Lineage;
+    /**
+     * The inbox entry for the command. Commit it, with the events if there are any, so that the command takes effect
+     * once.
+     */
+    inbox: {
+      consumer: string;
+      messageId: string;
+    };
+    /** The command may have been handled before, at least in part. */
+    redelivered: boolean;
+    /** A process died or was cut off while it had this message. A redrive forgets that. */
+    wasUnsettled?: boolean;
+  }
+  export type Handle<Command extends CommandType> = (command: ReturnType<Command>, context: CommandContext, envelope: Envelope) => Promise<unknown>;
+  /**
+   * Declares a hand-written command handler. Unlike an aggregate or a worker, it must itself handle duplicate commands,
+   * and commands that arrive after their compensation.
+   */
+  export function handler<Command extends CommandType>(commands: readonly Command[], { uses, create, ...others }: {
+    uses?: readonly Part[];
+    create(context: PartContext): Handle<Command>;
+  }): Part<undefined>;
+}
+
+declare module 'tradewind/internal/core/commands/handling.ts' {
   /** Says which part handles a command. Receipts and records store it, so that a move of the command shows. */
   export interface Handling {
     /** `aggregate NAME`, `worker`, `program` or `handler`. All workers of a service count as one part, and so do its handlers. */
@@ -1490,35 +1597,104 @@ declare module 'tradewind/internal/declaration/commands/handling.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/declaration/commands/own-events.ts' {
-  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
-  import type { Contract, EventType, Named } from 'tradewind/internal/messages/contract.ts';
-  import type { Lineage, NewEvent } from 'tradewind/internal/messages/envelope.ts';
-  /** The result of a user's decision function: one event, several, or none. */
-  export type Decided<Event> = Event | readonly Event[] | undefined;
-  /** The names of the events in a function's return type. */
-  export type NamesIn<Result> = Result extends readonly (infer Event)[] ? NamesIn<Event> : Result extends Named ? Result['type'] : never;
-  /** Builds the envelopes for the events of one decision, which all have the same partition key and cause. */
-  export class EventWriter {
+declare module 'tradewind/internal/core/commands/runtime/shared-commits/draft.ts' {
+  import type { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
+  import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
+  import type { OutgoingTask } from 'tradewind/event-store/port.ts';
+  import type { NewEvent } from 'tradewind/internal/messages/envelope.ts';
+  /** What one saga, aggregate or worker would commit by itself. */
+  export interface Step extends PlannedAppend {
+    /** Caches and counts the step, after its commit. */
+    committed?(): void;
+    /** Called instead if the step was not committed, or if that is unknown. */
+    abandoned?(): void;
+    /** For a saga's step: whether its timer sends this command again within seconds, if no answer comes. */
+    resendsSoon?(commandId: string): boolean;
+  }
+  /** A draft's exclusive use of one saga or aggregate in this process. `latest` is its state after the draft's steps. */
+  export interface Turn<State> {
+    latest?: State;
+  }
+  /** The steps that are to share a commit, while they are being decided. It does no I/O. */
+  export class Draft {
     #private;
-    constructor({ contract, runtime }: {
-      contract: Contract;
-      runtime: Pick<ServiceRuntime, 'clock' | 'random'>;
-    }, partitionkey: string, lineage: Lineage);
-    /** Wraps events of the service's own contract in envelopes. */
-    events(events: readonly Named[]): NewEvent[];
-    message({ definition }: Pick<EventType, 'definition'>, data: unknown, id?: string): NewEvent;
+    readonly steps: Step[];
+    /** The queues that get a command which no step has prepared for. */
+    readonly queued: Set<string>;
+    /** The commands that go to no queue, since this process calls their workers. */
+    readonly kept: Set<OutgoingTask>;
+    /** Registers a turn that the caller has taken already. The caller keeps that turn until the commit. */
+    hold<State>(queue: KeyedQueue, key: string, turn: Turn<State>): Turn<State>;
+    /**
+     * Takes the turn of a key until the draft is released. A draft waits only for its first turn, so two drafts cannot deadlock.
+     * @returns undefined if other work has the turn, or the draft is stopped
+     */
+    take<State>(queue: KeyedQueue, key: string, { waits }?: {
+      waits?: boolean | undefined;
+    }): Promise<Turn<State> | undefined>;
+    /**
+     * @param handled the command or answer that the step has consumed
+     * @returns false if the step cannot be part of the commit
+     */
+    add(step: Step, handled?: OutgoingTask | NewEvent): boolean;
+    /** Accepts no further step, and gives out no further turn. */
+    stop(): void;
+    /** Returns one append for each store, without the commands that are answered already. */
+    toAppends(): PlannedAppend[];
+    release(): void;
   }
 }
 
-declare module 'tradewind/internal/declaration/commands/stream-id.ts' {
-  /** The names of the fields of `Data` that hold a string. One may be optional, since a route makes an id that is left out. */
-  export type TextField<Data> = {
-    [Field in keyof Data & string]: NonNullable<Data[Field]> extends string ? Field : never;
-  }[keyof Data & string];
+declare module 'tradewind/internal/core/commands/runtime/shared-commits/shared-commits.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Stoppable } from 'tradewind/internal/chassis/service.ts';
+  import type { Envelope, NewEvent } from 'tradewind/internal/messages/envelope.ts';
+  import { Draft, type Step } from 'tradewind/internal/core/commands/runtime/shared-commits/draft.ts';
+  /** The aggregate or worker of a queue. */
+  export interface Receiver {
+    /** Whether the receiver's step answers the command. A worker's step only records that its call begins. */
+    answers: boolean;
+    /** @returns undefined if the command must wait for its delivery */
+    prepare(command: Envelope, draft: Draft): Promise<Step | undefined>;
+  }
+  /** The sagas of one kind. */
+  export interface Sender {
+    concerns(event: Envelope): boolean;
+    /** Whether an event may start one of these sagas in its own commit. */
+    startsOn?(event: NewEvent): boolean;
+    /** @returns undefined if the event must come from the log */
+    prepare(event: Envelope, draft: Draft, as?: 'start'): Promise<Step | undefined>;
+  }
+  /** Is told of each commit that has more than one step. */
+  interface Observer {
+    sending?(steps: readonly Step[]): void;
+    ended?(outcome: 'committed' | 'refused'): void;
+  }
+  /**
+   * Lets the steps that follow from a commit, and need nothing from outside, take part in it: an event starts a saga, the saga's
+   * command is answered by its aggregate, and the saga goes on. The services that use one instance must be in one database.
+   * Sharing only saves time. If anything goes wrong with a further step, the first step is committed alone, and the others go
+   * through the queue and the log.
+   */
+  export class SharedCommits {
+    #private;
+    /** With `service`, the queues are not in the database, so a commit cannot claim a worker's command. It keeps it instead. */
+    readonly scope: 'system' | 'service';
+    constructor(clock: Clock, observer?: Observer, scope?: SharedCommits['scope']);
+    addReceiver(queue: string, receiver: Receiver): Stoppable;
+    /** @param name what the ids of the sender's commands have before their first colon */
+    addSender(name: string, sender: Sender): Stoppable;
+    /**
+     * Commits a step, with those that follow from it if possible.
+     * @param draft has the turns that the caller holds
+     * @throws as `EventStore.append` for the first step
+     */
+    commit(first: Step, draft?: Draft): Promise<void>;
+  }
+  export {};
 }
 
-declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
+declare module 'tradewind/internal/core/commands/withdrawal.ts' {
   import { type DataOf } from 'tradewind/internal/messages/contract.ts';
   import { z } from 'zod';
   /**
@@ -1565,66 +1741,220 @@ declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
   export type Withdrawal = DataOf<typeof CommandWithdrawn>;
 }
 
-declare module 'tradewind/internal/declaration/express/router.ts' {
-  import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
-  import type { RequestHandler } from 'express';
-  import { type Needs, type Part, type PartContext } from 'tradewind/internal/declaration/part.ts';
-  import { type RouteOptions } from 'tradewind/internal/declaration/routes/route.ts';
-  export { callerOf } from 'tradewind/internal/chassis/http/express/serve-in-memory.ts';
-  interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
-    /** In the place of `shared`: says that the router keeps each caller to their own data, by `callerOf(request)`. */
-    checksCaller?: boolean;
-    uses?: readonly Part[];
-    /** Says that the router keeps tenants apart, by the `tenant` of `callerOf(request)`. Views and aggregates do so by themselves. */
-    tenanted?: boolean;
-    /** Further request headers that the gateway passes on, such as `cookie`. */
-    headers?: readonly string[];
-    /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
-    problems?: ProblemKinds;
+declare module 'tradewind/internal/core/http/endpoint.ts' {
+  /** What the typed client needs to know of a declared route. */
+  export interface Endpoint<Target = unknown, Owner = unknown, Fields = unknown> {
+    target: Target;
+    /** The option `owner`; never for a route without one. */
+    owner: Owner;
+    fields: Fields;
   }
-  type CreateRouter = (context: PartContext) => RequestHandler;
+  /** The fields that a route takes, fixes and shows. `string` stands for all, and `never` for none. */
+  export interface Chosen<Takes = string, Fixed = never, Shows = string> {
+    takes: Takes;
+    fixed: Fixed;
+    shows: Shows;
+  }
   /**
-   * Declares an Express router that answers a path and all beneath it. It becomes ordinary routes, so the gateway checks
-   * the token and the service checks the role before it runs. `callerOf(request)` says who calls.
+   * A phantom field that is never set, named like `GET /rooms`. Since it is optional and has the route's own name, routes
+   * and services with different ones can still be assigned to each other.
    */
-  export function router(path: string, create: CreateRouter, options: RouterOptions & {
-    store: true;
-  }): Part<undefined>;
-  export function router(path: string, create: CreateRouter, options?: RouterOptions): Part<undefined, never>;
+  export type Offering<Name extends string, Path extends string, Target, Owner, Fields = Chosen> = string extends Path ? unknown : {
+    readonly [Key in `${Name} ${Path}`]?: Endpoint<Target, Owner, Fields>;
+  };
+  /** The phantom field of a route of `route(…)`, named like `route PUT /rooms/{number}`. */
+  export type OwnOffering<Method extends string, Path extends string, Shapes> = string extends Path ? unknown : {
+    readonly [Key in `route ${Method} ${Path}`]?: Shapes;
+  };
+  /** The names of the phantom fields in a union of routes or services. */
+  export type EndpointName<Of> = Of extends unknown ? Extract<keyof Of, `${'GET' | 'POST'} /${string}` | `route ${string}`> : never;
+  export type EndpointOf<Of, Name> = Of extends unknown ? (Name extends keyof Of ? NonNullable<Of[Name]> : never) : never;
+  /** The phantom fields of a service's routes, each with the events that the service can publish. */
+  export type Endpoints<Parts, Event> = {
+    readonly [Name in EndpointName<Parts>]?: EndpointOf<Parts, Name> & {
+      event: Event;
+    };
+  };
 }
 
-declare module 'tradewind/internal/declaration/handled-events.ts' {
-  import { type Contract, type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
-  /** The metadata of an event that the functions of a view or an invariant get besides its data. */
-  export interface EventFacts {
+declare module 'tradewind/internal/core/http/error-shape.ts' {
+  /**
+   * The body of a system's errors, as JSON with placeholders such as `{detail}`. It is data, since the gateway loads no code of
+   * the system.
+   */
+  export type ErrorShape = string | number | boolean | null | readonly ErrorShape[] | {
+    readonly [field: string]: ErrorShape;
+  };
+}
+
+declare module 'tradewind/internal/core/http/pending-read.ts' {
+  /**
+   * What a service does if its view lacks a write. It waits `briefly` and then answers 202, or it answers 202 at once for a
+   * wait `at-gateway`, or it answers `view-behind` because the wait is `over`.
+   */
+  export const READ_WAITS: readonly ["briefly", "at-gateway", "over"];
+  export type ReadWait = (typeof READ_WAITS)[number];
+}
+
+declare module 'tradewind/internal/core/http/public-route.ts' {
+  import { type Route } from 'tradewind/internal/chassis/http/route.ts';
+  /** A public operation and the service that handles it. */
+  export interface PublicRoute {
+    method: Route['method'];
+    /** The path in OpenAPI syntax, such as `/rooms/{roomId}`. */
+    path: string;
     service: string;
-    /** The event's name in its contract, such as `Held`. */
-    type: string;
-    stream: string;
-    /** When the event happened, in RFC 3339 format. */
-    time: string;
+    /** Whether the route can be called without a token. A token that is sent must still be valid. */
+    tokenOptional?: boolean;
+    /** Whether the service answers a repeated `Idempotency-Key` as it did the first time. */
+    idempotent?: boolean;
+    /** Whether it does so for a request that has such a key, and takes requests without one too. */
+    keyOptional?: boolean;
+    /** Whether the route's errors have the shape that the system declares. */
+    ownShape?: boolean;
+    /** When there are too many requests, those of a lower priority are refused first. Default 0. */
+    priority?: number;
+    /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
+    headers?: string[];
+    /** The largest body that the route takes, in bytes. Default 100 KB. */
+    bodyLimit?: number;
+    /** The name of the webhook that the route belongs to. */
+    webhook?: string;
+    /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
+    live?: string;
   }
-  type EventsOf<C extends Contract> = C extends Contract ? C['events'][keyof C['events']] : never;
-  type Qualified<E> = E extends EventType ? `${E['service']}.${E['type']}` : never;
-  type Unambiguous<E, All = E> = E extends EventType ? E['type'] extends Extract<Exclude<All, {
-    service: E['service'];
-  }>, EventType>['type'] ? never : E['type'] : never;
-  /** The name by which a handler refers to an event: `rooms.Held`, or just `Held` if that is unambiguous. */
-  export type EventName<C extends Contract> = Qualified<EventsOf<C>> | Unambiguous<EventsOf<C>>;
-  type DataWithName<E, Name> = E extends EventType ? [Extract<Name, E['type'] | Qualified<E>>] extends [never] ? never : DataOf<E> : never;
-  /** The data types of those events in the contracts `C` that have one of the names `Name`. */
-  export type DataNamed<C extends Contract, Name> = DataWithName<EventsOf<C>, Name>;
-  /** The fields that every member of `Data` has, with a value of the type `Value`. */
-  export type FieldsOf<Data, Value> = {
-    [F in keyof Data & string]: Data[F] extends Value ? F : never;
-  }[keyof Data & string];
-  export {};
 }
 
-declare module 'tradewind/internal/declaration/identify/identify.ts' {
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import type { Lookups, Usable } from 'tradewind/internal/declaration/routes/own-route-types.ts';
-  import type { Identification } from 'tradewind/internal/declaration/identify/protocol.ts';
+declare module 'tradewind/internal/core/http/route.ts' {
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { Chosen, Offering } from 'tradewind/internal/core/http/endpoint.ts';
+  import type { FieldOptions, RouteOptions, RouteSpec, RuledOptions } from 'tradewind/internal/core/http/spec.ts';
+  export type { RouteOptions, RouteSpec };
+  /** A part that can serve a `GET` route: a view, an aggregate or a saga. */
+  export interface Readable<Thing = unknown> {
+    /** A phantom field that is never set. It only carries the type of what a route's rule sees. */
+    readonly thing?: Thing;
+    get(route: RouteSpec): Part<unknown, never>;
+  }
+  /** A part that can serve a `POST` route, such as a saga. */
+  export interface Writable<Thing = unknown> extends Pick<Readable<Thing>, 'thing'> {
+    post(route: RouteSpec): Part<unknown, never>;
+  }
+  export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>;
+  /** A route brings its target into the service, so the events that the target is known to emit count as published. */
+  export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
+  /** Declares a `GET` of a view, an aggregate or a saga. */
+  export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown, Shows extends string = string, Owner extends string = string>(path: Path, target: Target & Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined> & {
+    owner?: Owner;
+  } & Pick<FieldOptions<never, never, Shows>, 'shows'>): RouteTo<Emits> & Offering<'GET', Path, Target, Target extends {
+    kind: 'query';
+  } ? (string extends Owner ? never : Owner) : never, Chosen<string, never, Shows>>;
+}
+
+declare module 'tradewind/internal/core/http/runtime/live/change-source.ts' {
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  /** How far the data of a source has followed the log. */
+  export interface Head {
+    /** Names the copy of the data that is read. Offsets of different copies cannot be compared. */
+    copy: string;
+    /** The next offset of each partition, by topic. A partition that is not listed stands at 0. */
+    offsets: Record<string, number[]>;
+  }
+  /** Data that event streams show. Its changes are derived from the log, so every replica can tell them, and none stores them. */
+  export interface ChangeSource {
+    name: string;
+    readHead(): Promise<Head>;
+    /** Lists the `Wakeup` channels that are hinted when the head moves. Without them, the source is polled. */
+    channelsOf?(head: Head): string[];
+    /** Returns the names, as `dependOn` gets them, of what these records have changed; undefined if that is not known. */
+    namesIn(records: LogRecord[], head: Head): Promise<string[] | undefined>;
+  }
+}
+
+declare module 'tradewind/internal/core/http/served.ts' {
+  import type { RouteSpec } from 'tradewind/internal/core/http/spec.ts';
+  /** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`), query or view (`get`, `list`, `totals`). */
+  export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals' | 'query';
+  /** Says what a declared route serves. */
+  export interface Served {
+    action: RouteAction;
+    /** The saga, command, query, view or totals. */
+    target: object;
+    route: RouteSpec;
+    /** For `get`: the path parameter that holds the row's key. */
+    keyParam?: string | undefined;
+  }
+}
+
+declare module 'tradewind/internal/core/http/spec.ts' {
+  /** A caller as a route's rule sees them. */
+  export interface RuleCaller {
+    /** The id of the user, as `owner` compares it; undefined without a token. */
+    id: string | undefined;
+    roles: readonly string[];
+    tenant: string | undefined;
+  }
+  export interface RouteOptions {
+    /**
+     * The roles that may call the route; if empty, everyone may, without a token. Default: `operator`, and also
+     * `customer` if `owner` is set. The system lists any other role in its `roles`.
+     */
+    roles?: readonly ('customer' | 'operator' | (string & {}))[];
+    /**
+     * The field that holds the owner's id. All but operators can read and write only data that has their own id there.
+     */
+    owner?: string;
+    /** Says that each caller is meant to reach everybody's data here. A route beyond operators needs this, `owner` or `allow`. */
+    shared?: boolean;
+    /** For a route that takes a body: its largest size in bytes, up to 16 MiB. Default 100 KB. */
+    bodyLimit?: number;
+    /** The route's summary in the OpenAPI document. */
+    summary?: string;
+  }
+  /** The options of a route whose target shows or takes a `Thing`. */
+  export interface RuledOptions<Thing, State = unknown> extends RouteOptions {
+    /**
+     * A rule that a caller must pass besides `roles` and `owner`, operators too. It must be pure.
+     * @param thing the row, the aggregate's state, the saga's input or the command's data.
+     * @param state for a command: the state of its aggregate.
+     */
+    allow?(caller: RuleCaller, thing: Thing, state: State): boolean;
+  }
+  /** The options by which a route narrows what its target takes and shows. */
+  export interface FieldOptions<Takes = string, Fixed = Readonly<Record<string, unknown>>, Shows = string> {
+    /**
+     * For a `POST`: the only fields that the body may have, besides the `owner`. Any other field gets its value from the
+     * path, from `fixed` or from its default, and an id is generated. A route beyond operators must say it.
+     */
+    takes?: readonly Takes[] | 'all';
+    /** For a `POST`: values that the route gives to fields. The caller cannot send these fields. */
+    fixed?: Fixed;
+    /**
+     * The only fields that the answer has: of a row, of an aggregate's state, of a saga's input, or of the events of a
+     * command. A route beyond operators must say it.
+     */
+    shows?: readonly Shows[] | 'all';
+  }
+  /** A route's options together with its parsed path, as passed to the aggregate, saga or view that serves it. */
+  export interface RouteSpec extends RuledOptions<never, never>, FieldOptions {
+    path: string;
+    /** Names of the path's parameters. */
+    params: string[];
+    operationId: string;
+    /** The name under which releases store the route's idempotency keys. */
+    keyScope?: string;
+    /** Set for a route that the user has declared. */
+    takesToken?: true;
+    /** Whether the route runs for the tenant of each request. */
+    tenanted?: boolean;
+    roles: NonNullable<RouteOptions['roles']>[number][];
+  }
+}
+
+declare module 'tradewind/internal/core/identify/identify.ts' {
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { Lookups, Usable } from 'tradewind/internal/core/routes/own-route-types.ts';
+  import type { Identification } from 'tradewind/internal/core/identify/protocol.ts';
   /** The values that a request has for the headers and cookies that `identify` names. It has at least one of them. */
   export interface Credentials<Header extends string = string, Cookie extends string = string> {
     headers: Partial<Record<Lowercase<Header>, string>>;
@@ -1663,7 +1993,7 @@ declare module 'tradewind/internal/declaration/identify/identify.ts' {
   } & IdentifyDefinition<NoInfer<Credentials<Header, Cookie>>, Uses[number]>): Identify;
 }
 
-declare module 'tradewind/internal/declaration/identify/protocol.ts' {
+declare module 'tradewind/internal/core/identify/protocol.ts' {
   /** What the gateway knows of a system's `identify`: where it runs, and what it reads of a request. */
   export interface Identification {
     service: string;
@@ -1673,42 +2003,73 @@ declare module 'tradewind/internal/declaration/identify/protocol.ts' {
   }
 }
 
-declare module 'tradewind/internal/declaration/objective.ts' {
-  /** A service level objective over 30 days. The Helm chart gets Prometheus recording rules, alerts and values for it. */
-  export interface Objective {
-    /** The value of the label `objective`, in lower-case words with hyphens. */
-    name: string;
-    /** A sentence that explains what `percent` measures. */
-    description: string;
-    /** The default target: the percentage of events that must succeed. */
-    percent: number;
-    /** A latency threshold above which an event counts as a failure. `choices` are the histogram's bucket bounds. */
-    within?: {
-      seconds: number;
-      description: string;
-      choices?: number[];
-    };
-    /** The name of the alert that fires when the error budget burns too fast. */
-    alert: string;
-    /** The first words of that alert's summary. */
-    summary: string;
-    /** Whether the objective counts seconds rather than events, so that no minimum number of failures applies. */
-    measuresTime?: boolean;
+declare module 'tradewind/internal/core/parts/beginning.ts' {
+  /** Where a reaction, or a `startOn` of a saga, begins to read the log. */
+  export interface Beginning {
     /**
-     * Returns two Prometheus queries over 5 minutes: the rate of all events, and the rate of failures. The arguments may
-     * be Helm templates.
+     * With `beginning`, it also acts on the events from before its first start. With `now`, it skips them. The first start is
+     * refused if there are such events and this is not given.
      */
-    measure(given: {
-      namespace: string;
-      withinSeconds: string;
-    }): {
-      events: string;
-      errors: string;
-    };
+    from?: 'now' | 'beginning';
+    /** Without `from`: the refusal that is due if there are earlier events. Its stack has the user's line. */
+    unsaid?: Error;
   }
 }
 
-declare module 'tradewind/internal/declaration/outline-types.ts' {
+declare module 'tradewind/internal/core/parts/counter.ts' {
+  import { type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  /**
+   * Declares a counter for Prometheus, of the events of one type that its service commits.
+   * @param options `by` names a field of the event that is a `z.enum`, which becomes a label.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function counter<Event extends EventType>(name: string, event: Event, options?: {
+    help?: string;
+    by?: keyof DataOf<Event> & string;
+  }): Part<undefined, never>;
+}
+
+declare module 'tradewind/internal/core/parts/custom.ts' {
+  import { type CreatedPart, type Needs, type Part, type PartContext } from 'tradewind/internal/core/parts/part.ts';
+  interface CustomPart<Value> extends Needs {
+    uses?: readonly Part[];
+    create(context: PartContext): CreatedPart<Value>;
+  }
+  /** Declares a part that is written by hand on the ports: routes, a consumer, a worker in the background. */
+  export function part<Value = undefined>({ uses, create, ...needs }: CustomPart<Value>): Part<Value>;
+  export {};
+}
+
+declare module 'tradewind/internal/core/parts/handled-events.ts' {
+  import { type Contract, type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
+  /** The metadata of an event that the functions of a view or an invariant get besides its data. */
+  export interface EventFacts {
+    service: string;
+    /** The event's name in its contract, such as `Held`. */
+    type: string;
+    stream: string;
+    /** When the event happened, in RFC 3339 format. */
+    time: string;
+  }
+  type EventsOf<C extends Contract> = C extends Contract ? C['events'][keyof C['events']] : never;
+  type Qualified<E> = E extends EventType ? `${E['service']}.${E['type']}` : never;
+  type Unambiguous<E, All = E> = E extends EventType ? E['type'] extends Extract<Exclude<All, {
+    service: E['service'];
+  }>, EventType>['type'] ? never : E['type'] : never;
+  /** The name by which a handler refers to an event: `rooms.Held`, or just `Held` if that is unambiguous. */
+  export type EventName<C extends Contract> = Qualified<EventsOf<C>> | Unambiguous<EventsOf<C>>;
+  type DataWithName<E, Name> = E extends EventType ? [Extract<Name, E['type'] | Qualified<E>>] extends [never] ? never : DataOf<E> : never;
+  /** The data types of those events in the contracts `C` that have one of the names `Name`. */
+  export type DataNamed<C extends Contract, Name> = DataWithName<EventsOf<C>, Name>;
+  /** The fields that every member of `Data` has, with a value of the type `Value`. */
+  export type FieldsOf<Data, Value> = {
+    [F in keyof Data & string]: Data[F] extends Value ? F : never;
+  }[keyof Data & string];
+  export {};
+}
+
+declare module 'tradewind/internal/core/parts/outline-types.ts' {
   export type PartOutline = SagaOutline | ViewOutline | ScheduleOutline | ReactionOutline;
   export interface ScheduleOutline {
     kind: 'schedule';
@@ -1804,7 +2165,28 @@ declare module 'tradewind/internal/declaration/outline-types.ts' {
   }
 }
 
-declare module 'tradewind/internal/declaration/part.ts' {
+declare module 'tradewind/internal/core/parts/own-events.ts' {
+  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
+  import type { Contract, EventType, Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Lineage, NewEvent } from 'tradewind/internal/messages/envelope.ts';
+  /** The result of a user's decision function: one event, several, or none. */
+  export type Decided<Event> = Event | readonly Event[] | undefined;
+  /** The names of the events in a function's return type. */
+  export type NamesIn<Result> = Result extends readonly (infer Event)[] ? NamesIn<Event> : Result extends Named ? Result['type'] : never;
+  /** Builds the envelopes for the events of one decision, which all have the same partition key and cause. */
+  export class EventWriter {
+    #private;
+    constructor({ contract, runtime }: {
+      contract: Contract;
+      runtime: Pick<ServiceRuntime, 'clock' | 'random'>;
+    }, partitionkey: string, lineage: Lineage);
+    /** Wraps events of the service's own contract in envelopes. */
+    events(events: readonly Named[]): NewEvent[];
+    message({ definition }: Pick<EventType, 'definition'>, data: unknown, id?: string): NewEvent;
+  }
+}
+
+declare module 'tradewind/internal/core/parts/part.ts' {
   import type { WatchConnections } from 'tradewind/internal/chassis/connections.ts';
   import type { HttpClient } from 'tradewind/chassis/http/client.ts';
   import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
@@ -1821,22 +2203,22 @@ declare module 'tradewind/internal/declaration/part.ts' {
   import type { Duration } from 'tradewind/internal/messages/duration.ts';
   import type { PersonalField } from 'tradewind/internal/messages/personal.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
-  import type { Personal } from 'tradewind/internal/privacy/personal-data.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
-  import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
-  import type { PartOutline } from 'tradewind/internal/declaration/outline-types.ts';
-  import type { PartRecovery } from 'tradewind/internal/declaration/recovery.ts';
-  import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import type { Expiries } from 'tradewind/internal/declaration/retention/history.ts';
-  import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
-  import type { ChangeSource } from 'tradewind/internal/declaration/runtime/live/change-source.ts';
-  import type { SagaDirectory } from 'tradewind/internal/declaration/runtime/saga-directory.ts';
-  import type { SharedProcess } from 'tradewind/internal/declaration/runtime/shared-process.ts';
-  import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
-  import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import type { Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
-  import type { WatchCall } from 'tradewind/internal/declaration/workers/limits.ts';
+  import type { Handling } from 'tradewind/internal/core/commands/handling.ts';
+  import type { SharedCommits } from 'tradewind/internal/core/commands/runtime/shared-commits/shared-commits.ts';
+  import type { ChangeSource } from 'tradewind/internal/core/http/runtime/live/change-source.ts';
+  import type { Served } from 'tradewind/internal/core/http/served.ts';
+  import type { Personal } from 'tradewind/internal/core/privacy/personal-data.ts';
+  import type { Folds } from 'tradewind/internal/core/retention/expires-with.ts';
+  import type { Expiries } from 'tradewind/internal/core/retention/history.ts';
+  import type { Tenants } from 'tradewind/internal/core/tenants/tenants.ts';
+  import type { WatchCall } from 'tradewind/internal/core/workers/limits.ts';
+  import type { PartOutline } from 'tradewind/internal/core/parts/outline-types.ts';
+  import type { PartRecovery } from 'tradewind/internal/core/parts/recovery.ts';
+  import type { SagaDirectory } from 'tradewind/internal/core/parts/runtime/saga-directory.ts';
+  import type { SharedProcess } from 'tradewind/internal/core/parts/runtime/shared-process.ts';
+  import type { Renamable } from 'tradewind/internal/core/parts/stored-names.ts';
   /**
    * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
    * and a service gets no port that none of its parts asks for.
@@ -2102,165 +2484,8 @@ declare module 'tradewind/internal/declaration/part.ts' {
   }
 }
 
-declare module 'tradewind/internal/declaration/parts/aggregate.ts' {
-  import { type CommandType, type Contract, type DataOf, type EventIn } from 'tradewind/internal/messages/contract.ts';
-  import type { RunningAggregate } from 'tradewind/internal/declaration/commands/execution.ts';
-  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
-  import type { TextField } from 'tradewind/internal/declaration/commands/stream-id.ts';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import type { Readable } from 'tradewind/internal/declaration/routes/route.ts';
-  import type { AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
-  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import { type Unique } from 'tradewind/internal/declaration/unique/rule.ts';
-  type Decisions<C extends Contract, State> = {
-    [Name in keyof C['commands']]?: (command: DataOf<C['commands'][Name]>, state: State, world: {
-      now: number;
-    }) => Decided<EventIn<C>>;
-  };
-  /** The text fields that at least one command of a contract has. */
-  type IdField<C extends Contract> = {
-    [Name in keyof C['commands']]: TextField<DataOf<C['commands'][Name]>>;
-  }[keyof C['commands']];
-  /** Gives each entry of `decide` that cannot work a type that no function has, whose field says why. */
-  type Decidable<C extends Contract, D, Id extends string> = {
-    [Name in keyof D]: Name extends keyof C['commands'] ? Id extends TextField<DataOf<C['commands'][Name]>> ? unknown : {
-      'this command lacks the id of the aggregate': Id;
-    } : {
-      'the contract has no such command': Name;
-    };
-  };
-  /**
-   * The type of an `evolve` function. The conditional type is resolved before the function's body is checked, which keeps
-   * a literal such as 'open' from widening to string.
-   */
-  type Evolution<State, Data> = [State] extends [unknown] ? (state: State, event: Data) => State : never;
-  type Evolutions<C extends Contract, State> = {
-    [Name in keyof C['events']]?: Evolution<State, DataOf<C['events'][Name]>>;
-  };
-  type Emitted<D> = {
-    [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never;
-  }[keyof D];
-  export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> extends Renamable {
-    /** The field in each command that holds the aggregate's id. */
-    id: Id;
-    /** The state before the first event. It can hold no function, and no object of a class but sets, maps and dates. */
-    initial: State;
-    /**
-     * A function for each command that returns the resulting events, or throws a `Refusal` if the state does not allow
-     * it.
-     */
-    decide: D & NoInfer<Decidable<C, D, Id>>;
-    /** A function for each event that changes the state. It returns the new state. */
-    evolve: Evolutions<C, NoInfer<State>>;
-    /**
-     * Turns on snapshots, which store the state every 200 events. They are ignored once `initial`, `evolve` or an upcaster
-     * has changed. Change this name if a helper or a constant that those use has changed.
-     */
-    snapshots?: string;
-    /**
-     * Values that only one aggregate of a tenant may have, each computed from the state. A command that would give one to a
-     * second aggregate is refused with `value-taken`. `undefined`, `null`, `false` and `''` are no values.
-     * An entry is a function, or `{ value, version, acrossTenants }`.
-     */
-    unique?: Unique<NoInfer<State>>;
-    /** Whether the aggregate's life is over. With `retention`, it is deleted once it has been closed and unchanged for that long. */
-    closed?(state: NoInfer<State>, world: {
-      now: number;
-    }): boolean;
-    /** Whether the aggregate is deleted. Routes then treat it as one that has never existed. Its commands are still decided. */
-    gone?(state: NoInfer<State>): boolean;
-    /**
-     * Says that a hand-written handler had the aggregate's commands and streams before, and has committed its `inbox`. The aggregate
-     * then repeats none of its commands, and undoes its steps.
-     */
-    replaces?: 'handler';
-    /**
-     * Keeps personal values sealed in the state, so that no command waits for a key. `evolve` must keep each under the name of its
-     * field, and `decide` cannot read it. Routes get the state in clear.
-     */
-    leavesSealed?: boolean;
-    /** The field of a command whose value is the correlation id of its events, in the place of the sender's. */
-    correlatedBy?: IdField<C>;
-  }
-  export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<RunningAggregate<State>, Emits>, Readable<State> {
-    readonly kind: 'aggregate';
-    readonly name: string;
-    readonly contract: C;
-    readonly rules: AggregateRules;
-    readonly commands: readonly CommandType[];
-    /** A phantom field that is never set. It only carries the type of the state and the names of the commands. */
-    readonly types?: {
-      state: State;
-      decides: Decides;
-    };
-  }
-  /**
-   * Declares an event-sourced aggregate, as pure functions. Each instance has the stream `NAME-ID`.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>, Id extends IdField<C> = IdField<C>>(contract: C, name: string, definition: AggregateDefinition<C, State, D, Id>): Aggregate<Emitted<D>, C, State, keyof D & string>;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/parts/counter.ts' {
-  import { type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  /**
-   * Declares a counter for Prometheus, of the events of one type that its service commits.
-   * @param options `by` names a field of the event that is a `z.enum`, which becomes a label.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function counter<Event extends EventType>(name: string, event: Event, options?: {
-    help?: string;
-    by?: keyof DataOf<Event> & string;
-  }): Part<undefined, never>;
-}
-
-declare module 'tradewind/internal/declaration/parts/custom.ts' {
-  import { type CreatedPart, type Needs, type Part, type PartContext } from 'tradewind/internal/declaration/part.ts';
-  interface CustomPart<Value> extends Needs {
-    uses?: readonly Part[];
-    create(context: PartContext): CreatedPart<Value>;
-  }
-  /** Declares a part that is written by hand on the ports: routes, a consumer, a worker in the background. */
-  export function part<Value = undefined>({ uses, create, ...needs }: CustomPart<Value>): Part<Value>;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/parts/handler.ts' {
-  import type { CommandType } from 'tradewind/internal/messages/contract.ts';
-  import type { Envelope, Lineage } from 'tradewind/internal/messages/envelope.ts';
-  import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
-  /** The metadata of a command that its handler gets besides the data. */
-  export interface CommandContext {
-    /** The correlation and causation ids for the events that the command produces. */
-    lineage: Lineage;
-    /**
-     * The inbox entry for the command. Commit it, with the events if there are any, so that the command takes effect
-     * once.
-     */
-    inbox: {
-      consumer: string;
-      messageId: string;
-    };
-    /** The command may have been handled before, at least in part. */
-    redelivered: boolean;
-    /** A process died or was cut off while it had this message. A redrive forgets that. */
-    wasUnsettled?: boolean;
-  }
-  export type Handle<Command extends CommandType> = (command: ReturnType<Command>, context: CommandContext, envelope: Envelope) => Promise<unknown>;
-  /**
-   * Declares a hand-written command handler. Unlike an aggregate or a worker, it must itself handle duplicate commands,
-   * and commands that arrive after their compensation.
-   */
-  export function handler<Command extends CommandType>(commands: readonly Command[], { uses, create, ...others }: {
-    uses?: readonly Part[];
-    create(context: PartContext): Handle<Command>;
-  }): Part<undefined>;
-}
-
-declare module 'tradewind/internal/declaration/parts/port.ts' {
-  import type { Port, PortDefinition } from 'tradewind/internal/declaration/part.ts';
+declare module 'tradewind/internal/core/parts/port.ts' {
+  import type { Port, PortDefinition } from 'tradewind/internal/core/parts/part.ts';
   /**
    * Declares a port to an external system, such as a payment provider or tables of your own. `context.use(it)` gives its
    * adapter.
@@ -2268,280 +2493,7 @@ declare module 'tradewind/internal/declaration/parts/port.ts' {
   export function port<Adapter>(name: string, definition: PortDefinition<Adapter>): Port<Adapter>;
 }
 
-declare module 'tradewind/internal/declaration/parts/settings.ts' {
-  import type { z } from 'zod';
-  import type { Settings } from 'tradewind/internal/declaration/part.ts';
-  /** Declares environment variables of a service. `context.use(it)` gives their values. */
-  export function settings<Shape extends z.ZodRawShape>(shape: Shape): Settings<Shape>;
-}
-
-declare module 'tradewind/internal/declaration/parts/worker.ts' {
-  import type { CommandType, DataOf, Named } from 'tradewind/internal/messages/contract.ts';
-  import { type Duration } from 'tradewind/internal/messages/duration.ts';
-  import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
-  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
-  import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
-  import { type Limits } from 'tradewind/internal/declaration/workers/limits.ts';
-  import { type WorkerQueue } from 'tradewind/internal/declaration/workers/queue.ts';
-  import { type Retries } from 'tradewind/internal/declaration/workers/retries.ts';
-  import { type Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
-  export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
-    /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
-    key: string;
-    /** The tenant that the command belongs to, in a system that has tenants. */
-    tenant: string | undefined;
-    /** For a compensation, the `key` of the command that it undoes. */
-    undoes: string | undefined;
-    /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
-    signal: AbortSignal;
-    /** The command's correlation id and trace context, to pass on to the external system. */
-    lineage?: Pick<Lineage, 'correlationid' | 'traceparent'>;
-  }
-  export type Worked = Decided<Named> | void;
-  export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
-    /** Ports, settings and other parts that `run` gets from `use`. */
-    uses?: readonly Part[];
-    /** For a command with an `exchange` of its own: the worker's durable queue, and the patterns that bind it there. */
-    queue?: WorkerQueue;
-    /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. Default 5 minutes. */
-    deadline?: Duration;
-    /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
-    limits?: Limits<DataOf<Command>>;
-    /** How often a call that throws is tried, and the waits between. */
-    retries?: Retries;
-    /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
-    transaction?: Transactional<Db, StandIn>;
-    /**
-     * With `transaction`: says that `run` has no effect but its writes to `db`. A call that is rolled back then needs no undo.
-     * Otherwise the command is run to its end, and is then undone.
-     */
-    confined?: boolean;
-    /**
-     * Says what had the command before, and that the worker's outside system knows its keys. After a handler, a compensation can get a
-     * key in `undoes` that was never used.
-     */
-    replaces?: 'handler' | 'program';
-    /** With `transaction`: what a simulation calls in the place of `run`. Its `db` is the stand-in of the tenant's tables. */
-    simulate?(command: DataOf<Command>, context: Pick<WorkContext, 'key' | 'tenant' | 'undoes'> & {
-      db: NoInfer<StandIn>;
-    }): Worked;
-    /**
-     * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it, or `RetryAfter` to
-     * have it tried later. Any other error is retried. It returns events, or one command for an aggregate in `uses`.
-     */
-    run(command: DataOf<Command>, context: WorkContext & {
-      db: NoInfer<Db>;
-    }): Result;
-  }
-  /**
-   * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
-   * `COMMAND:SAGA-ID`.
-   */
-  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>, Db = undefined, StandIn = never>(command: Command, definition: WorkerDefinition<Command, Result, Db, StandIn>): Part<undefined, NamesIn<Awaited<Result>>>;
-}
-
-declare module 'tradewind/internal/declaration/programs/program.ts' {
-  /** How a program is run. Paths and commands count from the folder of the system's file. */
-  export interface ProgramOptions {
-    /** The shell command by which `tradewind start` runs the program. It must listen on the port in `PORT`. */
-    start?: string;
-    /** The folder with the program's Dockerfile, for a cluster. */
-    build?: string;
-    /** The program's image, if something else builds it. */
-    image?: string;
-    /** A path that answers a `GET` with 2xx while the program can work. Without it, a program that answers at all is healthy. */
-    health?: string;
-  }
-  /** A program in any language that speaks HTTP: that of a remote service, or an upstream. */
-  export interface Program extends ProgramOptions {
-    name: string;
-    /** The service that calls the program, or `gateway`. */
-    caller: string;
-    /** The caller's variable with the program's addresses. */
-    urlVariable: string;
-    /** The caller's variable with the secret that it shares with this program alone. */
-    secretVariable: string;
-  }
-}
-
-declare module 'tradewind/internal/declaration/programs/remote.ts' {
-  import { type Contract } from 'tradewind/internal/messages/contract.ts';
-  import { type DeclaredService, type Remote, type ServiceOptions } from 'tradewind/internal/declaration/service.ts';
-  import { type ProgramOptions } from 'tradewind/internal/declaration/programs/program.ts';
-  type RemoteOptions = ProgramOptions & Remote['calls'] & Pick<ServiceOptions, 'tenants' | 'retention' | 'abandoned'> & {
-    /** Lets the program publish events of its own: their field with the id of the thing that they are about. */
-    key?: string;
-    /** Says what had the commands before, and that the program knows the keys of their steps. */
-    replaces?: 'handler' | 'worker';
-  };
-  /**
-   * Declares a service whose commands and questions a program in any language answers over HTTP. It is a worker for each
-   * command, and a webhook for the program's own events.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function remote(contract: Contract, options?: RemoteOptions): DeclaredService;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/programs/upstream.ts' {
-  import { type Duration } from 'tradewind/internal/messages/duration.ts';
-  import { type Program, type ProgramOptions } from 'tradewind/internal/declaration/programs/program.ts';
-  interface UpstreamOptions extends ProgramOptions {
-    /** The roles of which a caller needs one. With an empty list, everybody may call. */
-    roles: readonly string[];
-    /** Says that the program keeps each caller to their own data. Beyond operators, an upstream needs this or `shared`. */
-    checksCaller?: boolean;
-    /** Says that each caller may reach all that the program serves. */
-    shared?: boolean;
-    /** The program gets the requests at this path and beneath it, unless a service has a route for them. Default `/NAME`. */
-    path?: string;
-    /** Removes `path` from each request, and puts it before the paths of redirects. */
-    strip?: boolean;
-    /** The largest request body in bytes, up to 16 MiB. Default 1 MiB. */
-    bodyLimit?: number;
-    /** How long the program may take until its answer begins. Default: the gateway's `DEADLINE_MS`. */
-    deadline?: Duration;
-    /** Says that the program applies each `Idempotency-Key` once, so that the gateway may repeat a write that has one. */
-    idempotent?: boolean;
-    /** Gives the program the caller's token, with which it could call every other service as that caller. */
-    passToken?: boolean;
-    /** Leaves the headers of answers as they are. Otherwise they get `Cache-Control: no-store` and `nosniff` as defaults. */
-    verbatim?: boolean;
-  }
-  /** An existing HTTP service behind the gateway, as JSON. */
-  export interface Upstream extends Required<Omit<UpstreamOptions, keyof ProgramOptions | 'deadline' | 'passToken' | 'verbatim' | 'checksCaller' | 'shared'>> {
-    roles: string[];
-    kind: 'upstream';
-    program: Program;
-    deadlineMs?: number;
-    passToken?: true;
-    verbatim?: true;
-    /** What is probably a mistake in the upstream's options. */
-    warnings: string[];
-  }
-  /**
-   * Declares an existing HTTP service that stands behind the gateway, for the option `upstreams` of a system.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function upstream(name: string, options: UpstreamOptions): Upstream;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/public-route.ts' {
-  import { type Route } from 'tradewind/internal/chassis/http/route.ts';
-  /** A public operation and the service that handles it. */
-  export interface PublicRoute {
-    method: Route['method'];
-    /** The path in OpenAPI syntax, such as `/rooms/{roomId}`. */
-    path: string;
-    service: string;
-    /** Whether the route can be called without a token. A token that is sent must still be valid. */
-    tokenOptional?: boolean;
-    /** Whether the service answers a repeated `Idempotency-Key` as it did the first time. */
-    idempotent?: boolean;
-    /** Whether it does so for a request that has such a key, and takes requests without one too. */
-    keyOptional?: boolean;
-    /** Whether the route's errors have the shape that the system declares. */
-    ownShape?: boolean;
-    /** When there are too many requests, those of a lower priority are refused first. Default 0. */
-    priority?: number;
-    /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
-    headers?: string[];
-    /** The largest body that the route takes, in bytes. Default 100 KB. */
-    bodyLimit?: number;
-    /** The name of the webhook that the route belongs to. */
-    webhook?: string;
-    /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
-    live?: string;
-  }
-}
-
-declare module 'tradewind/internal/declaration/questions/answer.ts' {
-  import { type Contract } from 'tradewind/internal/messages/contract.ts';
-  import type { QuestionType } from 'tradewind/internal/messages/question.ts';
-  import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
-  import { type Aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
-  interface AnswerDefinition<Question, Answer> {
-    /** The views, ports and settings that `run` gets from `use`. */
-    uses?: readonly Part[];
-    /** Returns the answer, or throws a `Refusal`. It may run several times for one question, so it must change nothing. */
-    run(question: Question, context: Pick<PartContext, 'use' | 'runtime'>): Answer | Promise<Answer>;
-  }
-  /**
-   * Declares how a service answers a question of its contract: by a function, or from the current state of an aggregate,
-   * whose id is a field of the question.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function answer<Question, Answer>(asked: QuestionType<Question, Answer>, definition: NoInfer<AnswerDefinition<Question, Answer>>): Part<undefined, never>;
-  export function answer<Question, Answer, Emits extends string, C extends Contract, State, Decides>(asked: QuestionType<Question, Answer>, aggregate: Aggregate<Emits, C, State, Decides>, fromState: NoInfer<(state: State, question: Question) => Answer>): Part<undefined, Emits>;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/questions/ask.ts' {
-  import { type Duration } from 'tradewind/internal/messages/duration.ts';
-  import type { QuestionType } from 'tradewind/internal/messages/question.ts';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  /**
-   * Declares that a service asks a question of another. A part that `uses` the result gets the function that asks. That
-   * function throws the `Refusal` of the answering code, or CodedError `answer-unavailable` (canRetry) · `answer-failed` ·
-   * `answer-invalid` · `question-invalid`.
-   * @param options.timeout how long one question may take, with the balancer's retries. Default `5s`.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function ask<Question, Answer>(asked: QuestionType<Question, Answer>, { timeout, ...others }?: {
-    timeout?: Duration;
-  }): Part<(question: Question) => Promise<Answer>, never>;
-}
-
-declare module 'tradewind/internal/declaration/reactions/beginning.ts' {
-  /** Where a reaction, or a `startOn` of a saga, begins to read the log. */
-  export interface Beginning {
-    /**
-     * With `beginning`, it also acts on the events from before its first start. With `now`, it skips them. The first start is
-     * refused if there are such events and this is not given.
-     */
-    from?: 'now' | 'beginning';
-    /** Without `from`: the refusal that is due if there are earlier events. Its stack has the user's line. */
-    unsaid?: Error;
-  }
-}
-
-declare module 'tradewind/internal/declaration/reactions/on.ts' {
-  import { type CommandType, type DataOf, type EventType, type Named } from 'tradewind/internal/messages/contract.ts';
-  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import { worker, type WorkContext } from 'tradewind/internal/declaration/parts/worker.ts';
-  import { type Beginning } from 'tradewind/internal/declaration/reactions/beginning.ts';
-  interface ReactionOptions extends Pick<Beginning, 'from'> {
-    /**
-     * Names the reaction's consumer group and commands. With another name it is a new reaction. Default: the name of the
-     * event, followed by that of the command for `send`.
-     */
-    name?: string;
-  }
-  type ToCommand<Data, Command extends CommandType> = (event: Data, facts: {
-    time: string;
-  }) => DataOf<Command> | undefined;
-  type Worked = Decided<Named> | void;
-  type WorkerOptions<Data> = Omit<Parameters<typeof worker<CommandType<string, Data>, void>>[1], 'run'>;
-  interface On<Data> {
-    /**
-     * Sends a command for each event. `toData` makes its data, or returns undefined to leave the event out. It is required
-     * unless the event already fits the command.
-     */
-    send<Command extends CommandType>(command: Command, ...toData: [Data] extends [DataOf<Command>] ? [toData?: ToCommand<Data, NoInfer<Command>>] : [toData: ToCommand<Data, NoInfer<Command>>]): Part<undefined, never>;
-    /** Runs a function for each event, as a worker with these options: possibly more than once, with the same `key`. */
-    run<Result extends Worked | Promise<Worked>>(run: (event: Data, context: WorkContext) => Result, options?: WorkerOptions<Data>): Part<undefined, NamesIn<Awaited<Result>>>;
-  }
-  /**
-   * Declares a reaction to an event, which has one effect for each occurrence.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function on<Event extends EventType>(event: Event, options?: ReactionOptions): On<DataOf<Event>>;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/recovery.ts' {
+declare module 'tradewind/internal/core/parts/recovery.ts' {
   import type { LevelAmounts, RecoveredBatch } from 'tradewind/event-store/port.ts';
   import type { WireMessage } from 'tradewind/messages/codec.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
@@ -2622,7 +2574,435 @@ declare module 'tradewind/internal/declaration/recovery.ts' {
   }
 }
 
-declare module 'tradewind/internal/declaration/retention/expires-with.ts' {
+declare module 'tradewind/internal/core/parts/runtime/call-gate.ts' {
+  /** The right of one call to keep the others of its process from beginning. */
+  export interface Closure {
+    /** Resolves when the next of the other calls ends. */
+    untilCallEnds(): Promise<void>;
+    /** Lets other calls begin again. It must be called once. */
+    open(at: number): void;
+  }
+  /** Counts the calls of all workers of a process, and lets one call keep new ones from beginning. Times are monotonic. */
+  export class CallGate {
+    #private;
+    /** When the gate was closed; undefined while it is open. */
+    get closedAt(): number | undefined;
+    /** When the youngest of the running calls began; undefined if none runs. */
+    get lastBeganAt(): number | undefined;
+    /** Counts a call, until the returned function is called. */
+    count(beganAt: number): () => void;
+    /** @returns undefined if another call has closed the gate, or has only just opened it */
+    close(at: number): Closure | undefined;
+  }
+}
+
+declare module 'tradewind/internal/core/parts/runtime/left-out.ts' {
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
+  /**
+   * Remembers the events that the user's code has left out, as inbox rows. A recovery makes a consumer read events again,
+   * and the code of a later release must not decide on them anew.
+   */
+  export class LeftOutEvents {
+    #private;
+    constructor(context: Pick<PartContext, 'store' | 'runtime'>, group: string);
+    add({ id: messageId }: Envelope): Promise<void>;
+    /** Whether an event is old enough to have been read before. */
+    mayHave({ time }: Envelope): boolean;
+    /** Returns those of these events that were not left out. */
+    without(events: Envelope[]): Promise<Envelope[]>;
+    has(event: Envelope): Promise<boolean>;
+  }
+}
+
+declare module 'tradewind/internal/core/parts/runtime/saga-directory.ts' {
+  import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
+  /** What a saga knows of a command that it has sent. */
+  export interface SentCommand {
+    saga: {
+      name: string;
+      id: string;
+      hasEnded: boolean;
+    };
+    /**
+     * Whether the service has answered the command's step. A step that an operator has ended does not count: until the receipt
+     * has that, a redrive would run the command.
+     */
+    isAnswered: boolean;
+  }
+  type Finder = (commandId: string) => Promise<SentCommand | undefined>;
+  /** Lets the services of one process ask its sagas about their commands. Services that run apart have no directory. */
+  export class SagaDirectory {
+    #private;
+    /** The outboxes by service, from which the sagas learn whether an answer still waits to be published. */
+    readonly outboxes: Map<string, Pick<Outbox, "backlog">>;
+    add(finder: Finder): void;
+    find(commandId: string): Promise<SentCommand | undefined>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/parts/runtime/shared-process.ts' {
+  import type { Withdrawal } from 'tradewind/internal/core/commands/withdrawal.ts';
+  import { CallGate } from 'tradewind/internal/core/parts/runtime/call-gate.ts';
+  /** What the services that run in one process share. */
+  export class SharedProcess {
+    /** A call that ends the process ends those of all its services, so they have one gate. */
+    readonly calls: CallGate;
+    /** By queue: the consumer's way to take a notice at once, which in the queue would wait behind a backlog. */
+    readonly noticeTakers: Map<string, (withdrawal: Withdrawal) => Promise<void>>;
+  }
+}
+
+declare module 'tradewind/internal/core/parts/settings.ts' {
+  import type { z } from 'zod';
+  import type { Settings } from 'tradewind/internal/core/parts/part.ts';
+  /** Declares environment variables of a service. `context.use(it)` gives their values. */
+  export function settings<Shape extends z.ZodRawShape>(shape: Shape): Settings<Shape>;
+}
+
+declare module 'tradewind/internal/core/parts/stored-names.ts' {
+  /** The option by which an aggregate, saga, view or port keeps its data under a new name. */
+  export interface Renamable {
+    /** The name that it had when its data was first stored. The data stays under that name, so keep this for good. */
+    readonly formerly?: string;
+  }
+}
+
+declare module 'tradewind/internal/core/parts/stream-id.ts' {
+  /** The names of the fields of `Data` that hold a string. One may be optional, since a route makes an id that is left out. */
+  export type TextField<Data> = {
+    [Field in keyof Data & string]: NonNullable<Data[Field]> extends string ? Field : never;
+  }[keyof Data & string];
+}
+
+declare module 'tradewind/internal/core/privacy/cipher.ts' {
+  /** Names one key of a person. */
+  export interface KeyName {
+    subject: string;
+    key: string;
+  }
+}
+
+declare module 'tradewind/internal/core/privacy/keys/port.ts' {
+  /**
+   * The port to the keys of a system's people, which its services share. An erasure is final: no key of that person is
+   * kept or accepted after it. Every method may throw CodedError `keys-unavailable` (canRetry).
+   */
+  export interface KeyStore extends KeyIds {
+    /** Returns the secrets of each person, or `erased`. People who have neither are left out. */
+    find(subjects: string[]): Promise<Map<string, string[] | 'erased'>>;
+    /** Stores keys durably. It skips those that it has, and those of erased people. */
+    add(keys: PersonalKey[]): Promise<void>;
+    /** Destroys the keys of people, and remembers that. The first erasure of a person stays on record. */
+    erase(erasures: Erasure[]): Promise<void>;
+    /** Destroys the keys of a deleted tenant's people, and keeps no record of who they were. An adapter may lack the method. */
+    discard?(subjects: string[]): Promise<void>;
+    /** @param since lets an adapter leave out the erasures from before this time. */
+    erasures(since?: string): Promise<Erasure[]>;
+    countErasures(): Promise<number>;
+    /** Reads all keys, a page at a time, for a backup. @param onCount is told first about how many there are */
+    all(onCount?: (keys: number) => void): AsyncIterable<PersonalKey[]>;
+    close(): Promise<void>;
+  }
+  /** The part of a key store that shows no secret, which is all that the ledger may read. */
+  export interface KeyIds {
+    /** Works like `find`, with the id of each key in the place of its secret. */
+    findIds(subjects: string[]): Promise<Map<string, string[] | 'erased'>>;
+  }
+  export interface PersonalKey {
+    subject: string;
+    /** 256 bits in base64url. */
+    secret: string;
+  }
+  export interface Erasure {
+    subject: string;
+    /** The caller who asked for the erasure. */
+    by: string;
+    /** The time of the erasure, in RFC 3339 format. */
+    at: string;
+  }
+}
+
+declare module 'tradewind/internal/core/privacy/personal-data.ts' {
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  import { type WireMessage } from 'tradewind/messages/codec.ts';
+  import type { EventType } from 'tradewind/internal/messages/contract.ts';
+  import { type PersonalField } from 'tradewind/internal/messages/personal.ts';
+  import { type SystemKeys } from 'tradewind/internal/core/privacy/system-keys.ts';
+  type Described<Data> = Pick<EventType, 'definition'> & ((data: Data) => unknown);
+  /** What the parts of a service get to seal and open data themselves. Each method throws as `Sealer` does. */
+  export interface Personal {
+    /** Seals the personal fields in the data of a message. They keep their types, but are opaque until opened. */
+    seal<Data>(message: Described<never>, data: Data): Promise<Data>;
+    /**
+     * Decrypts values that have the personal fields and person ids of a message, with at most one read of the key store.
+     */
+    open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
+    /**
+     * Decrypts the sealed values anywhere in plain objects and lists.
+     * @throws TypeError for a value that is not under the name of its field
+     */
+    openWithin<Value>(value: Value): Promise<Value>;
+    /**
+     * Refuses a request whose message has a value of an erased person, which would be stored as its placeholder.
+     * @throws Problem `person-erased`
+     */
+    checkNotErased(message: Described<never>, data: unknown): Promise<void>;
+    /** Decrypts the sealed values of messages that are in their wire format. */
+    openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
+    /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
+    asDelivered<Message extends WireMessage>(message: Message): Promise<Message>;
+    /**
+     * Returns the service's store with reads that decrypt only stored responses, so that a load never waits for a key.
+     */
+    leaveSealed(store: EventStore): EventStore;
+    /**
+     * Seals a message that is in its wire format, and a note about it that has no schema, such as a hash of the request.
+     * The note is encrypted as a whole with the keys of the people in the message, if it has any.
+     */
+    sealWithNote(message: WireMessage, note: unknown): Promise<{
+      message: WireMessage;
+      note: unknown;
+    }>;
+    /** Decrypts a note of `sealWithNote`. The result is undefined if one of its people is erased. */
+    openNote(note: unknown): Promise<unknown>;
+    /** Seals or opens rows of the current tenant that are JSON texts with these personal fields. */
+    rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
+    /** For the runtime. It is absent if the service seals nothing, and has no key store. */
+    readonly systemKeys?: SystemKeys;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/privacy/personal-messages.ts' {
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import { type EventType } from 'tradewind/internal/messages/contract.ts';
+  import { type PersonalField, type Replace } from 'tradewind/internal/messages/personal.ts';
+  import { type KeyName } from 'tradewind/internal/core/privacy/cipher.ts';
+  type MessageType = Pick<EventType, 'service' | 'type' | 'definition'>;
+  /** The schemas of everything that a service stores, sends or reads, in which personal fields are looked for. */
+  export interface Described {
+    messages: readonly MessageType[];
+    /**
+     * The input schema of each saga, with the name of the saga's streams. All inputs share one wire type, so only the
+     * stream tells which schema applies.
+     */
+    inputs: readonly {
+      streams: string;
+      input: MessageType;
+    }[];
+    /** The personal fields of the rows of views. */
+    rows: readonly PersonalField[];
+    /** Whether the service has tenants. */
+    hasTenants?: boolean;
+  }
+  /** Knows where the personal values are in the messages of one service. It is pure, and needs no key. */
+  export class PersonalMessages {
+    #private;
+    /** All personal fields of the service. */
+    readonly fields: readonly PersonalField[];
+    readonly hasTenants: boolean;
+    /** Describes a service that marks no field. */
+    static none(hasTenants: boolean): PersonalMessages;
+    /** @throws CodedError `declaration-invalid` */
+    constructor({ messages, inputs, rows, hasTenants }: Described);
+    /**
+     * Replaces the personal values of a message, also of the messages that it embeds.
+     * @param stream the stream of an event that is not stored yet.
+     * @param around the tenant of the message that embeds this one.
+     */
+    replace<Message extends WireMessage>(message: Message, replace: Replace, stream?: string, around?: string): Message;
+    /**
+     * Replaces the personal values of messages that are embedded in the runtime's own data, such as a stored command with
+     * its answer.
+     */
+    replaceEmbedded(data: unknown, replace: Replace, stream?: string, tenant?: string): unknown;
+    /** Returns a message with the placeholder in the place of each personal value, sealed or not. */
+    blank<Message extends WireMessage>(message: Message): Message;
+    /** Lists the keys that a stored message needs. */
+    keysIn(message: WireMessage): KeyName[];
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/privacy/system-keys.ts' {
+  /** What the runtime needs of the key store to keep personal values unique. */
+  export interface SystemKeys {
+    /**
+     * Returns a secret that belongs to no person, with its public id.
+     * @param key the id of the secret. Without it, any is returned, and one is made if there is none.
+     * @throws CodedError `personal-key-unavailable` · `keys-unavailable`
+     */
+    secret(key?: string): Promise<{
+      key: string;
+      secret: string;
+    }>;
+    /** Learns of all erasures so far, without waiting for the next poll. */
+    learnErasures(): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/core/programs/program.ts' {
+  /** How a program is run. Paths and commands count from the folder of the system's file. */
+  export interface ProgramOptions {
+    /** The shell command by which `tradewind start` runs the program. It must listen on the port in `PORT`. */
+    start?: string;
+    /** The folder with the program's Dockerfile, for a cluster. */
+    build?: string;
+    /** The program's image, if something else builds it. */
+    image?: string;
+    /** A path that answers a `GET` with 2xx while the program can work. Without it, a program that answers at all is healthy. */
+    health?: string;
+  }
+  /** A program in any language that speaks HTTP: that of a remote service, or an upstream. */
+  export interface Program extends ProgramOptions {
+    name: string;
+    /** The service that calls the program, or `gateway`. */
+    caller: string;
+    /** The caller's variable with the program's addresses. */
+    urlVariable: string;
+    /** The caller's variable with the secret that it shares with this program alone. */
+    secretVariable: string;
+  }
+}
+
+declare module 'tradewind/internal/core/programs/remote.ts' {
+  import { type Contract } from 'tradewind/internal/messages/contract.ts';
+  import { type DeclaredService, type Remote, type ServiceOptions } from 'tradewind/internal/core/services/service.ts';
+  import { type ProgramOptions } from 'tradewind/internal/core/programs/program.ts';
+  type RemoteOptions = ProgramOptions & Remote['calls'] & Pick<ServiceOptions, 'tenants' | 'retention' | 'abandoned'> & {
+    /** Lets the program publish events of its own: their field with the id of the thing that they are about. */
+    key?: string;
+    /** Says what had the commands before, and that the program knows the keys of their steps. */
+    replaces?: 'handler' | 'worker';
+  };
+  /**
+   * Declares a service whose commands and questions a program in any language answers over HTTP. It is a worker for each
+   * command, and a webhook for the program's own events.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function remote(contract: Contract, options?: RemoteOptions): DeclaredService;
+  export {};
+}
+
+declare module 'tradewind/internal/core/programs/upstream.ts' {
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
+  import { type Program, type ProgramOptions } from 'tradewind/internal/core/programs/program.ts';
+  interface UpstreamOptions extends ProgramOptions {
+    /** The roles of which a caller needs one. With an empty list, everybody may call. */
+    roles: readonly string[];
+    /** Says that the program keeps each caller to their own data. Beyond operators, an upstream needs this or `shared`. */
+    checksCaller?: boolean;
+    /** Says that each caller may reach all that the program serves. */
+    shared?: boolean;
+    /** The program gets the requests at this path and beneath it, unless a service has a route for them. Default `/NAME`. */
+    path?: string;
+    /** Removes `path` from each request, and puts it before the paths of redirects. */
+    strip?: boolean;
+    /** The largest request body in bytes, up to 16 MiB. Default 1 MiB. */
+    bodyLimit?: number;
+    /** How long the program may take until its answer begins. Default: the gateway's `DEADLINE_MS`. */
+    deadline?: Duration;
+    /** Says that the program applies each `Idempotency-Key` once, so that the gateway may repeat a write that has one. */
+    idempotent?: boolean;
+    /** Gives the program the caller's token, with which it could call every other service as that caller. */
+    passToken?: boolean;
+    /** Leaves the headers of answers as they are. Otherwise they get `Cache-Control: no-store` and `nosniff` as defaults. */
+    verbatim?: boolean;
+  }
+  /** An existing HTTP service behind the gateway, as JSON. */
+  export interface Upstream extends Required<Omit<UpstreamOptions, keyof ProgramOptions | 'deadline' | 'passToken' | 'verbatim' | 'checksCaller' | 'shared'>> {
+    roles: string[];
+    kind: 'upstream';
+    program: Program;
+    deadlineMs?: number;
+    passToken?: true;
+    verbatim?: true;
+    /** What is probably a mistake in the upstream's options. */
+    warnings: string[];
+  }
+  /**
+   * Declares an existing HTTP service that stands behind the gateway, for the option `upstreams` of a system.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function upstream(name: string, options: UpstreamOptions): Upstream;
+  export {};
+}
+
+declare module 'tradewind/internal/core/questions/answer.ts' {
+  import { type Contract } from 'tradewind/internal/messages/contract.ts';
+  import type { QuestionType } from 'tradewind/internal/messages/question.ts';
+  import { type Aggregate } from 'tradewind/internal/core/aggregates/aggregate.ts';
+  import type { Part, PartContext } from 'tradewind/internal/core/parts/part.ts';
+  interface AnswerDefinition<Question, Answer> {
+    /** The views, ports and settings that `run` gets from `use`. */
+    uses?: readonly Part[];
+    /** Returns the answer, or throws a `Refusal`. It may run several times for one question, so it must change nothing. */
+    run(question: Question, context: Pick<PartContext, 'use' | 'runtime'>): Answer | Promise<Answer>;
+  }
+  /**
+   * Declares how a service answers a question of its contract: by a function, or from the current state of an aggregate,
+   * whose id is a field of the question.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function answer<Question, Answer>(asked: QuestionType<Question, Answer>, definition: NoInfer<AnswerDefinition<Question, Answer>>): Part<undefined, never>;
+  export function answer<Question, Answer, Emits extends string, C extends Contract, State, Decides>(asked: QuestionType<Question, Answer>, aggregate: Aggregate<Emits, C, State, Decides>, fromState: NoInfer<(state: State, question: Question) => Answer>): Part<undefined, Emits>;
+  export {};
+}
+
+declare module 'tradewind/internal/core/questions/ask.ts' {
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { QuestionType } from 'tradewind/internal/messages/question.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  /**
+   * Declares that a service asks a question of another. A part that `uses` the result gets the function that asks. That
+   * function throws the `Refusal` of the answering code, or CodedError `answer-unavailable` (canRetry) · `answer-failed` ·
+   * `answer-invalid` · `question-invalid`.
+   * @param options.timeout how long one question may take, with the balancer's retries. Default `5s`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function ask<Question, Answer>(asked: QuestionType<Question, Answer>, { timeout, ...others }?: {
+    timeout?: Duration;
+  }): Part<(question: Question) => Promise<Answer>, never>;
+}
+
+declare module 'tradewind/internal/core/reactions/on.ts' {
+  import { type CommandType, type DataOf, type EventType, type Named } from 'tradewind/internal/messages/contract.ts';
+  import { type Beginning } from 'tradewind/internal/core/parts/beginning.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/core/parts/own-events.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import { worker, type WorkContext } from 'tradewind/internal/core/workers/worker.ts';
+  interface ReactionOptions extends Pick<Beginning, 'from'> {
+    /**
+     * Names the reaction's consumer group and commands. With another name it is a new reaction. Default: the name of the
+     * event, followed by that of the command for `send`.
+     */
+    name?: string;
+  }
+  type ToCommand<Data, Command extends CommandType> = (event: Data, facts: {
+    time: string;
+  }) => DataOf<Command> | undefined;
+  type Worked = Decided<Named> | void;
+  type WorkerOptions<Data> = Omit<Parameters<typeof worker<CommandType<string, Data>, void>>[1], 'run'>;
+  interface On<Data> {
+    /**
+     * Sends a command for each event. `toData` makes its data, or returns undefined to leave the event out. It is required
+     * unless the event already fits the command.
+     */
+    send<Command extends CommandType>(command: Command, ...toData: [Data] extends [DataOf<Command>] ? [toData?: ToCommand<Data, NoInfer<Command>>] : [toData: ToCommand<Data, NoInfer<Command>>]): Part<undefined, never>;
+    /** Runs a function for each event, as a worker with these options: possibly more than once, with the same `key`. */
+    run<Result extends Worked | Promise<Worked>>(run: (event: Data, context: WorkContext) => Result, options?: WorkerOptions<Data>): Part<undefined, NamesIn<Awaited<Result>>>;
+  }
+  /**
+   * Declares a reaction to an event, which has one effect for each occurrence.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function on<Event extends EventType>(event: Event, options?: ReactionOptions): On<DataOf<Event>>;
+  export {};
+}
+
+declare module 'tradewind/internal/core/retention/expires-with.ts' {
   import type { EventType } from 'tradewind/internal/messages/contract.ts';
   /** The sagas or aggregates whose ids are the keys of a view or an invariant, each as `SERVICE.NAME`. */
   export type ExpiresWith = `${string}.${string}` | readonly `${string}.${string}`[];
@@ -2647,8 +3027,8 @@ declare module 'tradewind/internal/declaration/retention/expires-with.ts' {
   export type FindTombstones = (service: string, streams: string[]) => Promise<string[]>;
 }
 
-declare module 'tradewind/internal/declaration/retention/history.ts' {
-  import type { FindTombstones, Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
+declare module 'tradewind/internal/core/retention/history.ts' {
+  import type { FindTombstones, Folds } from 'tradewind/internal/core/retention/expires-with.ts';
   /** What a service with retention can ask the services whose events it folds. */
   export interface Expiries {
     findTombstones: FindTombstones;
@@ -2659,60 +3039,42 @@ declare module 'tradewind/internal/declaration/retention/history.ts' {
   }
 }
 
-declare module 'tradewind/internal/declaration/routes/endpoint.ts' {
-  /** What the typed client needs to know of a declared route. */
-  export interface Endpoint<Target = unknown, Owner = unknown, Fields = unknown> {
-    target: Target;
-    /** The option `owner`; never for a route without one. */
-    owner: Owner;
-    fields: Fields;
+declare module 'tradewind/internal/core/routes/express/router.ts' {
+  import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
+  import type { RequestHandler } from 'express';
+  import { type RouteOptions } from 'tradewind/internal/core/http/route.ts';
+  import { type Needs, type Part, type PartContext } from 'tradewind/internal/core/parts/part.ts';
+  export { callerOf } from 'tradewind/internal/chassis/http/express/serve-in-memory.ts';
+  interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
+    /** In the place of `shared`: says that the router keeps each caller to their own data, by `callerOf(request)`. */
+    checksCaller?: boolean;
+    uses?: readonly Part[];
+    /** Says that the router keeps tenants apart, by the `tenant` of `callerOf(request)`. Views and aggregates do so by themselves. */
+    tenanted?: boolean;
+    /** Further request headers that the gateway passes on, such as `cookie`. */
+    headers?: readonly string[];
+    /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
+    problems?: ProblemKinds;
   }
-  /** The fields that a route takes, fixes and shows. `string` stands for all, and `never` for none. */
-  export interface Chosen<Takes = string, Fixed = never, Shows = string> {
-    takes: Takes;
-    fixed: Fixed;
-    shows: Shows;
-  }
+  type CreateRouter = (context: PartContext) => RequestHandler;
   /**
-   * A phantom field that is never set, named like `GET /rooms`. Since it is optional and has the route's own name, routes
-   * and services with different ones can still be assigned to each other.
+   * Declares an Express router that answers a path and all beneath it. It becomes ordinary routes, so the gateway checks
+   * the token and the service checks the role before it runs. `callerOf(request)` says who calls.
    */
-  export type Offering<Name extends string, Path extends string, Target, Owner, Fields = Chosen> = string extends Path ? unknown : {
-    readonly [Key in `${Name} ${Path}`]?: Endpoint<Target, Owner, Fields>;
-  };
-  /** The phantom field of a route of `route(…)`, named like `route PUT /rooms/{number}`. */
-  export type OwnOffering<Method extends string, Path extends string, Shapes> = string extends Path ? unknown : {
-    readonly [Key in `route ${Method} ${Path}`]?: Shapes;
-  };
-  /** The names of the phantom fields in a union of routes or services. */
-  export type EndpointName<Of> = Of extends unknown ? Extract<keyof Of, `${'GET' | 'POST'} /${string}` | `route ${string}`> : never;
-  export type EndpointOf<Of, Name> = Of extends unknown ? (Name extends keyof Of ? NonNullable<Of[Name]> : never) : never;
-  /** The phantom fields of a service's routes, each with the events that the service can publish. */
-  export type Endpoints<Parts, Event> = {
-    readonly [Name in EndpointName<Parts>]?: EndpointOf<Parts, Name> & {
-      event: Event;
-    };
-  };
+  export function router(path: string, create: CreateRouter, options: RouterOptions & {
+    store: true;
+  }): Part<undefined>;
+  export function router(path: string, create: CreateRouter, options?: RouterOptions): Part<undefined, never>;
 }
 
-declare module 'tradewind/internal/declaration/routes/error-shape.ts' {
-  /**
-   * The body of a system's errors, as JSON with placeholders such as `{detail}`. It is data, since the gateway loads no code of
-   * the system.
-   */
-  export type ErrorShape = string | number | boolean | null | readonly ErrorShape[] | {
-    readonly [field: string]: ErrorShape;
-  };
-}
-
-declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
+declare module 'tradewind/internal/core/routes/own-route-types.ts' {
   import type { Logger } from 'tradewind/internal/chassis/logger.ts';
   import type { AppendEffects } from 'tradewind/event-store/port.ts';
   import type { Contract, EventIn } from 'tradewind/internal/messages/contract.ts';
   import type { Envelope, Lineage } from 'tradewind/internal/messages/envelope.ts';
   import type { z } from 'zod';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import type { RouteOptions, RouteSpec, RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
+  import type { RouteOptions, RouteSpec, RuleCaller } from 'tradewind/internal/core/http/spec.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
   export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** What a route can name in `uses`: any part, or a query. */
   export type Usable = Part | {
@@ -2936,11 +3298,11 @@ declare module 'tradewind/internal/declaration/routes/own-route-types.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/declaration/routes/own-route.ts' {
+declare module 'tradewind/internal/core/routes/own-route.ts' {
   import { z } from 'zod';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import type { OwnOffering } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import type { Answers, Method, OwnRequest, OwnRoute, OwnRouteDefinition, ParamsIn, PartWrite, Reply, Usable, WriteTo } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  import type { OwnOffering } from 'tradewind/internal/core/http/endpoint.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { Answers, Method, OwnRequest, OwnRoute, OwnRouteDefinition, ParamsIn, PartWrite, Reply, Usable, WriteTo } from 'tradewind/internal/core/routes/own-route-types.ts';
   type Empty = z.ZodObject<Record<never, never>>;
   type PathParams<Path, Given> = Record<Exclude<ParamsIn<Path>, keyof Given>, string> & Given;
   type OutputOf<Schema extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Schema['shape'] extends never ? unknown : z.output<Schema>;
@@ -2973,20 +3335,11 @@ declare module 'tradewind/internal/declaration/routes/own-route.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/declaration/routes/pending-read.ts' {
-  /**
-   * What a service does if its view lacks a write. It waits `briefly` and then answers 202, or it answers 202 at once for a
-   * wait `at-gateway`, or it answers `view-behind` because the wait is `over`.
-   */
-  export const READ_WAITS: readonly ["briefly", "at-gateway", "over"];
-  export type ReadWait = (typeof READ_WAITS)[number];
-}
-
-declare module 'tradewind/internal/declaration/routes/post.ts' {
+declare module 'tradewind/internal/core/routes/post.ts' {
   import type { CommandType } from 'tradewind/internal/messages/contract.ts';
-  import type { Chosen, Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import { type Emitting, type RouteTo, type Writable } from 'tradewind/internal/declaration/routes/route.ts';
-  import type { FieldOptions, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
+  import type { Chosen, Offering } from 'tradewind/internal/core/http/endpoint.ts';
+  import { type Emitting, type RouteTo, type Writable } from 'tradewind/internal/core/http/route.ts';
+  import type { FieldOptions, RuledOptions } from 'tradewind/internal/core/http/spec.ts';
   /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
   export function post<Emits extends string = never, Thing = unknown, State = unknown, Path extends string = string, Target = unknown, Owner extends string = never, Takes extends string = string, Fixed extends string = never, Shows extends string = string>(path: Path, target: Target & ((CommandType & ((data: never) => {
     data: Thing;
@@ -2995,201 +3348,1591 @@ declare module 'tradewind/internal/declaration/routes/post.ts' {
   } & FieldOptions<Takes, Record<Fixed, unknown>, Shows>): RouteTo<Emits> & Offering<'POST', Path, Target, Owner, Chosen<Takes, Fixed, Shows>>;
 }
 
-declare module 'tradewind/internal/declaration/routes/route.ts' {
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import type { Chosen, Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import type { FieldOptions, RouteOptions, RouteSpec, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
-  export type { RouteOptions, RouteSpec };
-  /** A part that can serve a `GET` route: a view, an aggregate or a saga. */
-  export interface Readable<Thing = unknown> {
-    /** A phantom field that is never set. It only carries the type of what a route's rule sees. */
-    readonly thing?: Thing;
-    get(route: RouteSpec): Part<unknown, never>;
-  }
-  /** A part that can serve a `POST` route, such as a saga. */
-  export interface Writable<Thing = unknown> extends Pick<Readable<Thing>, 'thing'> {
-    post(route: RouteSpec): Part<unknown, never>;
-  }
-  export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>;
-  /** A route brings its target into the service, so the events that the target is known to emit count as published. */
-  export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
-  /** Declares a `GET` of a view, an aggregate or a saga. */
-  export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown, Shows extends string = string, Owner extends string = string>(path: Path, target: Target & Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined> & {
-    owner?: Owner;
-  } & Pick<FieldOptions<never, never, Shows>, 'shows'>): RouteTo<Emits> & Offering<'GET', Path, Target, Target extends {
-    kind: 'query';
-  } ? (string extends Owner ? never : Owner) : never, Chosen<string, never, Shows>>;
-}
-
-declare module 'tradewind/internal/declaration/routes/served.ts' {
-  import type { RouteSpec } from 'tradewind/internal/declaration/routes/spec.ts';
-  /** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`), query or view (`get`, `list`, `totals`). */
-  export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals' | 'query';
-  /** Says what a declared route serves. */
-  export interface Served {
-    action: RouteAction;
-    /** The saga, command, query, view or totals. */
-    target: object;
-    route: RouteSpec;
-    /** For `get`: the path parameter that holds the row's key. */
-    keyParam?: string | undefined;
-  }
-}
-
-declare module 'tradewind/internal/declaration/routes/spec.ts' {
-  /** A caller as a route's rule sees them. */
-  export interface RuleCaller {
-    /** The id of the user, as `owner` compares it; undefined without a token. */
-    id: string | undefined;
-    roles: readonly string[];
-    tenant: string | undefined;
-  }
-  export interface RouteOptions {
-    /**
-     * The roles that may call the route; if empty, everyone may, without a token. Default: `operator`, and also
-     * `customer` if `owner` is set. The system lists any other role in its `roles`.
-     */
-    roles?: readonly ('customer' | 'operator' | (string & {}))[];
-    /**
-     * The field that holds the owner's id. All but operators can read and write only data that has their own id there.
-     */
-    owner?: string;
-    /** Says that each caller is meant to reach everybody's data here. A route beyond operators needs this, `owner` or `allow`. */
-    shared?: boolean;
-    /** For a route that takes a body: its largest size in bytes, up to 16 MiB. Default 100 KB. */
-    bodyLimit?: number;
-    /** The route's summary in the OpenAPI document. */
-    summary?: string;
-  }
-  /** The options of a route whose target shows or takes a `Thing`. */
-  export interface RuledOptions<Thing, State = unknown> extends RouteOptions {
-    /**
-     * A rule that a caller must pass besides `roles` and `owner`, operators too. It must be pure.
-     * @param thing the row, the aggregate's state, the saga's input or the command's data.
-     * @param state for a command: the state of its aggregate.
-     */
-    allow?(caller: RuleCaller, thing: Thing, state: State): boolean;
-  }
-  /** The options by which a route narrows what its target takes and shows. */
-  export interface FieldOptions<Takes = string, Fixed = Readonly<Record<string, unknown>>, Shows = string> {
-    /**
-     * For a `POST`: the only fields that the body may have, besides the `owner`. Any other field gets its value from the
-     * path, from `fixed` or from its default, and an id is generated. A route beyond operators must say it.
-     */
-    takes?: readonly Takes[] | 'all';
-    /** For a `POST`: values that the route gives to fields. The caller cannot send these fields. */
-    fixed?: Fixed;
-    /**
-     * The only fields that the answer has: of a row, of an aggregate's state, of a saga's input, or of the events of a
-     * command. A route beyond operators must say it.
-     */
-    shows?: readonly Shows[] | 'all';
-  }
-  /** A route's options together with its parsed path, as passed to the aggregate, saga or view that serves it. */
-  export interface RouteSpec extends RuledOptions<never, never>, FieldOptions {
-    path: string;
-    /** Names of the path's parameters. */
-    params: string[];
-    operationId: string;
-    /** The name under which releases store the route's idempotency keys. */
-    keyScope?: string;
-    /** Set for a route that the user has declared. */
-    takesToken?: true;
-    /** Whether the route runs for the tenant of each request. */
-    tenanted?: boolean;
-    roles: NonNullable<RouteOptions['roles']>[number][];
-  }
-}
-
-declare module 'tradewind/internal/declaration/runtime/call-gate.ts' {
-  /** The right of one call to keep the others of its process from beginning. */
-  export interface Closure {
-    /** Resolves when the next of the other calls ends. */
-    untilCallEnds(): Promise<void>;
-    /** Lets other calls begin again. It must be called once. */
-    open(at: number): void;
-  }
-  /** Counts the calls of all workers of a process, and lets one call keep new ones from beginning. Times are monotonic. */
-  export class CallGate {
-    #private;
-    /** When the gate was closed; undefined while it is open. */
-    get closedAt(): number | undefined;
-    /** When the youngest of the running calls began; undefined if none runs. */
-    get lastBeganAt(): number | undefined;
-    /** Counts a call, until the returned function is called. */
-    count(beganAt: number): () => void;
-    /** @returns undefined if another call has closed the gate, or has only just opened it */
-    close(at: number): Closure | undefined;
-  }
-}
-
-declare module 'tradewind/internal/declaration/runtime/left-out.ts' {
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
-  /**
-   * Remembers the events that the user's code has left out, as inbox rows. A recovery makes a consumer read events again,
-   * and the code of a later release must not decide on them anew.
-   */
-  export class LeftOutEvents {
-    #private;
-    constructor(context: Pick<PartContext, 'store' | 'runtime'>, group: string);
-    add({ id: messageId }: Envelope): Promise<void>;
-    /** Whether an event is old enough to have been read before. */
-    mayHave({ time }: Envelope): boolean;
-    /** Returns those of these events that were not left out. */
-    without(events: Envelope[]): Promise<Envelope[]>;
-    has(event: Envelope): Promise<boolean>;
-  }
-}
-
-declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  /** How far the data of a source has followed the log. */
-  export interface Head {
-    /** Names the copy of the data that is read. Offsets of different copies cannot be compared. */
-    copy: string;
-    /** The next offset of each partition, by topic. A partition that is not listed stands at 0. */
-    offsets: Record<string, number[]>;
-  }
-  /** Data that event streams show. Its changes are derived from the log, so every replica can tell them, and none stores them. */
-  export interface ChangeSource {
-    name: string;
-    readHead(): Promise<Head>;
-    /** Lists the `Wakeup` channels that are hinted when the head moves. Without them, the source is polled. */
-    channelsOf?(head: Head): string[];
-    /** Returns the names, as `dependOn` gets them, of what these records have changed; undefined if that is not known. */
-    namesIn(records: LogRecord[], head: Head): Promise<string[] | undefined>;
-  }
-}
-
-declare module 'tradewind/internal/declaration/runtime/saga-directory.ts' {
-  import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
-  /** What a saga knows of a command that it has sent. */
-  export interface SentCommand {
-    saga: {
-      name: string;
-      id: string;
-      hasEnded: boolean;
-    };
-    /**
-     * Whether the service has answered the command's step. A step that an operator has ended does not count: until the receipt
-     * has that, a redrive would run the command.
-     */
-    isAnswered: boolean;
-  }
-  type Finder = (commandId: string) => Promise<SentCommand | undefined>;
-  /** Lets the services of one process ask its sagas about their commands. Services that run apart have no directory. */
-  export class SagaDirectory {
-    #private;
-    /** The outboxes by service, from which the sagas learn whether an answer still waits to be published. */
-    readonly outboxes: Map<string, Pick<Outbox, "backlog">>;
-    add(finder: Finder): void;
-    find(commandId: string): Promise<SentCommand | undefined>;
+declare module 'tradewind/internal/core/sagas/deadlines/deadlines.ts' {
+  import type { StepDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  /** The steps of one saga that are about to give up, and the time up to which an answer counts. */
+  export interface Deadline {
+    id: string;
+    at: number;
+    steps: StepDefinition[];
   }
   export {};
 }
 
-declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
+declare module 'tradewind/internal/core/sagas/deadlines/limits.ts' {
+  /** What a process knows of the times at which no timer of its service could be handled. Times are epoch milliseconds. */
+  export interface OwnOutage {
+    /** When the saga's own database last came back. */
+    databaseBackAt: number;
+    /** When this process began to poll. Others may have run before. */
+    startedAt: number;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/definition.ts' {
+  import type { OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
+  import type { CommandType, Contract, EventType, Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
+  import type { Beginning } from 'tradewind/internal/core/parts/beginning.ts';
+  import type { Decided } from 'tradewind/internal/core/parts/own-events.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { Plan, SagaEvent, Trait } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { Cancellation } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import type { Conclusion } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  /** A saga as the engine runs it, without the types of its messages. `saga.ts` builds it. */
+  export interface SagaDefinition {
+    /** The name in the saga's streams, timers, command ids and consumer group. */
+    name: string;
+    /** The name in routes and tools. It differs from `name` if the saga was renamed with `formerly`. */
+    title: string;
+    contract: Contract;
+    /** The schema and versions of the saga's input. */
+    input: EventType;
+    /** The field of the input that holds the saga's id. */
+    id: string;
+    /** The plan of steps that new sagas get. */
+    plan: Plan;
+    /** Steps and compensations by name, the retired ones too. */
+    steps: ReadonlyMap<string, StepDefinition>;
+    triggers: readonly Trigger[];
+    started?(input: unknown): Decided<Named>;
+    confirmed?(input: unknown): Decided<Named>;
+    cancelled?(input: unknown, why: Cancellation): Decided<Named>;
+    /** The names that fields of the input have in the saga's commands and answers, where those differ. */
+    inputAliases?: Record<string, string | undefined>;
+    subject?: Part<SagaSubject>;
+    format?: SagaFormat;
+    dormant?: Part<boolean>;
+    operatorRoutes?: boolean;
+  }
+  export type StepDefinition = CommandStep | EventStep | TimeStep | ChildStep | ControlStep;
+  /** A function of the declaration, with its types removed. `occasion` has the round, and the item or the time. */
+  export type StepFunction<Result> = (input: unknown, answers: Record<string, unknown>, occasion: object) => Result;
+  interface AnyStep {
+    name: string;
+    /** Whether the step comes after the saga's confirmation. */
+    afterwards?: boolean;
+    traits?: readonly Trait[];
+    /** The repeat that the step is part of. */
+    within?: string;
+    when?: StepFunction<unknown> | EventType;
+    list?: {
+      each: StepFunction<unknown>;
+      by?: string;
+      atOnce: number;
+    };
+    /** Returns the end of a wait: a duration or a date, as `returns` says. */
+    due?: {
+      returns: 'duration' | 'date';
+      compute: StepFunction<unknown>;
+    };
+    timeoutMs?: number;
+    /** For a compensation, the name of the step that it undoes. */
+    undoes?: string;
+  }
+  export interface CommandStep extends AnyStep {
+    kind: 'command';
+    send: CommandType;
+    data(input: unknown, answers: Record<string, unknown>, occasion?: object): unknown;
+    done: readonly EventType[];
+    rejected: readonly EventType[];
+    tolerated?: readonly EventType[];
+    key?: string;
+    reason: string;
+    detail?(event: unknown): string;
+    attempts: number;
+    pivot?: boolean;
+    mayStay?: boolean;
+    /** Set if the step declares neither `attempts` nor `timeout`. */
+    declaresNoLimit?: boolean;
+  }
+  export interface EventStep extends AnyStep {
+    kind: 'event';
+    event: EventType;
+    /** Further events that end the step. */
+    others?: readonly EventType[];
+    key: string;
+    early?: boolean;
+  }
+  export interface TimeStep extends AnyStep {
+    kind: 'time';
+  }
+  /** A step that starts another saga of the service, or the compensation that cancels that saga. */
+  export interface ChildStep extends AnyStep {
+    kind: 'child';
+    saga: Part & {
+      definition: SagaDefinition;
+    };
+    data: StepFunction<unknown>;
+    reason: string;
+  }
+  /** A step that sends nothing: a branch, a check or the end of a round, or the wait of a child saga for its parent. */
+  export interface ControlStep extends AnyStep {
+    kind: 'decision' | 'parent';
+  }
+  /** An event that starts or cancels a saga. `read` returns undefined for an occurrence that should be ignored. */
+  export type Trigger = ({
+    type: 'start';
+    event: EventType;
+    read(data: unknown, facts: {
+      time: string;
+    }): unknown;
+  } & Beginning) | {
+    type: 'cancel';
+    event: EventType;
+    early?: boolean;
+    read(data: unknown): ({
+      id: string;
+    } & Cancellation) | undefined;
+  };
+  /** An aggregate of the saga's own service that is confirmed or cancelled in the same commit as the saga. */
+  export interface SagaSubject {
+    /**
+     * Loads the aggregate.
+     * @param fresh whether to read from the store instead of the cache.
+     */
+    load(id: string, fresh: boolean): Promise<LoadedSubject>;
+  }
+  export interface LoadedSubject {
+    /**
+     * The reason, if the aggregate is already cancelled. The saga is then cancelled for that reason, and never confirmed.
+     */
+    cancelledFor?: string | undefined;
+    /**
+     * Returns the write and tasks that commit with the saga's outcome. The write expects the loaded version, even if it
+     * has no events.
+     * @param lostInput what is known of the saga's input, if a restore removed the saga and only its effects remain.
+     */
+    conclude(conclusion: Conclusion, lineage: Lineage, lostInput?: unknown): {
+      write: StreamWrite;
+      tasks: OutgoingTask[];
+      committed(): void;
+    };
+  }
+  /**
+   * A custom storage format, for a saga that replaces a hand-written implementation. The saga then keeps writing the
+   * events that the earlier code and its readers know.
+   */
+  export interface SagaFormat<Event extends Named = Named> {
+    /**
+     * Returns the events to store for an event of the saga engine: events of the service's contract, and also `event`
+     * itself if those cannot express all of it.
+     */
+    write(event: SagaEvent, id: string): (Event | SagaEvent)[];
+    /** Translates a stored event of the contract into an engine event. */
+    read(event: Event): SagaEvent | undefined;
+    /**
+     * Returns the id and `subject` of a step's command, if they differ from those that the engine would give it. The
+     * command's answers are then matched to the saga by the step's `key` field.
+     */
+    command(step: string, input: never, resumed: number): {
+      id: string;
+      subject: string;
+    } | undefined;
+    /** The reverse of `command`. Without it, a recovery cannot find the effects of sagas that a restore has removed. */
+    parseCommandId?(commandId: string): {
+      id: string;
+      step: string;
+      resumed: number;
+    } | undefined;
+    timerId(id: string): string;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/sagas/domain/abandoned-steps.ts' {
+  import type { PendingStep } from 'tradewind/internal/core/sagas/domain/state.ts';
+  /** A step that had no answer when its saga was cancelled. */
+  export interface AbandonedStep extends PendingStep {
+    hasUndo: boolean;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/domain/choose-step.ts' {
+  import type { SagaInput } from 'tradewind/internal/core/sagas/domain/inputs.ts';
+  /** An input that ends a step. With `isAnswer`, the step's own command has caused its event. */
+  export type StepInput = Extract<SagaInput, {
+    type: 'done' | 'rejected';
+  }> & {
+    isAnswer?: boolean;
+  };
+}
+
+declare module 'tradewind/internal/core/sagas/domain/events.ts' {
+  import { type EventIn } from 'tradewind/internal/messages/contract.ts';
+  import { z } from 'zod';
+  import { wireMessage } from 'tradewind/internal/core/commands/engine-events.ts';
+  const stepFlowSchema: z.ZodObject<{
+    traits: z.ZodArray<z.ZodEnum<{
+      check: "check";
+      when: "when";
+      date: "date";
+      repeat: "repeat";
+      tolerated: "tolerated";
+      each: "each";
+      child: "child";
+      branch: "branch";
+    }>>;
+    atOnce: z.ZodOptional<z.ZodInt>;
+    ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    ifFalse: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    atMost: z.ZodOptional<z.ZodInt>;
+    within: z.ZodOptional<z.ZodString>;
+  }, z.core.$strip>;
+  /** What sets a step apart from one that runs once, always, and cancels the saga if it fails. */
+  export type StepFlow = z.infer<typeof stepFlowSchema>;
+  export type Trait = StepFlow['traits'][number];
+  const parentSchema: z.ZodObject<{
+    saga: z.ZodString;
+    id: z.ZodString;
+    step: z.ZodString;
+    holds: z.ZodBoolean;
+  }, z.core.$strip>;
+  /** The saga that has started another one as its child, in the same service. */
+  export type Parent = z.infer<typeof parentSchema>;
+  const decisionSchema: z.ZodObject<{
+    holds: z.ZodBoolean;
+    items: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    children: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    dueAt: z.ZodOptional<z.ZodNumber>;
+  }, z.core.$strip>;
+  /** What the functions of a declaration have said about a step, when the saga reached it. */
+  export type Decision = z.infer<typeof decisionSchema>;
+  const byHandSchema: z.ZodObject<{
+    action: z.ZodEnum<{
+      skipped: "skipped";
+      answered: "answered";
+    }>;
+    by: z.ZodString;
+    reason: z.ZodString;
+  }, z.core.$strip>;
+  /** Who has ended a step by hand, and why. */
+  export type ByHand = z.infer<typeof byHandSchema>;
+  const earlySchema: z.ZodObject<{
+    until: z.ZodNumber;
+    cancels: z.ZodOptional<z.ZodObject<{
+      reason: z.ZodString;
+      detail: z.ZodOptional<z.ZodString>;
+    }, z.core.$strip>>;
+  }, z.core.$strip>;
+  /** An event that was read before its saga had started. */
+  export interface EarlyEvent {
+    /** The waits that the event may end. */
+    steps: string[];
+    answer: z.infer<typeof wireMessage>;
+    beforeStart: z.infer<typeof earlySchema>;
+  }
+  const planSchema: z.ZodObject<{
+    steps: z.ZodArray<z.ZodArray<z.ZodString>>;
+    afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
+    undo: z.ZodRecord<z.ZodString, z.ZodString>;
+    flow: z.ZodOptional<z.ZodRecord<z.ZodString, z.ZodObject<{
+      traits: z.ZodArray<z.ZodEnum<{
+        check: "check";
+        when: "when";
+        date: "date";
+        repeat: "repeat";
+        tolerated: "tolerated";
+        each: "each";
+        child: "child";
+        branch: "branch";
+      }>>;
+      atOnce: z.ZodOptional<z.ZodInt>;
+      ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
+      ifFalse: z.ZodOptional<z.ZodArray<z.ZodString>>;
+      atMost: z.ZodOptional<z.ZodInt>;
+      within: z.ZodOptional<z.ZodString>;
+    }, z.core.$strip>>>;
+  }, z.core.$strip>;
+  /** The steps of one saga, by name. */
+  export type Plan = z.infer<typeof planSchema>;
+  /**
+   * The events in which the engine stores any saga's progress. Step names and reasons are free strings, since each system
+   * has its own.
+   */
+  export const engine: import("tradewind/internal/messages/contract.ts").ContractOf<"engine", {}, {
+    SagaStarted: {
+      schema: z.ZodObject<{
+        input: z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>;
+        plan: z.ZodObject<{
+          steps: z.ZodArray<z.ZodArray<z.ZodString>>;
+          afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
+          undo: z.ZodRecord<z.ZodString, z.ZodString>;
+          flow: z.ZodOptional<z.ZodRecord<z.ZodString, z.ZodObject<{
+            traits: z.ZodArray<z.ZodEnum<{
+              check: "check";
+              when: "when";
+              date: "date";
+              repeat: "repeat";
+              tolerated: "tolerated";
+              each: "each";
+              child: "child";
+              branch: "branch";
+            }>>;
+            atOnce: z.ZodOptional<z.ZodInt>;
+            ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
+            ifFalse: z.ZodOptional<z.ZodArray<z.ZodString>>;
+            atMost: z.ZodOptional<z.ZodInt>;
+            within: z.ZodOptional<z.ZodString>;
+          }, z.core.$strip>>>;
+        }, z.core.$strip>;
+        parent: z.ZodOptional<z.ZodObject<{
+          saga: z.ZodString;
+          id: z.ZodString;
+          step: z.ZodString;
+          holds: z.ZodBoolean;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaStepDecided: {
+      schema: z.ZodObject<{
+        holds: z.ZodBoolean;
+        items: z.ZodOptional<z.ZodArray<z.ZodString>>;
+        children: z.ZodOptional<z.ZodArray<z.ZodString>>;
+        dueAt: z.ZodOptional<z.ZodNumber>;
+        step: z.ZodString;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaStepDone: {
+      schema: z.ZodObject<{
+        step: z.ZodString;
+        answer: z.ZodOptional<z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>>;
+        byHand: z.ZodOptional<z.ZodObject<{
+          action: z.ZodEnum<{
+            skipped: "skipped";
+            answered: "answered";
+          }>;
+          by: z.ZodString;
+          reason: z.ZodString;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaStepTolerated: {
+      schema: z.ZodObject<{
+        step: z.ZodString;
+        answer: z.ZodOptional<z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>>;
+        reason: z.ZodOptional<z.ZodString>;
+        byHand: z.ZodOptional<z.ZodObject<{
+          action: z.ZodEnum<{
+            skipped: "skipped";
+            answered: "answered";
+          }>;
+          by: z.ZodString;
+          reason: z.ZodString;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaEventKept: {
+      schema: z.ZodObject<{
+        steps: z.ZodArray<z.ZodString>;
+        answer: z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>;
+        beforeStart: z.ZodOptional<z.ZodObject<{
+          until: z.ZodNumber;
+          cancels: z.ZodOptional<z.ZodObject<{
+            reason: z.ZodString;
+            detail: z.ZodOptional<z.ZodString>;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaStepResent: {
+      schema: z.ZodObject<{
+        step: z.ZodString;
+        attempt: z.ZodInt;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaCompensating: {
+      schema: z.ZodObject<{
+        reason: z.ZodString;
+        detail: z.ZodOptional<z.ZodString>;
+        steps: z.ZodArray<z.ZodString>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaCompensationFailed: {
+      schema: z.ZodObject<{
+        step: z.ZodString;
+        detail: z.ZodString;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaResumed: {
+      schema: z.ZodObject<{
+        step: z.ZodString;
+        by: z.ZodString;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaEnded: {
+      schema: z.ZodObject<{
+        outcome: z.ZodEnum<{
+          cancelled: "cancelled";
+          confirmed: "confirmed";
+        }>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+  }, {}>;
+  export type EngineEvent = EventIn<typeof engine>;
+  /** The events of a saga that is no straight line. */
+  export type FlowEvent = Extract<EngineEvent, {
+    type: 'SagaStepDecided' | 'SagaStepTolerated' | 'SagaEventKept';
+  }>;
+  /** The events that any saga has. One with a custom format has no others. */
+  export type SagaEvent = Exclude<EngineEvent, FlowEvent>;
+  export {};
+}
+
+declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { Cancellation, DoneStep, PendingStep, Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
+  /** An input to a saga's state machine. */
+  export type SagaInput = 
+  /** A saga that starts as `cancelled` sends nothing. */
+  {
+    type: 'start';
+    input: WireMessage;
+    plan: Plan;
+    parent?: Parent;
+    cancelled?: Cancellation;
+  }
+  /** An event has come for a saga that has not started. */
+   | {
+    type: 'early';
+    event: EarlyEvent;
+  }
+  /** A step is done. `rivals` has all steps that wait for such an event, if there may be several. */
+   | {
+    type: 'done';
+    step: string;
+    answer?: WireMessage;
+    rivals?: string[];
+  }
+  /**
+   * A step was rejected. `resumed` is how often the step had been resumed when its command was sent, if the answer
+   * shows that. An `unclear` step may have had an effect. `tolerable` is set if the step's declaration tolerates this
+   * rejection.
+   */
+   | {
+    type: 'rejected';
+    step: string;
+    detail: string;
+    resumed?: number | undefined;
+    unclear?: boolean;
+    tolerable?: Pick<DoneStep, 'answer' | 'reason'>;
+  }
+  /**
+   * The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out.
+   * An `excused` command is sent again without using up an attempt.
+   */
+   | {
+    type: 'timeout';
+    awaited: (PendingStep & {
+      expired: boolean;
+      excused?: boolean;
+    })[];
+  }
+  /** With `isDecided`, the saga's parent, its aggregate or its lost history has cancelled it already, so it cannot refuse. */
+   | ({
+    type: 'cancel';
+    isDecided?: boolean;
+  } & Cancellation)
+  /** A person resumes a saga whose compensation failed. */
+   | {
+    type: 'resume';
+    by: string;
+  }
+  /** A person ends a pending step, with or without an answer. */
+   | {
+    type: 'mend';
+    instance: string;
+    outcome: 'done' | 'tolerated' | 'rejected';
+    answer?: WireMessage;
+    byHand: ByHand;
+  };
+  /** The properties of a step that transitions depend on. */
+  export type StepRule = {
+    kind: 'command';
+    attempts: number;
+    reason: string;
+  } | {
+    kind: 'event';
+    timeoutMs?: number;
+  } | {
+    kind: 'time';
+    timeoutMs?: number;
+  } | {
+    kind: 'child';
+    reason: string;
+  } | {
+    kind: 'decision' | 'parent';
+  };
+  export interface SagaRules {
+    /**
+     * Returns a step's rule.
+     * @throws if this program does not know the step
+     */
+    ruleOf(step: string): StepRule;
+    /** The time in epoch milliseconds, by which the events that wait for a start expire. */
+    now?: number;
+    /** The steps after which only their own rejection cancels the saga. */
+    pivots?: readonly string[];
+    /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
+    decide?(saga: Underway, step: string): Decision | {
+      invalid: string;
+    };
+    /**
+     * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
+     */
+    cancelledFor?: string | undefined;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/domain/state.ts' {
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  /**
+   * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
+   * name in `runtime/sagas.ts`.
+   */
+  export type SagaState = Absent | Underway | CompensationFailed | Ended;
+  /** A saga that has not started. Its stream may have events that wait for the start. */
+  export interface Absent {
+    status: 'absent';
+    early?: EarlyEvent[];
+  }
+  /**
+   * A saga in progress. `running`: it may still be cancelled. `completing`: it is confirmed, and does the steps that
+   * follow.
+   */
+  export interface Underway {
+    status: 'running' | 'completing' | 'compensating';
+    input: WireMessage;
+    plan: Plan;
+    /** The stages that the saga works through: those of its plan as far as it is decided, or its compensations. */
+    stages: string[][];
+    /** Steps that are done, with their answers. */
+    done: DoneStep[];
+    /** The steps of the first stage that is not done. */
+    pending: PendingStep[];
+    /** The step that must be decided before that stage begins. A commit never ends with one. */
+    deciding?: string;
+    /** The decisions by step. `known` is the number of steps that were done by then. */
+    decided?: Record<string, Decision & {
+      known: number;
+    }>;
+    /** Events that came before the saga waited for them, oldest first. */
+    kept?: {
+      steps: string[];
+      answer: WireMessage;
+    }[];
+    parent?: Parent;
+    cancellation?: Cancellation;
+  }
+  export interface DoneStep {
+    step: string;
+    answer?: WireMessage;
+    /** Set if the step has failed, and the saga went on. */
+    tolerated?: true;
+    /** Why a tolerated child saga was cancelled. */
+    reason?: string;
+    byHand?: ByHand;
+  }
+  /** A saga whose compensation, or a step after its confirmation, was rejected. It waits for a person to resume it. */
+  export interface CompensationFailed {
+    status: 'compensation-failed';
+    step: string;
+    detail: string;
+    halted: Underway;
+  }
+  export interface Ended {
+    status: 'ended';
+    outcome: 'confirmed' | 'cancelled';
+    input?: WireMessage;
+    parent?: Parent;
+    cancellation?: Cancellation;
+  }
+  export interface Cancellation {
+    reason: string;
+    detail?: string;
+  }
+  export interface PendingStep {
+    step: string;
+    /** How often the step's command has been sent. Each attempt has the same command id. */
+    attempt: number;
+    /** How often a person has resumed the step. Each resumption gets a new command id. */
+    resumed: number;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/domain/transition.ts' {
+  import { type EngineEvent } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { SagaInput, SagaRules } from 'tradewind/internal/core/sagas/domain/inputs.ts';
+  import { type Cancellation, type PendingStep, type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  export type { SagaInput, SagaRules };
+  /** Everything that follows from one input, to be committed atomically. */
+  export interface Transition {
+    events: EngineEvent[];
+    after: SagaState;
+    /** The steps that begin, or whose commands are sent again. */
+    asked: PendingStep[];
+    /** The outcome, if this transition decides it. */
+    conclusion?: Conclusion;
+    /** The change to the saga's single timer, which either waits for its steps or reminds of a failed compensation. */
+    timer?: 'await' | 'remind' | 'clear';
+  }
+  export type Conclusion = {
+    outcome: 'confirmed';
+  } | ({
+    outcome: 'cancelled';
+  } & Cancellation);
+}
+
+declare module 'tradewind/internal/core/sagas/journal.ts' {
+  import type { EventType, Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import { type EngineEvent } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  /** An event in the stream of a saga: one of the engine, or one of the service's contract. */
+  export interface JournalEntry {
+    message: EventType;
+    event: Named;
+  }
+  /** Translates between the engine's events and what the stream of a saga holds. */
+  export class Journal {
+    #private;
+    readonly initial: SagaState;
+    constructor(definition: SagaDefinition);
+    write(event: EngineEvent, id: string): JournalEntry[];
+    ofContract(event: Named): JournalEntry;
+    /**
+     * Decodes a stored event of a saga.
+     * @throws CodedError as `Decoder.decode`
+     */
+    decode(envelope: Pick<Envelope, 'type' | 'data'>): JournalEntry;
+    /**
+     * Returns the engine event that a stream entry stands for; undefined for a contract event that only announces the
+     * saga's start or outcome.
+     */
+    read({ message, event }: JournalEntry): EngineEvent | undefined;
+    evolve(state: SagaState, entry: JournalEntry): SagaState;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/mending/answers.ts' {
+  /** The answer that an operator gives to a step. `event` may be left out if only one event means that the step is done. */
+  export interface GivenAnswer {
+    event?: string | undefined;
+    data: unknown;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/mending/to-input.ts' {
+  import { type GivenAnswer } from 'tradewind/internal/core/sagas/mending/answers.ts';
+  /** An operator's request to end a step by hand. Without `answer`, the step is skipped. */
+  export interface Mending {
+    /** The name of the instance, such as `void`, or `hold.2` for the third item of a list. */
+    step: string;
+    by: string;
+    reason: string;
+    answer?: GivenAnswer | undefined;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/beginnings.ts' {
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
+  import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import type { SagaInputs } from 'tradewind/internal/core/sagas/runtime/inputs.ts';
+  /** Knows from which time on each `startOn` of a saga counts. The first start with a trigger notes that time. */
+  export class Beginnings {
+    #private;
+    constructor(definition: SagaDefinition, inputs: SagaInputs, context: Pick<PartContext, 'store' | 'log'>);
+    /** @throws CodedError `declaration-invalid` if a new trigger has earlier events, and does not say whether they count */
+    start(context: PartContext): Promise<void>;
+    /** Whether an event is recent enough to start a saga. It is valid after `start`. */
+    counts({ type, time }: Envelope): boolean;
+    /** Returns those of these events that may start a saga, for a process that does not run the saga. */
+    since(events: Envelope[]): Promise<Envelope[]>;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/changes.ts' {
+  import type { Aggregates, VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { AppendEffects, OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
+  import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
+  import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
+  import type { SagaDefinition, SagaSubject } from 'tradewind/internal/core/sagas/definition.ts';
+  import type { EngineEvent } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import { type SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  import type { Journal, JournalEntry } from 'tradewind/internal/core/sagas/journal.ts';
+  import type { TimerData } from 'tradewind/internal/core/sagas/timer.ts';
+  import type { SagaCommands } from 'tradewind/internal/core/sagas/runtime/commands.ts';
+  import type { Move } from 'tradewind/internal/core/sagas/runtime/course.ts';
+  import type { SagaTimers } from 'tradewind/internal/core/sagas/runtime/saga-timers.ts';
+  /** The message or request that led to an input, and its trace. */
+  export type Cause = Omit<Lineage, 'correlationid'>;
+  /** The writes of one saga transition, or of several in a row. They are committed atomically. */
+  export interface Change {
+    /** The write to the saga's own stream. Without events, it only checks the version that the change was decided on. */
+    write: StreamWrite;
+    /** The writes to the aggregate that is confirmed or cancelled with the saga, if the change decides the outcome. */
+    ofSubject: StreamWrite[];
+    tasks: OutgoingTask[];
+    timers: AppendEffects['timers'];
+    after: VersionedState<SagaState>;
+    /** Caches, counts and logs the change, after its commit. */
+    committed(): void;
+  }
+  export interface ChangeParts {
+    definition: SagaDefinition;
+    context: Pick<PartContext, 'contract' | 'runtime' | 'wakeup' | 'sharedProcess'>;
+    journal: Journal;
+    states: Aggregates<SagaState, JournalEntry>;
+    commands: SagaCommands;
+    timers: SagaTimers;
+    subject: SagaSubject | undefined;
+    /** Reports a transition and its events in metrics and traces, after their commit. */
+    count(events: EngineEvent[], move: Move): void;
+  }
+  interface Occasion {
+    id: string;
+    cause: Cause;
+    /** Data of the timer that is due, if that is the input. */
+    timer?: TimerData | undefined;
+    /** Whether to load the saga's aggregate (`SagaSubject`) from the store instead of the cache. */
+    fresh: boolean;
+  }
+  /** Turns the transitions of one kind of saga into what the store must write. It writes nothing itself. */
+  export class SagaChanges {
+    #private;
+    constructor(parts: ChangeParts);
+    prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/commands.ts' {
+  import type { OutgoingTask } from 'tradewind/event-store/port.ts';
+  import { type WireMessage } from 'tradewind/messages/codec.ts';
+  import { type EventWriter } from 'tradewind/internal/core/parts/own-events.ts';
+  import type { SagaDefinition, StepDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import type { AbandonedStep } from 'tradewind/internal/core/sagas/domain/abandoned-steps.ts';
+  import { type EngineEvent } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import { type PendingStep, type SagaState, type Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import type { SagaRules } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
+  export class SagaCommands {
+    #private;
+    constructor(definition: SagaDefinition);
+    /**
+     * Looks up the definition of a step, by its name or that of an instance.
+     * @throws CodedError `saga-step-unknown`
+     */
+    stepOf(name: string): StepDefinition;
+    /** Like `stepOf`, for a step that this release may not know. */
+    findStep(name: string): StepDefinition | undefined;
+    /** Returns what a transition of the saga with this id needs to know of its declaration. */
+    rulesOf(id: string, now: number): SagaRules;
+    /** Makes the input of the child that an instance starts, from what the saga knew when it chose the child's id. */
+    childInputOf(saga: Underway, instance: string): WireMessage;
+    /** Returns a saga's input, upcast to the current version. */
+    inputOf({ input }: Pick<Underway, 'input'>): unknown;
+    /** Like `inputOf`, but in any state of the saga; undefined if there is no such saga. */
+    inputIn(saga: SagaState): unknown;
+    /** Whether this is the id of the command that a saga has sent for a step, or would send. */
+    isIdOf(commandId: string | undefined, id: string, state: SagaState, step: string): boolean;
+    /**
+     * Returns the id of a step's command. A retry has the same id, so that the other service handles the command once.
+     */
+    idOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): string;
+    /**
+     * Builds the commands for these steps.
+     * @throws CodedError `message-invalid` if the data of a step does not fit its command
+     */
+    tasksFor(id: string, saga: Underway, asked: readonly PendingStep[], writer: EventWriter): OutgoingTask[];
+    /**
+     * Builds the notices that take back the commands of steps which an operator has ended.
+     * @param saga the state before these events.
+     */
+    withdrawalsFor(id: string, saga: Underway, events: EngineEvent[], writer: EventWriter): OutgoingTask[];
+    /**
+     * Builds the notices that take back the commands of a saga which is cancelled.
+     * @param saga the state before the cancellation.
+     */
+    cancellationsFor(id: string, saga: Underway, steps: AbandonedStep[], { writer, at }: {
+      writer: EventWriter;
+      at: number;
+    }): OutgoingTask[];
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/committer.ts' {
+  import type { StoredResponse } from 'tradewind/event-store/port.ts';
+  import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import { type Cause } from 'tradewind/internal/core/sagas/runtime/changes.ts';
+  export interface InputOptions {
+    cause: Cause;
+    /** Called with the saga as the store holds it now. It throws to refuse the input. */
+    check?(saga: SagaState): void;
+    /** Makes the response to store with the transition, from the version that the saga's stream gets. */
+    respond?(written: {
+      stream: string;
+      version: number;
+    }): StoredResponse | undefined;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/course.ts' {
+  import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  /** A committed transition of a saga. */
+  export interface Move {
+    id: string;
+    before: SagaState;
+    after: SagaState;
+    /** The step whose answer caused the transition, if this process knows when its command was sent. */
+    answered: {
+      step: string;
+      tookMs: number;
+    } | undefined;
+    traceparent: string | undefined;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/family.ts' {
+  import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import type { Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  import type { Cause } from 'tradewind/internal/core/sagas/runtime/changes.ts';
+  /** The sagas of one kind, as their parents and children see them. */
+  export interface Kin {
+    definition: SagaDefinition;
+    choosePlan(): Plan;
+    load(id: string): Promise<SagaState>;
+    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/inputs.ts' {
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import type { StepInput } from 'tradewind/internal/core/sagas/domain/choose-step.ts';
+  import type { SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  /**
+   * An event translated into an input for one saga. If several of its steps wait for such an event, `rivals` has the
+   * input for each, and the saga's state chooses one. A start has its parsed input, and no plan yet: that is chosen when
+   * it is handled.
+   */
+  export type Addressed = {
+    id: string;
+    input: SagaInput;
+    rivals?: StepInput[];
+  } | {
+    start: unknown;
+  };
+  /** A saga that an event concerns, with the steps that the event may end, if those are known. */
+  export interface Addressee {
+    id: string;
+    steps?: string[];
+  }
+  /** Finds out which sagas of one kind an event of the log concerns. */
+  export class SagaInputs {
+    #private;
+    constructor(definition: SagaDefinition);
+    /**
+     * Whether an event may concern these sagas, judged by its type alone, so that other events cost neither decoding nor
+     * a transaction.
+     */
+    concerns(envelope: Envelope): boolean;
+    /** Whether the user's code decides if an event starts or cancels a saga. */
+    isTrigger(envelope: Envelope): boolean;
+    /** Whether an event of the saga's own service may start it. */
+    isOwnStart({ type }: Pick<Envelope, 'type'>): boolean;
+    /**
+     * Translates an event into inputs for sagas. It is validated only if something is wrong with it, since stored events
+     * are valid.
+     * @throws CodedError `message-invalid`, and as `Decoder.decode`
+     */
+    read(envelope: Envelope): Addressed[];
+    /** Returns the sagas that an event may move on. For one that cannot be read, that is the saga of its correlation id. */
+    sagasOf(envelope: Envelope): Addressee[];
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/saga-timers.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { AppendEffects, Timer } from 'tradewind/event-store/port.ts';
+  import type { Deadline } from 'tradewind/internal/core/sagas/deadlines/deadlines.ts';
+  import { type OwnOutage } from 'tradewind/internal/core/sagas/deadlines/limits.ts';
+  import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import type { SagaInput, Transition } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  import { type TimerData } from 'tradewind/internal/core/sagas/timer.ts';
+  import type { SagaCommands } from 'tradewind/internal/core/sagas/runtime/commands.ts';
+  import type { Move } from 'tradewind/internal/core/sagas/runtime/course.ts';
+  export interface TimerSettings {
+    stepTimeoutMs: number;
+    reminderMs: number;
+    /** Default: a command without an answer never makes its saga need an operator. */
+    needsOperatorMs?: number | undefined;
+  }
+  interface TimerContext {
+    id: string;
+    traceparent: string | undefined;
+    /** Data of the timer that is being handled, if any. */
+    before: TimerData | undefined;
+  }
+  /** Sets and reads the one timer that each saga of a kind has until it ends. */
+  export class SagaTimers {
+    #private;
+    constructor(definition: SagaDefinition, commands: SagaCommands, clock: Pick<Clock, 'now'>, settings: TimerSettings);
+    /** Translates a due timer into an input for a saga in this state. */
+    toInput(id: string, saga: SagaState, data: TimerData, outage?: OwnOutage): SagaInput;
+    /** Returns the steps that would give up at a due timer, if there are any. */
+    deadlineOf({ id: timerId, dueAt, data }: Timer, outage?: OwnOutage): Deadline | undefined;
+    /** Returns the timers to commit with a transition. */
+    effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'];
+    /** Learns from a committed transition how long answers take. @returns the time of this answer */
+    learn(id: string, input: SagaInput, before: SagaState, { after, asked }: Transition): Move['answered'];
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
+  import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { Timer } from 'tradewind/event-store/port.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { TakenAttribute } from 'tradewind/internal/core/commands/engine-events.ts';
+  import type { Sender } from 'tradewind/internal/core/commands/runtime/shared-commits/shared-commits.ts';
+  import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
+  import { LeftOutEvents } from 'tradewind/internal/core/parts/runtime/left-out.ts';
+  import { type OwnOutage } from 'tradewind/internal/core/sagas/deadlines/limits.ts';
+  import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import type { Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  import { type Mending } from 'tradewind/internal/core/sagas/mending/to-input.ts';
+  import { Beginnings } from 'tradewind/internal/core/sagas/runtime/beginnings.ts';
+  import { SagaChanges, type Cause, type ChangeParts } from 'tradewind/internal/core/sagas/runtime/changes.ts';
+  import { SagaCommands } from 'tradewind/internal/core/sagas/runtime/commands.ts';
+  import { type InputOptions } from 'tradewind/internal/core/sagas/runtime/committer.ts';
+  import { type Kin } from 'tradewind/internal/core/sagas/runtime/family.ts';
+  import { SagaInputs } from 'tradewind/internal/core/sagas/runtime/inputs.ts';
+  import { type TimerSettings } from 'tradewind/internal/core/sagas/runtime/saga-timers.ts';
+  interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
+    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'>;
+    /**
+     * Returns the plan for a new saga.
+     * @throws CodedError `saga-not-deployed`
+     */
+    choosePlan(): Plan;
+    /** Finds the sagas of another kind in the same service. */
+    kinOf?(saga: string): Kin | undefined;
+  }
+  export type { InputOptions };
+  /**
+   * The sagas of one kind. It turns requests, events and timers into inputs, which `Committer` decides and commits. Each id
+   * here is scoped by its tenant.
+   */
+  export class Sagas implements Kin {
+    #private;
+    readonly definition: SagaDefinition;
+    readonly beginnings: Beginnings;
+    constructor(definition: SagaDefinition, options: SagasOptions);
+    /** The parts that read and prepare changes without committing them, for a recovery. */
+    get parts(): {
+      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "lot" | "personal" | "wakeup" | "sharedCommits" | "outboxOf">;
+      subject: import("tradewind/internal/core/sagas/definition.ts").SagaSubject | undefined;
+      settings: TimerSettings;
+      commands: SagaCommands;
+      inputs: SagaInputs;
+      changes: SagaChanges;
+      leftOut: LeftOutEvents;
+      beginnings: Beginnings;
+    };
+    /**
+     * Starts a saga, unless one with its id exists.
+     * @throws Refusal `id-invalid` · CodedError `message-invalid` · `saga-not-deployed`
+     */
+    start(input: unknown, options: InputOptions): Promise<void>;
+    /** Like `start`, for an input that the saga's schema has already parsed. */
+    startParsed(input: unknown, options: InputOptions): Promise<void>;
+    /** Cancels a saga, unless it is confirmed or cancelled already. */
+    cancel(id: string, reason: string, options: InputOptions): Promise<void>;
+    /** Tries the failed compensation of a saga again, if it has one. */
+    resume(id: string, by: string, options: InputOptions): Promise<void>;
+    /**
+     * Ends a pending step by hand, and takes back its command.
+     * @throws as `toMendInput`, and what the functions of the next steps throw
+     */
+    mend(id: string, mending: Mending, options: InputOptions): Promise<void>;
+    choosePlan(): Plan;
+    /**
+     * Finds the sagas of another kind in the same service.
+     * @throws CodedError `saga-step-unknown`
+     */
+    kinOf(saga: string): Kin;
+    /** Gives a saga an input from its parent or its child. */
+    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
+    /** Loads a saga's current state from the store. */
+    load(id: string): Promise<SagaState>;
+    loadVersioned(id: string): Promise<VersionedState<SagaState>>;
+    /** Returns a saga as this process last knew it, without a read. Its version is 0 if it is not cached. */
+    peek(id: string): VersionedState<SagaState>;
+    /** Returns the input of a saga, at its current version; undefined if there is no such saga. */
+    inputOf(saga: SagaState): unknown;
+    concerns(envelope: Envelope): boolean;
+    /** Returns the `Sender` by which these sagas take events in a shared commit, unless an event must wait. */
+    toSender(mustWait: (event: Envelope) => boolean): Sender;
+    /** Handles an event from the log. It takes effect once, however often it is delivered. */
+    handleEvent(envelope: Envelope & TakenAttribute): Promise<void>;
+    /** Whether a due timer would make a step give up while an answer that came in time may be unread. */
+    mustHoldBack(timer: Timer, outage?: OwnOutage): Promise<boolean>;
+    /**
+     * Whether a timer belongs to this kind of saga. A timer without a saga name was set by the hand-written code that a
+     * saga with a custom `format` replaces.
+     */
+    owns({ data }: Timer): boolean;
+    /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
+    handleTimer({ id: timerId, data }: Timer, outage?: OwnOutage): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/saga.ts' {
+  import { type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { Versioned } from 'tradewind/internal/messages/versions.ts';
+  import type { z } from 'zod';
+  import type { Readable, RouteSpec, Writable } from 'tradewind/internal/core/http/route.ts';
+  import { type Beginning } from 'tradewind/internal/core/parts/beginning.ts';
+  import type { SagaOutline } from 'tradewind/internal/core/parts/outline-types.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/core/parts/own-events.ts';
+  import type { CreatedPart, Needs, Part, PartContext } from 'tradewind/internal/core/parts/part.ts';
+  import { type Renamable } from 'tradewind/internal/core/parts/stored-names.ts';
+  import type { TextField } from 'tradewind/internal/core/parts/stream-id.ts';
+  import type { SagaFormat, SagaSubject } from 'tradewind/internal/core/sagas/definition.ts';
+  import type { Cancellation } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import type { Sagas } from 'tradewind/internal/core/sagas/runtime/sagas.ts';
+  import type { AnswerName, AnswerOf, AtLeastOne, ChildData, ChildOptions, ChildSaga, CommandOptions, Condition, DataOption, Decide, Given, ListOptions, OneOrMore, PlacementOptions, PointInTime, RepeatOptions, SagaNames, StepOptions, Steps, WaitForOptions, WhenOption, With, WithChild } from 'tradewind/internal/core/sagas/step-options.ts';
+  import { type Draft } from 'tradewind/internal/core/sagas/steps.ts';
+  export interface SagaOptions<C extends Contract, Schema extends import('tradewind/internal/schema.ts').Schema, Started, Confirmed, Cancelled> extends Renamable {
+    /** The schema of the saga's input. Sagas in flight keep their input, so a change needs `versions`. */
+    input: Schema | Versioned<Schema>;
+    /** The field of the input that holds the saga's id. */
+    id: TextField<z.output<Schema>>;
+    /** Events of the service's contract to publish when the saga starts, is confirmed, or is cancelled. */
+    started?(input: z.output<Schema>): Started;
+    confirmed?(input: z.output<Schema>): Confirmed;
+    cancelled?(input: z.output<Schema>, why: Cancellation): Cancelled;
+    /**
+     * Maps fields of the input to their names in the saga's commands and answers, where those differ. If a restore has
+     * removed a saga, the recovery reconstructs its input from these messages, to compensate its steps.
+     */
+    inputAliases?: {
+      [Field in keyof z.output<Schema>]?: string;
+    };
+    subject?: Part<SagaSubject>;
+    format?: SagaFormat<EventIn<C>>;
+    /**
+     * For a saga behind a feature flag. While this part's value is true, the saga does not read the log, unless some
+     * process has already used it.
+     */
+    dormant?: Part<boolean>;
+    /** `false` leaves out the routes under `/sagas/NAME`, for a service that has its own. */
+    operatorRoutes?: boolean;
+  }
+  export type { PlacementOptions, StepOptions } from 'tradewind/internal/core/sagas/step-options.ts';
+  /** The declaration of a saga. It is immutable: a method that adds a step or a trigger returns a new one. */
+  export class Saga<Input = unknown, Answers = unknown, Emits extends string = string, Names extends SagaNames = SagaNames, LastItem = unknown> implements Part<Sagas, Emits>, Readable, Writable {
+    #private;
+    readonly kind = "saga";
+    readonly name: string;
+    readonly storedAs: string;
+    readonly expires: Part['expires'];
+    readonly uses: readonly Part[];
+    readonly definition: Draft;
+    readonly emits?: Emits;
+    readonly thing?: Input;
+    /** These types exist for the saga's parent and its blocks, and have no value. */
+    readonly types?: {
+      input: Input;
+      answers: Answers;
+      names: Names;
+    };
+    constructor(definition: Draft);
+    /**
+     * Sends a command, and waits for its answer. With `each`, it does so for each item of a list. Before `confirm()`, a step
+     * needs an `undo`, `pivot` or `mayStay`.
+     */
+    step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never, Tolerated extends AnswerOf<Command> = never, Item = never, Known extends AnswerName<Answers> = never>(send: Command, options: CommandOptions<Done, Rejected> & StepOptions & WhenOption<Input, Answers, Known> & ListOptions<Input, Given<Answers, Known>, Item> & DataOption<Input, Given<Answers, Known>, NoInfer<Item>, DataOf<NoInfer<Command>>> & {
+      /** Rejections after which the saga goes on. Later steps find them among the answers, and the step is not undone. */
+      tolerated?: OneOrMore<Tolerated>;
+    }): Saga<Input, With<Answers, Done | Tolerated, Item>, Emits, Names, Item>;
+    /**
+     * Compensates the previous step if the saga is cancelled, for each item that it was sent for. The command is sent
+     * until it is done; if it is rejected, the saga waits for a person to resume it.
+     */
+    undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & Omit<PlacementOptions, 'alongside'> & DataOption<Input, Answers, LastItem, DataOf<NoInfer<Command>>>): Saga<Input, Answers, Emits, Names>;
+    /**
+     * Runs another saga of the service as a step. The child is confirmed when this saga is, and undoes its steps if this
+     * saga is cancelled. Its id is made for it, unless its input has one.
+     */
+    child<ChildInput, Child extends SagaNames, ChildEmits>(saga: ChildSaga<ChildInput, ChildEmits, Child> & DataOption<Input, Answers, never, NoInfer<ChildData<ChildInput, Child['id']>>>): Saga<Input, WithChild<Answers, Child['name'], never>, Emits | Extract<ChildEmits, string>, Names>;
+    child<ChildInput, Child extends SagaNames, ChildEmits, const Name extends string = Child['name'], Item = never, Known extends AnswerName<Answers> = never>(saga: ChildSaga<ChildInput, ChildEmits, Child>, options: ChildOptions<Name> & WhenOption<Input, Answers, Known> & ListOptions<Input, Given<Answers, Known>, Item> & DataOption<Input, Given<Answers, Known>, NoInfer<Item>, NoInfer<ChildData<ChildInput, Child['id']>>>): Saga<Input, WithChild<Answers, Name, Item>, Emits | Extract<ChildEmits, string>, Names>;
+    /** Waits for an event, or the first of several, whose field `key` has the id of the saga. */
+    waitFor<Event extends EventType, Known extends AnswerName<Answers> = never>(event: OneOrMore<Event> & AtLeastOne<NoInfer<Event>>, options: PlacementOptions & WhenOption<Input, Answers, Known> & WaitForOptions<Input, Given<Answers, Known>, Event>): Saga<Input, With<Answers, Event>, Emits, Names>;
+    /** Waits for some time. A function computes it when the saga gets here. */
+    wait<Known extends AnswerName<Answers> = never>(duration: Duration | Decide<Input, Given<Answers, NoInfer<Known>>, Duration>, options?: PlacementOptions & WhenOption<Input, Answers, Known>): Saga<Input, Answers, Emits, Names>;
+    /** Waits until a date, which is computed when the saga gets here. A date in the past ends the wait at once. */
+    waitUntil<Known extends AnswerName<Answers> = never>(date: Decide<Input, Given<Answers, NoInfer<Known>>, PointInTime>, options?: PlacementOptions & WhenOption<Input, Answers, Known>): Saga<Input, Answers, Emits, Names>;
+    /** Runs the steps of `then` if a condition holds, and else those of `otherwise`. */
+    branch<Then, ThenEmits, Otherwise = unknown, OtherEmits = never, Known extends AnswerName<Answers> = never>(name: string, options: Required<WhenOption<Input, Answers, Known>> & {
+      then(saga: Saga<Input, Given<Answers, Known>, never>): Steps<Then, ThenEmits>;
+      otherwise?(saga: Saga<Input, Answers, never>): Steps<Otherwise, OtherEmits>;
+      retired?: boolean;
+    }): Saga<Input, Answers & Partial<Then> & Partial<Otherwise>, Emits | Extract<ThenEmits | OtherEmits, string>, Names>;
+    /** Runs the steps of `round` until a condition holds after one of them, at most `atMost` times. */
+    repeat<After, RoundEmits>(name: string, round: (saga: Saga<Input, Answers, never>) => Steps<After, RoundEmits>, options: RepeatOptions<Input, NoInfer<After>>): Saga<Input, After, Emits | Extract<RoundEmits, string>, Names>;
+    /** Cancels the saga for this reason if a condition holds when the saga gets here. */
+    cancelIf(reason: string, condition: Condition<Input, Answers>, options?: {
+      retired?: boolean;
+    }): Saga<Input, Answers, Emits, Names>;
+    /** Confirms the saga here instead of at its end. Later steps cannot cancel it: they are sent until they are done. */
+    confirm(): Saga<Input, Answers, Emits, Names>;
+    /**
+     * Starts a saga, once for each id, whenever `toInput` returns an input for such an event. If the log has such
+     * events when this is first deployed, `from` must say whether they count.
+     */
+    startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>, facts: {
+      time: string;
+    }) => Input | undefined, options?: Pick<Beginning, 'from'>): this;
+    /** Cancels the saga that `which` names, unless it is confirmed already, or has sent its pivot. `early` is as for `waitFor`. */
+    cancelOn<Event extends EventType>(event: Event, which: (event: DataOf<Event>) => ({
+      id: string;
+    } & Cancellation) | undefined, options?: {
+      early?: boolean;
+    }): this;
+    /** The target for a route that cancels the saga, as in `post('/bookings/{id}/cancel', booking.cancel)`. */
+    get cancel(): Writable<Input>;
+    post(route: RouteSpec): Part<unknown, never>;
+    get(route: RouteSpec): Part<unknown, never>;
+    /** Returns the id of the timer that a saga has until it ends. */
+    timerId(id: string): string;
+    needs(contract: Contract): Needs;
+    warnings(): string[];
+    outline(): SagaOutline;
+    create(context: PartContext): CreatedPart<Sagas>;
+  }
+  /**
+   * Declares a saga of a service. Its steps follow as calls of its methods, such as `step` and `undo`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function saga<C extends Contract, Schema extends import('tradewind/internal/schema.ts').Schema, Started extends Decided<EventIn<C>> = never, Confirmed extends Decided<EventIn<C>> = never, Cancelled extends Decided<EventIn<C>> = never, Name extends string = string, Id extends TextField<z.output<Schema>> = TextField<z.output<Schema>>>(contract: C, name: Name, options: SagaOptions<C, Schema, Started, Confirmed, Cancelled> & {
+    id: Id;
+  }): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>, {
+    name: Name;
+    id: Id;
+    sent: z.input<Schema>;
+  }>;
+}
+
+declare module 'tradewind/internal/core/sagas/step-options.ts' {
+  import type { CommandType, DataOf, EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { TextField } from 'tradewind/internal/core/parts/stream-id.ts';
+  import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  export interface PlacementOptions {
+    /**
+     * The step's name, which is unique in the saga and stored with it. Default: the name of the command or event, such as
+     * `reserve-stock`.
+     */
+    name?: string;
+    /** Runs the step in parallel with the previous one. */
+    alongside?: boolean;
+    /** Retires the step: new sagas leave it out, while those in flight still do it, and undo it. */
+    retired?: boolean;
+  }
+  export type OneOrMore<T> = T | readonly T[];
+  export type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
+  /** Refuses an empty list of events, from which no type is inferred. */
+  export type AtLeastOne<Event> = [Event] extends [never] ? 'at least one event' : unknown;
+  export interface CommandOptions<Done extends EventType, Rejected extends EventType> {
+    done: OneOrMore<Done> & AtLeastOne<NoInfer<Done>>;
+    rejected?: OneOrMore<Rejected>;
+    /**
+     * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow
+     * a provider's callback.
+     */
+    key?: TextField<DataOf<Done | Rejected>>;
+    /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
+    detail?(event: DataOf<Rejected>): string;
+    /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
+    timeout?: Duration;
+  }
+  export interface StepOptions extends PlacementOptions {
+    /**
+     * The number of unanswered attempts after which the saga is cancelled. Default: 3 with a `timeout`, and
+     * otherwise no limit.
+     */
+    attempts?: number;
+    /**
+     * In the place of an undo: once this step is sent, only its own rejection cancels the saga. It must be the last step before
+     * the confirmation, and takes no time limit.
+     */
+    pivot?: boolean;
+    /** In the place of an undo: the step has no effect, or one that may stay if the saga is cancelled. */
+    mayStay?: boolean;
+    /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
+    reason?: string;
+  }
+  /** A function that is called once, when the saga reaches its step. `now` is that time, in epoch milliseconds. */
+  export type Decide<Input, Answers, Result> = (input: Input, answers: Answers, occasion: {
+    round: number;
+    now: number;
+  }) => Result;
+  /** A date, as an object, as ISO 8601 text, or in epoch milliseconds. */
+  export type PointInTime = Date | string | number;
+  export type AnswerName<Answers> = keyof Answers & string;
+  /** A function, or an event that must be among the answers. */
+  export type Condition<Input, Answers, Name = AnswerName<Answers>> = Decide<Input, Answers, boolean> | {
+    kind: 'event';
+    type: Name;
+  };
+  export interface WhenOption<Input, Answers, Known> {
+    /** The step runs only if this holds. With an event, the step's functions can count on that answer. */
+    when?: Condition<Input, Answers, Known>;
+  }
+  /** The answers, of which those named `Known` are certain. */
+  export type Given<Answers, Known extends keyof Answers> = [Known] extends [never] ? Answers : Answers & Required<Pick<Answers, Known>>;
+  export interface ListOptions<Input, Answers, Item> {
+    /** Returns the items for which the step runs. It is called again for each item, and must return the same ones. */
+    each?(input: Input, answers: Answers, occasion: {
+      round: number;
+    }): readonly Item[];
+    /** The field that tells the items apart, and keys their answers. Default: a text or number itself, else the position. */
+    by?: NoInfer<Item> extends infer Each ? keyof Each & string : never;
+    /** The most items that run at the same time. Default 1. */
+    atOnce?: number;
+  }
+  type WithItem<Input, Item> = [Item] extends [never] ? Input : [Item] extends [object] ? Omit<Input, keyof Item> & Item : Input;
+  /** The option `data`. It is required unless the saga's input, with the fields of the item, already fits. */
+  export type DataOption<Input, Answers, Item, Data> = {
+    data?(input: Input, answers: Answers, occasion: {
+      round: number;
+      item: Item;
+    }): Data;
+  } & ([WithItem<Input, Item>] extends [Data] ? unknown : DataNeeded<Item>);
+  /** TypeScript checks a call once before it infers the item from `each`, so that check must pass without `data`. */
+  type DataNeeded<Item> = [Item] extends [never] ? {
+    each: unknown;
+  } | {
+    data: unknown;
+  } : {
+    data: unknown;
+  };
+  /**
+   * Adds a step's answers to the known ones. They are optional, since a step that is skipped, retired or had nothing to
+   * do leaves none. Those of a list are keyed by item.
+   */
+  export type With<Answers, Event extends EventType, Item = never> = Answers & ([Item] extends [never] ? {
+    [Each in Event as Each['type']]?: DataOf<Each>;
+  } : {
+    [Each in Event as Each['type']]: Record<string, DataOf<Each>>;
+  });
+  export interface WaitForOptions<Input, Answers, Event extends EventType> {
+    key: TextField<DataOf<Event>>;
+    /** How long to wait before the saga is cancelled. */
+    timeout?: Duration;
+    /** Computes the deadline, in place of `timeout`. */
+    until?: Decide<Input, Answers, PointInTime>;
+    /** Keeps an event that comes up to 7 days before the saga starts. The event of a webhook is always kept. */
+    early?: boolean;
+    /** Lets the saga go on at the deadline, without an answer. */
+    tolerated?: boolean;
+  }
+  export interface RepeatOptions<Input, Answers> {
+    /** Is asked after each round. A step that has run in several rounds gives its last answer. */
+    until: Condition<Input, Answers, unknown extends Answers ? string : AnswerName<Answers>>;
+    /** The most rounds. If `until` does not hold after the last one, the saga is cancelled for `NAME-exhausted`. */
+    atMost: number;
+    /** Lets the saga go on after the last round instead. */
+    tolerated?: boolean;
+    retired?: boolean;
+  }
+  /** The name of a saga, and the field of its input that has its id. */
+  export interface SagaNames {
+    name: string;
+    id: string;
+  }
+  /** The saga that the function of a branch or a round returns. */
+  export interface Steps<Answers, Emits> {
+    definition: SagaDefinition;
+    emits?: Emits;
+    types?: {
+      answers: Answers;
+    };
+  }
+  export type ChildSaga<Input, Emits, Names> = Part & {
+    emits?: Emits;
+    definition: SagaDefinition;
+    types?: {
+      input: Input;
+      names: Names;
+    };
+  };
+  export interface ChildOptions<Name> extends Omit<PlacementOptions, 'name'> {
+    /** The step's name, and that of its answer. Default: the child's name. */
+    name?: Name;
+    /** The reason of the cancellation if the child is cancelled. Default: `STEP-rejected`. */
+    reason?: string;
+    /** Lets the saga go on if the child is cancelled. */
+    tolerated?: boolean;
+  }
+  export type ChildData<Input, Id extends string> = Omit<Input, Id> & Partial<Input>;
+  /** The answer of a child saga. `cancelledFor` is its reason, if it was cancelled and that is tolerated. */
+  export interface ChildAnswer {
+    id: string;
+    cancelledFor?: string;
+  }
+  export type WithChild<Answers, Name extends string, Item> = Answers & ([Item] extends [never] ? {
+    [Each in Name]?: ChildAnswer;
+  } : {
+    [Each in Name]: Record<string, ChildAnswer>;
+  });
+  export {};
+}
+
+declare module 'tradewind/internal/core/sagas/steps.ts' {
+  import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  /** A saga while its steps are declared. */
+  export interface Draft extends SagaDefinition {
+    /** The part of the plan that the next step joins. */
+    section: 'steps' | 'afterwards';
+    /** The step that was declared last, and whether its stage is in the plan. */
+    last: {
+      name: string;
+      planned: boolean;
+    } | undefined;
+    /** The refusal that is due unless an undo follows the last step. */
+    owedUndo?: Error | undefined;
+    /** The repeat that the next step is part of. */
+    within?: string | undefined;
+    /** What is probably a mistake in the options of the saga and of its steps. */
+    warnings?: string[];
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/sagas/timer.ts' {
+  /** A step that a timer waits for. */
+  export interface AwaitedStep {
+    /** The step's name, without a round or an item. */
+    step: string;
+    attempt: number;
+    /** How often the command was sent again after `attempt`, without an event. */
+    resent?: number;
+    /** The id of the step's command, which differs between resumptions. */
+    commandId: string;
+    /** When the step times out, in epoch milliseconds. Without it, the step is due with the timer. */
+    dueAt?: number;
+    /** The length of the wait that ends at `dueAt`. */
+    forMs?: number;
+  }
+  /** Stored with the timer of a saga: the steps it waits for, or the compensation that failed. Older timers have fewer fields. */
+  export interface TimerData {
+    saga?: string;
+    id?: string;
+    /** The name of the saga, the version of its input, and the steps that it may still need, separated by spaces. */
+    needs?: string;
+    awaited?: AwaitedStep[];
+    /** When the awaited steps' commands were first sent, in epoch milliseconds. */
+    since?: number;
+    /** The name of a step whose command has been sent again for so long that the saga needs an operator. */
+    overdue?: string;
+    parked?: Omit<FailedSaga, 'id'>;
+    /** The trace context of the message that set the timer, so that a timeout continues the same trace. */
+    traceparent?: string;
+    /** Marks a placeholder: a recovery has copied the saga's events from the log, but not yet computed its real timer. */
+    recovered?: true;
+    /** Marks a timer that is no saga's own, but a `Nudge`. */
+    nudge?: {
+      ids: string[];
+      about?: string[];
+    };
+  }
+  export interface FailedSaga {
+    id: string;
+    step: string;
+    detail: string;
+    /** When the compensation failed, in epoch milliseconds. */
+    since: number;
+  }
+}
+
+declare module 'tradewind/internal/core/schedules/definition.ts' {
+  /** One tick of a schedule, as the user's code gets it. */
+  export interface Tick {
+    /** The same for every attempt at this tick, and for no other tick. It fits the schema `id`. */
+    runId: string;
+    /** When the tick was due, in RFC 3339 format. */
+    at: string;
+  }
+}
+
+declare module 'tradewind/internal/core/schedules/events.ts' {
+  export const PERIODS: readonly ["day", "week", "month", "year"];
+  export {};
+}
+
+declare module 'tradewind/internal/core/schedules/schedule.ts' {
+  import { type CommandType, type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { TextField } from 'tradewind/internal/core/parts/stream-id.ts';
+  import { type Saga } from 'tradewind/internal/core/sagas/saga.ts';
+  import type { Tick } from 'tradewind/internal/core/schedules/definition.ts';
+  import type { PERIODS } from 'tradewind/internal/core/schedules/events.ts';
+  import { type Missed } from 'tradewind/internal/core/schedules/ticks.ts';
+  interface ScheduleOptions<Start extends EventType, End extends EventType> {
+    /** When the schedule ticks: minute, hour, day, month and weekday, with seconds before them if there are six fields. */
+    cron?: string;
+    /** In the place of `cron`: repeats the moment at which the schedule began. A shorter month has its last day. */
+    every?: (typeof PERIODS)[number];
+    /** The IANA time zone of `cron` or `every`. Default: UTC. */
+    zone?: string;
+    /** Which of the ticks that an outage has missed are run afterwards. */
+    missed: Missed;
+    /** Makes it a schedule for each id. Such an event starts the schedule of its id, or starts it anew. */
+    startOn?: Start;
+    /** The events that end the schedule of their id. */
+    endOn?: End | readonly End[];
+    /** The field of those events that holds the id. */
+    key?: NoInfer<TextField<DataOf<Start | End>>>;
+    /** Whether the moment of `startOn` is a tick too. */
+    atStart?: boolean;
+    /** Ends the schedule for all ids, so that a later release can delete it. */
+    retired?: boolean;
+  }
+  type EventData<Start extends EventType> = [Start] extends [never] ? unknown : DataOf<Start>;
+  type RequiredKeys<Data> = {
+    [Field in keyof Data]-?: undefined extends Data[Field] ? never : Field;
+  }[keyof Data];
+  /** The option `data`. It is required unless the tick and the starting event have all that `Data` needs. */
+  type DataOption<Data, Event, Fits> = true extends Fits ? {
+    data?(tick: Tick, event: Event): Data;
+  } : {
+    data(tick: Tick, event: Event): Data;
+  };
+  type FitsCommand<Data, Event> = Tick & Event extends Data ? true : false;
+  /** One field of a saga's input may be missing, since its id is filled in. */
+  type FitsSaga<Input, Event> = {
+    [Id in TextField<Input>]: Tick & Event extends Pick<Input, Exclude<RequiredKeys<Input>, Id>> ? true : false;
+  }[TextField<Input>];
+  type Target<Input, Answers, Emits extends string, Command extends CommandType, Event> = {
+    /** The saga of this service that each tick starts. Its id is the tick's `runId`. */
+    start?: Saga<Input, Answers, Emits>;
+    /** In the place of `start`: the command that each tick sends. */
+    send?: Command;
+  } & NoInfer<[
+    Command
+  ] extends [never] ? DataOption<Input, Event, FitsSaga<Input, Event>> : DataOption<DataOf<Command>, Event, FitsCommand<DataOf<Command>, Event>>>;
+  /**
+   * Declares a schedule, which starts a saga or sends a command once for each tick.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function schedule<Input, Answers, Emits extends string = never, Command extends CommandType = never, Start extends EventType = never, End extends EventType = never>(name: string, options: ScheduleOptions<Start, End> & Target<Input, Answers, Emits, Command, EventData<Start>>): Part<undefined, NoInfer<Emits>>;
+  export {};
+}
+
+declare module 'tradewind/internal/core/schedules/ticks.ts' {
+  /** What becomes of the ticks that have passed while no process ran them. */
+  export type Missed = 'all' | 'latest' | 'skip';
+}
+
+declare module 'tradewind/internal/core/services/access.ts' {
+  /**
+   * The databases, topics, queues and services that a service may access. Its credentials, permissions and process
+   * settings are derived from this.
+   */
+  export interface ServiceAccess {
+    /** The service's database names, keyed by the environment variable that holds each URL. */
+    databases: Record<string, string>;
+    /** The log topics that the service writes and reads, and the name prefixes of its consumer groups. */
+    log?: {
+      writes: string[];
+      reads: string[];
+      groups: string[];
+    };
+    /** `queues` is the name prefix of the service's own queues. `publishes` and `binds` list exchanges. */
+    tasks?: {
+      queues: string;
+      publishes: string[];
+      binds: string[];
+    };
+    /** The services that this service calls over HTTP. */
+    calls: string[];
+  }
+}
+
+declare module 'tradewind/internal/core/services/objective.ts' {
+  /** A service level objective over 30 days. The Helm chart gets Prometheus recording rules, alerts and values for it. */
+  export interface Objective {
+    /** The value of the label `objective`, in lower-case words with hyphens. */
+    name: string;
+    /** A sentence that explains what `percent` measures. */
+    description: string;
+    /** The default target: the percentage of events that must succeed. */
+    percent: number;
+    /** A latency threshold above which an event counts as a failure. `choices` are the histogram's bucket bounds. */
+    within?: {
+      seconds: number;
+      description: string;
+      choices?: number[];
+    };
+    /** The name of the alert that fires when the error budget burns too fast. */
+    alert: string;
+    /** The first words of that alert's summary. */
+    summary: string;
+    /** Whether the objective counts seconds rather than events, so that no minimum number of failures applies. */
+    measuresTime?: boolean;
+    /**
+     * Returns two Prometheus queries over 5 minutes: the rate of all events, and the rate of failures. The arguments may
+     * be Helm templates.
+     */
+    measure(given: {
+      namespace: string;
+      withinSeconds: string;
+    }): {
+      events: string;
+      errors: string;
+    };
+  }
+}
+
+declare module 'tradewind/internal/core/services/runtime/service-ports.ts' {
   import type { HttpClient } from 'tradewind/chassis/http/client.ts';
   import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
   import type { Continuity } from 'tradewind/internal/event-store/continuity/port.ts';
@@ -3197,10 +4940,10 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { ParkingLot } from 'tradewind/internal/log/parking/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
-  import type { KeyStore } from 'tradewind/internal/privacy/keys/port.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
-  import type { PartContext, Port } from 'tradewind/internal/declaration/part.ts';
-  import type { Closures } from 'tradewind/internal/declaration/tenants/closures.ts';
+  import type { PartContext, Port } from 'tradewind/internal/core/parts/part.ts';
+  import type { KeyStore } from 'tradewind/internal/core/privacy/keys/port.ts';
+  import type { Closures } from 'tradewind/internal/core/tenants/closures.ts';
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
     /** Set by a simulation, which checks the limits of workers. */
@@ -3251,127 +4994,18 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   export type SettingValues = Record<string, unknown>;
 }
 
-declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' {
-  import type { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
-  import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
-  import type { OutgoingTask } from 'tradewind/event-store/port.ts';
-  import type { NewEvent } from 'tradewind/internal/messages/envelope.ts';
-  /** What one saga, aggregate or worker would commit by itself. */
-  export interface Step extends PlannedAppend {
-    /** Caches and counts the step, after its commit. */
-    committed?(): void;
-    /** Called instead if the step was not committed, or if that is unknown. */
-    abandoned?(): void;
-    /** For a saga's step: whether its timer sends this command again within seconds, if no answer comes. */
-    resendsSoon?(commandId: string): boolean;
-  }
-  /** A draft's exclusive use of one saga or aggregate in this process. `latest` is its state after the draft's steps. */
-  export interface Turn<State> {
-    latest?: State;
-  }
-  /** The steps that are to share a commit, while they are being decided. It does no I/O. */
-  export class Draft {
-    #private;
-    readonly steps: Step[];
-    /** The queues that get a command which no step has prepared for. */
-    readonly queued: Set<string>;
-    /** The commands that go to no queue, since this process calls their workers. */
-    readonly kept: Set<OutgoingTask>;
-    /** Registers a turn that the caller has taken already. The caller keeps that turn until the commit. */
-    hold<State>(queue: KeyedQueue, key: string, turn: Turn<State>): Turn<State>;
-    /**
-     * Takes the turn of a key until the draft is released. A draft waits only for its first turn, so two drafts cannot deadlock.
-     * @returns undefined if other work has the turn, or the draft is stopped
-     */
-    take<State>(queue: KeyedQueue, key: string, { waits }?: {
-      waits?: boolean | undefined;
-    }): Promise<Turn<State> | undefined>;
-    /**
-     * @param handled the command or answer that the step has consumed
-     * @returns false if the step cannot be part of the commit
-     */
-    add(step: Step, handled?: OutgoingTask | NewEvent): boolean;
-    /** Accepts no further step, and gives out no further turn. */
-    stop(): void;
-    /** Returns one append for each store, without the commands that are answered already. */
-    toAppends(): PlannedAppend[];
-    release(): void;
-  }
-}
-
-declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts' {
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
-  import type { Stoppable } from 'tradewind/internal/chassis/service.ts';
-  import type { Envelope, NewEvent } from 'tradewind/internal/messages/envelope.ts';
-  import { Draft, type Step } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
-  /** The aggregate or worker of a queue. */
-  export interface Receiver {
-    /** Whether the receiver's step answers the command. A worker's step only records that its call begins. */
-    answers: boolean;
-    /** @returns undefined if the command must wait for its delivery */
-    prepare(command: Envelope, draft: Draft): Promise<Step | undefined>;
-  }
-  /** The sagas of one kind. */
-  export interface Sender {
-    concerns(event: Envelope): boolean;
-    /** Whether an event may start one of these sagas in its own commit. */
-    startsOn?(event: NewEvent): boolean;
-    /** @returns undefined if the event must come from the log */
-    prepare(event: Envelope, draft: Draft, as?: 'start'): Promise<Step | undefined>;
-  }
-  /** Is told of each commit that has more than one step. */
-  interface Observer {
-    sending?(steps: readonly Step[]): void;
-    ended?(outcome: 'committed' | 'refused'): void;
-  }
-  /**
-   * Lets the steps that follow from a commit, and need nothing from outside, take part in it: an event starts a saga, the saga's
-   * command is answered by its aggregate, and the saga goes on. The services that use one instance must be in one database.
-   * Sharing only saves time. If anything goes wrong with a further step, the first step is committed alone, and the others go
-   * through the queue and the log.
-   */
-  export class SharedCommits {
-    #private;
-    /** With `service`, the queues are not in the database, so a commit cannot claim a worker's command. It keeps it instead. */
-    readonly scope: 'system' | 'service';
-    constructor(clock: Clock, observer?: Observer, scope?: SharedCommits['scope']);
-    addReceiver(queue: string, receiver: Receiver): Stoppable;
-    /** @param name what the ids of the sender's commands have before their first colon */
-    addSender(name: string, sender: Sender): Stoppable;
-    /**
-     * Commits a step, with those that follow from it if possible.
-     * @param draft has the turns that the caller holds
-     * @throws as `EventStore.append` for the first step
-     */
-    commit(first: Step, draft?: Draft): Promise<void>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/runtime/shared-process.ts' {
-  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
-  import { CallGate } from 'tradewind/internal/declaration/runtime/call-gate.ts';
-  /** What the services that run in one process share. */
-  export class SharedProcess {
-    /** A call that ends the process ends those of all its services, so they have one gate. */
-    readonly calls: CallGate;
-    /** By queue: the consumer's way to take a notice at once, which in the queue would wait behind a backlog. */
-    readonly noticeTakers: Map<string, (withdrawal: Withdrawal) => Promise<void>>;
-  }
-}
-
-declare module 'tradewind/internal/declaration/service.ts' {
+declare module 'tradewind/internal/core/services/service.ts' {
   import { type Contract, type EventIn } from 'tradewind/internal/messages/contract.ts';
   import type { Duration } from 'tradewind/internal/messages/duration.ts';
-  import { PersonalMessages } from 'tradewind/internal/privacy/personal-messages.ts';
   import type { z } from 'zod';
-  import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
-  import type { Needs, Part, Port } from 'tradewind/internal/declaration/part.ts';
-  import type { Program } from 'tradewind/internal/declaration/programs/program.ts';
-  import type { Endpoints } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
-  import type { Limits } from 'tradewind/internal/declaration/workers/limits.ts';
-  import type { Retries } from 'tradewind/internal/declaration/workers/retries.ts';
+  import type { Handling } from 'tradewind/internal/core/commands/handling.ts';
+  import type { Endpoints } from 'tradewind/internal/core/http/endpoint.ts';
+  import type { Needs, Part, Port } from 'tradewind/internal/core/parts/part.ts';
+  import { PersonalMessages } from 'tradewind/internal/core/privacy/personal-messages.ts';
+  import type { Program } from 'tradewind/internal/core/programs/program.ts';
+  import { type Tenants } from 'tradewind/internal/core/tenants/tenants.ts';
+  import type { Limits } from 'tradewind/internal/core/workers/limits.ts';
+  import type { Retries } from 'tradewind/internal/core/workers/retries.ts';
   /** The needs of all parts of a service, merged without duplicates. */
   export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows' | 'asks' | 'answers'>> & Pick<Needs, 'storeMigration' | 'asks'>;
   export interface ServiceOptions {
@@ -3428,13 +5062,13 @@ declare module 'tradewind/internal/declaration/service.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/declaration/sources/source.ts' {
+declare module 'tradewind/internal/core/sources/source.ts' {
   import type { Contract } from 'tradewind/internal/messages/contract.ts';
   import { z } from 'zod';
-  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
-  import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
-  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import type { WebhookMessage } from 'tradewind/internal/declaration/webhooks/webhook.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/core/parts/own-events.ts';
+  import type { Part, PartContext } from 'tradewind/internal/core/parts/part.ts';
+  import { type Renamable } from 'tradewind/internal/core/parts/stored-names.ts';
+  import type { WebhookMessage } from 'tradewind/internal/core/webhooks/webhook.ts';
   /** What Kafka has of a record besides its value. */
   export interface RecordFacts {
     /** The record's key as UTF-8. */
@@ -3483,7 +5117,68 @@ declare module 'tradewind/internal/declaration/sources/source.ts' {
   };
 }
 
-declare module 'tradewind/internal/declaration/stand-in.ts' {
+declare module 'tradewind/internal/core/state/fold.ts' {
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Decided } from 'tradewind/internal/core/parts/own-events.ts';
+  import type { Unique } from 'tradewind/internal/core/unique/rule.ts';
+  /** The definition of an aggregate, without the types of its messages and its state. */
+  export interface AggregateRules {
+    name: string;
+    /** The name in the aggregate's streams and snapshots. Default: `name`. */
+    storedAs?: string;
+    id: string;
+    initial: unknown;
+    decide: Record<string, (command: unknown, state: unknown, world: {
+      now: number;
+    }) => Decided<Named>>;
+    evolve: Record<string, (state: unknown, event: unknown) => unknown>;
+    snapshots?: string;
+    unique?: Unique<unknown>;
+    leavesSealed?: boolean;
+    correlatedBy?: string;
+    closed?(state: unknown, world: {
+      now: number;
+    }): boolean;
+    gone?(state: unknown): boolean;
+  }
+}
+
+declare module 'tradewind/internal/core/systems/runtime/manifest.ts' {
+  import { type PublicRoute } from 'tradewind/internal/core/http/public-route.ts';
+  import type { Identification } from 'tradewind/internal/core/identify/protocol.ts';
+  import { type Program } from 'tradewind/internal/core/programs/program.ts';
+  import { type ServiceAccess } from 'tradewind/internal/core/services/access.ts';
+  import { type Source } from 'tradewind/internal/core/sources/source.ts';
+  import type { System } from 'tradewind/internal/core/systems/system.ts';
+  /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
+  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors'> {
+    /** Whether the system has tenants. */
+    tenants?: true;
+    services: ServiceManifest[];
+    routes: PublicRoute[];
+    /** The programs of remote services and upstreams, if there are any. */
+    programs?: Program[];
+    identify?: Identification;
+  }
+  export interface ServiceManifest extends ServiceAccess {
+    name: string;
+    /** The path parameter whose value is logged as a request's `correlation_id`. */
+    correlatedBy?: string;
+    /** Whether the service's database has an event store. */
+    store: boolean;
+    /** The names of the service's command queues. */
+    queues: string[];
+    groups: {
+      name: string;
+      parks: boolean;
+    }[];
+    /** The foreign topics that the service reads, if there are any. Their groups are among `groups`. */
+    sources?: Source[];
+  }
+  export type { PublicRoute };
+}
+
+declare module 'tradewind/internal/core/systems/stand-in.ts' {
   import type { Contract, DataOf } from 'tradewind/internal/messages/contract.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
   type AnyCommand<C extends Contract> = DataOf<C['commands'][keyof C['commands']]>;
@@ -3510,51 +5205,17 @@ declare module 'tradewind/internal/declaration/stand-in.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/declaration/state/fold.ts' {
-  import type { Named } from 'tradewind/internal/messages/contract.ts';
-  import type { Decided } from 'tradewind/internal/declaration/commands/own-events.ts';
-  import type { Unique } from 'tradewind/internal/declaration/unique/rule.ts';
-  /** The definition of an aggregate, without the types of its messages and its state. */
-  export interface AggregateRules {
-    name: string;
-    /** The name in the aggregate's streams and snapshots. Default: `name`. */
-    storedAs?: string;
-    id: string;
-    initial: unknown;
-    decide: Record<string, (command: unknown, state: unknown, world: {
-      now: number;
-    }) => Decided<Named>>;
-    evolve: Record<string, (state: unknown, event: unknown) => unknown>;
-    snapshots?: string;
-    unique?: Unique<unknown>;
-    leavesSealed?: boolean;
-    correlatedBy?: string;
-    closed?(state: unknown, world: {
-      now: number;
-    }): boolean;
-    gone?(state: unknown): boolean;
-  }
-}
-
-declare module 'tradewind/internal/declaration/stored-names.ts' {
-  /** The option by which an aggregate, saga, view or port keeps its data under a new name. */
-  export interface Renamable {
-    /** The name that it had when its data was first stored. The data stays under that name, so keep this for good. */
-    readonly formerly?: string;
-  }
-}
-
-declare module 'tradewind/internal/declaration/system.ts' {
+declare module 'tradewind/internal/core/systems/system.ts' {
   import { type Contract } from 'tradewind/internal/messages/contract.ts';
   import type { Duration } from 'tradewind/internal/messages/duration.ts';
-  import type { Objective } from 'tradewind/internal/declaration/objective.ts';
-  import type { Upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
-  import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import { type ErrorShape } from 'tradewind/internal/declaration/routes/error-shape.ts';
-  import { type DeclaredService } from 'tradewind/internal/declaration/service.ts';
-  import type { StandIn } from 'tradewind/internal/declaration/stand-in.ts';
-  import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
-  import type { Workload } from 'tradewind/internal/declaration/workload.ts';
+  import { type ErrorShape } from 'tradewind/internal/core/http/error-shape.ts';
+  import type { Upstream } from 'tradewind/internal/core/programs/upstream.ts';
+  import type { Folds } from 'tradewind/internal/core/retention/expires-with.ts';
+  import type { Objective } from 'tradewind/internal/core/services/objective.ts';
+  import type { DeclaredService } from 'tradewind/internal/core/services/service.ts';
+  import { type Tenants } from 'tradewind/internal/core/tenants/tenants.ts';
+  import type { StandIn } from 'tradewind/internal/core/systems/stand-in.ts';
+  import type { Workload } from 'tradewind/internal/core/systems/workload.ts';
   /** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
   export interface SystemInvariant {
     readonly kind: string;
@@ -3643,228 +5304,10 @@ declare module 'tradewind/internal/declaration/system.ts' {
   export function system(name: string, definition: SystemDefinition): SystemDeclaration;
 }
 
-declare module 'tradewind/internal/declaration/tenants/closures.ts' {
-  /** The states of a tenant that is closed, in the order in which it passes them. Only `suspended` can be undone. */
-  export const CLOSED_STATES: readonly ["suspended", "deleting", "deleted"];
-  /** The record that a tenant is suspended or deleted. A tenant without one is served. */
-  export interface Closure {
-    tenant: string;
-    state: (typeof CLOSED_STATES)[number];
-    /** Who has asked for it, and when, in RFC 3339 format. */
-    by: string;
-    at: string;
-  }
-  /** The port to the closures in one service's database. Each method may throw CodedError `store-unavailable`. */
-  export interface Closures {
-    list(): Promise<Closure[]>;
-    /** Stores a closure, unless its tenant has that state or a later one. */
-    advance(closure: Closure): Promise<void>;
-    /** Ends a suspension. */
-    resume(tenant: string): Promise<void>;
-    close(): Promise<void>;
-  }
-}
-
-declare module 'tradewind/internal/declaration/tenants/tenants.ts' {
-  /**
-   * Declares that all data belongs to tenants. `first` is the tenant that owns what was stored before. Its data stays
-   * where it is, so its ids and messages have no tenant in them.
-   */
-  export type Tenants = true | {
-    readonly first: string;
-  };
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/unique/rule.ts' {
-  type Scalar = string | number | bigint | boolean | Date | null | undefined;
-  /** Computes a unique value. A list is one value that consists of several, such as a row and a seat. */
-  type Compute<State> = (state: State) => Scalar | readonly Scalar[];
-  /** An entry of `unique` with options. */
-  interface UniqueEntry<State> {
-    value: Compute<State>;
-    /** Raise it when a helper or an upcaster changes the values: the next start computes them all again. Default 1. */
-    version?: number;
-    /** Whether only one aggregate of all tenants may have the value. A refusal does not say whose it is. */
-    acrossTenants?: boolean;
-  }
-  /** The option `unique`. */
-  export type Unique<State> = Record<string, Compute<State> | UniqueEntry<State>>;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/webhooks/verification.ts' {
-  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
-  /** A webhook's request, as its sender has sent it. */
-  interface WebhookRequest<Header extends string> {
-    body: Buffer;
-    /** The headers that the webhook names, spelled as it names them. */
-    headers: Record<Header, string>;
-    /** These and the usual headers that the request has, such as `content-type`, in lower case. */
-    allHeaders: Record<string, string>;
-  }
-  /** The functions that answer a provider who tests a webhook's address before it sends deliveries. */
-  interface Challenge<Delivery> {
-    /** Gets the query of a request without a body, by `GET` or `POST`. Nothing has verified that request. */
-    inQuery?(query: Record<string, string | undefined>, context: VerifyContext): ChallengeAnswer | Promise<ChallengeAnswer>;
-    /** Gets each delivery that `verify` has returned, before `handle` does. */
-    inDelivery?(delivery: Delivery, context: VerifyContext): ChallengeAnswer | Promise<ChallengeAnswer>;
-  }
-  export interface Verification<Header extends string, Delivery> {
-    /** The headers that `verify` gets. A request that lacks one of them is refused. */
-    headers: readonly Header[];
-    /** Checks that the request is the provider's, and returns its content. To refuse it, throw, or return `false`. */
-    verify(request: WebhookRequest<Header>, context: VerifyContext): Delivery | Unverified | Promise<Delivery | Unverified>;
-    challenge?: Challenge<NoInfer<Delivery>>;
-  }
-  export interface VerifyContext extends Pick<PartContext, 'use' | 'runtime'> {
-    /** The time in epoch milliseconds, for checking the age of a signature. */
-    now: number;
-  }
-  export type Unverified = false | null | undefined;
-  /** A text is sent as it is, and an object as JSON. The other values mean that the request is no challenge. */
-  export type ChallengeAnswer = string | object | Unverified;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
-  import type { Contract, EventIn } from 'tradewind/internal/messages/contract.ts';
-  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import type { Verification } from 'tradewind/internal/declaration/webhooks/verification.ts';
-  /** A command of a contract, or an event of it that has the field `Key`. */
-  export type WebhookMessage<C extends Contract, Key extends string> = ReturnType<C['commands'][keyof C['commands']]> | (EventIn<C> & {
-    data: Record<Key, string>;
-  });
-  export interface WebhookDefinition<Header extends string, Delivery, Key, Result, Item> extends Renamable, Verification<Header, Delivery> {
-    /** The path of the `POST` route. It has no parameters. */
-    path: string;
-    /** Ports and settings that `verify` gets from `use`. */
-    uses?: readonly Part[];
-    /** For a provider that sends batches: returns the items of a delivery. `id`, `tenant` and `handle` then get each item. */
-    split?(delivery: NoInfer<Delivery>): readonly Item[];
-    /** Returns the provider's id of the delivery or item, which its retries keep. */
-    id(delivery: NoInfer<Item>): string;
-    /** In a system with tenants: returns the tenant that a delivery is for. Take it from what the provider has signed. */
-    tenant?(delivery: NoInfer<Item>): string;
-    /**
-     * Returns a command of an aggregate, an event, a list of those, or `undefined` to ignore the delivery. It must be pure.
-     */
-    handle(delivery: NoInfer<Item>): Result;
-    /** If `handle` returns events: their field with the id of the saga, or other thing, that they are about. */
-    key?: Key;
-    /** The largest body in bytes, up to 16 MiB. Default 100 KB. */
-    bodyLimit?: number;
-    /** The route's summary in the OpenAPI document. */
-    summary?: string;
-  }
-  /** What a part gets from `use(webhook)`. */
-  export interface WebhookInlet {
-    /** Verifies and takes a delivery that has come without HTTP, as over a provider's socket. It throws where the route would refuse. */
-    deliver(body: string | Uint8Array, headers?: Record<string, string>): Promise<void>;
-  }
-  /**
-   * Declares a route for a provider's callbacks. A verified delivery becomes commands or events, once for its id.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends Decided<WebhookMessage<C, NoInfer<Key>>>, Key extends string = 'the field that the option key names', Item = Delivery>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result, Item>): Part<WebhookInlet, NamesIn<Result> & keyof C['events']>;
-}
-
-declare module 'tradewind/internal/declaration/workers/limits.ts' {
-  /** Upper bounds on the calls of a worker, over all processes of its service. */
-  export interface Bounds {
-    /** How many calls may run at the same time. */
-    atOnce?: number;
-    /** How many calls may begin within any one second. */
-    perSecond?: number;
-  }
-  type KeyField<Data> = {
-    [Field in keyof Data]-?: Data[Field] extends string | number ? Field : never;
-  }[keyof Data];
-  /** The limits of a worker as they are declared. */
-  export interface Limits<Data> extends Bounds {
-    /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
-    each?: Bounds & {
-      by: KeyField<Data> | 'tenant' | ((command: Data) => string | number);
-    };
-  }
-  /** The limits of a worker without the means to find a key. */
-  export interface AllBounds extends Bounds {
-    each?: Bounds;
-  }
-  /** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
-  export type WatchCall = (call: {
-    worker: string;
-    limits: AllBounds;
-    key: string;
-  }) => () => void;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/workers/queue.ts' {
-  export interface WorkerQueue {
-    /** It begins with the service's name and a dot. */
-    name: string;
-    /** The routing keys that the queue gets, such as `order.confirmed.*` on a topic exchange. */
-    patterns: readonly string[];
-  }
-}
-
-declare module 'tradewind/internal/declaration/workers/retries.ts' {
-  import { type Duration } from 'tradewind/internal/messages/duration.ts';
-  /** The retries of a worker as they are declared. */
-  export interface Retries {
-    /** How many calls may fail until the command is a dead letter. Default 8. */
-    attempts?: number;
-    /** The wait after the first failure. It doubles with each further one. Default `200ms`. */
-    wait?: Duration;
-    /** The longest wait. Default: `30s`, or `wait` if that is longer. */
-    maxWait?: Duration;
-  }
-  /** A worker throws this to have its command tried again later. That uses up no attempt. */
-  export class RetryAfter extends Error {
-    readonly name: string;
-    readonly wait: string | null | undefined;
-    /**
-     * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. A time in epoch
-     * seconds or milliseconds is a date too. Anything else makes this an ordinary failure.
-     */
-    constructor(wait: string | null | undefined, options?: ErrorOptions);
-  }
-}
-
-declare module 'tradewind/internal/declaration/workers/transactional.ts' {
-  import type { CallerTransaction } from 'tradewind/event-store/port.ts';
-  import type { Part, PartContext } from 'tradewind/internal/declaration/part.ts';
-  /** A worker's code for one command, in its real and in its simulated form. */
-  export interface StepWork<Db, StandIn, Result> {
-    tenant: string | undefined;
-    /** Rolls the transaction back when it aborts. */
-    signal: AbortSignal;
-    run(db: Db): Result | Promise<Result>;
-    simulate(standIn: StandIn): Result;
-  }
-  /** The result of a worker whose writes wait for the commit of its answer. */
-  export interface Uncommitted<Result> {
-    result: Result;
-    transaction?: OpenTransaction;
-  }
-  /** A part in which a worker can have a transaction. */
-  export interface Transactional<Db, StandIn> extends Part {
-    /** Runs a worker's code, and leaves its transaction open. If the code throws, the transaction is rolled back. */
-    begin<Result>(context: Pick<PartContext, 'use'>, work: StepWork<Db, StandIn, Result>): Promise<Uncommitted<Result>>;
-  }
-  export interface OpenTransaction extends CallerTransaction {
-    /** Rolls the transaction back, unless it is committed. It never rejects. */
-    end(): Promise<void>;
-  }
-}
-
-declare module 'tradewind/internal/declaration/workload.ts' {
+declare module 'tradewind/internal/core/systems/workload.ts' {
   import type { EventType, DataOf } from 'tradewind/internal/messages/contract.ts';
   import { type Duration } from 'tradewind/internal/messages/duration.ts';
-  import type { Port } from 'tradewind/internal/declaration/part.ts';
+  import type { Port } from 'tradewind/internal/core/parts/part.ts';
   /** An HTTP response from the gateway. */
   export interface Answer {
     status: number;
@@ -3966,39 +5409,865 @@ declare module 'tradewind/internal/declaration/workload.ts' {
   export function workload(definition: WorkloadDefinition): Workload;
 }
 
-declare module 'tradewind/internal/engine/manifest.ts' {
-  import { type ServiceAccess } from 'tradewind/internal/declaration/access.ts';
-  import type { Identification } from 'tradewind/internal/declaration/identify/protocol.ts';
-  import { type Program } from 'tradewind/internal/declaration/programs/program.ts';
-  import { type PublicRoute } from 'tradewind/internal/declaration/public-route.ts';
-  import { type Source } from 'tradewind/internal/declaration/sources/source.ts';
-  import type { System } from 'tradewind/internal/declaration/system.ts';
-  /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
-  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams' | 'errors'> {
-    /** Whether the system has tenants. */
-    tenants?: true;
-    services: ServiceManifest[];
-    routes: PublicRoute[];
-    /** The programs of remote services and upstreams, if there are any. */
-    programs?: Program[];
-    identify?: Identification;
+declare module 'tradewind/internal/core/tables/definition.ts' {
+  import type pg from 'pg';
+  import type { Port } from 'tradewind/internal/core/parts/part.ts';
+  import type { Transactional } from 'tradewind/internal/core/workers/transactional.ts';
+  export interface TablesDefinition<Db = unknown, StandIn = unknown> {
+    /** A folder of `.sql` files, or their texts by name. Each runs once, in the order of the names. */
+    migrations?: URL | Readonly<Record<string, string>>;
+    /**
+     * Makes the object that your code gets as `db`, such as `({ pool }) => drizzle(pool)`. All that goes through `pool` is
+     * part of the transaction that your code was called in. Default: the pool itself.
+     */
+    orm?(context: {
+      pool: pg.Pool;
+      schema: string;
+    }): Db;
+    /** The schema of tables that an application has already, such as `public`. Default: one of the service's own. */
+    schema?: string;
+    /**
+     * With `false`, an object that could mix tenants, or a migration that could run twice, gets a warning and is not refused.
+     * Default: true.
+     */
+    strict?: boolean;
+    /** Makes the plain data that stands in for one tenant's tables in a simulation. Default: `{}`. */
+    simulate?(): StandIn;
   }
-  export interface ServiceManifest extends ServiceAccess {
-    name: string;
-    /** The path parameter whose value is logged as a request's `correlation_id`. */
-    correlatedBy?: string;
-    /** Whether the service's database has an event store. */
-    store: boolean;
-    /** The names of the service's command queues. */
-    queues: string[];
-    groups: {
-      name: string;
-      parks: boolean;
+  /** A service's own tables. In the checks of a workload, `use(it).standIn(tenant)` gives what the steps have committed. */
+  export interface Tables<Db = unknown, StandIn = unknown> extends Port<{
+    standIn(tenant?: string): StandIn;
+  }>, Pick<Transactional<Db, StandIn>, 'begin'> {
+    readonly definition: TablesDefinition<Db, StandIn>;
+  }
+}
+
+declare module 'tradewind/internal/core/tables/orm-statements.ts' {
+  /** A connection or a transaction of pg, Drizzle, Kysely or Prisma. Each is known by a method, so none is imported. */
+  export type OrmConnection = {
+    query(text: string, values: string[]): PromiseLike<{
+      rows: unknown[];
+    } | unknown[]>;
+  } | {
+    $queryRawUnsafe(text: string, ...values: string[]): PromiseLike<unknown>;
+  } | {
+    executeQuery(compiled: never): PromiseLike<{
+      rows: unknown[];
+    }>;
+  } | {
+    execute(text: string): PromiseLike<unknown>;
+  };
+}
+
+declare module 'tradewind/internal/core/tables/projection/definition.ts' {
+  import type { Contract, EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { DataNamed } from 'tradewind/internal/core/parts/handled-events.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { ReadOptions } from 'tradewind/internal/core/views/declared-view.ts';
+  import type { ViewedEvent } from 'tradewind/internal/core/views/definition.ts';
+  import type { Tables } from 'tradewind/internal/core/tables/definition.ts';
+  /** The metadata of an event that a projection's handler gets besides its data. */
+  export interface ProjectedEvent extends ViewedEvent {
+    tenant: string | undefined;
+  }
+  export type Handler<Db, Data> = (db: Db, data: Data, event: ProjectedEvent) => PromiseLike<unknown> | undefined;
+  /** A projection's definition without its events. */
+  interface Filling<Db> {
+    /** The service's tables. */
+    into: Tables<Db>;
+    /** The names of the tables that the handlers write. They belong to the projection: a rebuild empties them. */
+    fills: readonly string[];
+    /** Raise it when a handler changes: the tables are then emptied, and filled again from the log. Default 1. */
+    version?: number;
+    /** Raise it in the place of `version` to say that a change of the code leaves the stored rows right. Default 0. */
+    revision?: number;
+    /**
+     * Removes a person's data from the tables, possibly more than once. Only with this function may the handlers read
+     * personal fields, which are then in clear in the tables and in their backups.
+     */
+    erase?(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
+    /**
+     * With `retention`: how the rows of a saga or an aggregate go, by its `SERVICE.NAME`. `key` is the field with its id. A rebuild
+     * calls `remove` after each event that has outlived it. With `never`, rows outlive their events.
+     */
+    expiresWith?: Record<`${string}.${string}`, {
+      key: string;
+      remove(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
+    }> | 'never';
+  }
+  export interface ProjectionDefinition<Db, C extends Contract, Name extends string> extends Filling<Db> {
+    /** The contracts whose events the projection reads. */
+    from: readonly C[];
+    /** A function for each event that changes the tables. Other events are skipped. */
+    on: {
+      [N in Name]: Handler<NoInfer<Db>, DataNamed<C, N>>;
+    };
+  }
+  export interface AnyDefinition<Db = unknown> extends Filling<Db> {
+    from: readonly Contract[];
+    on: Record<string, Handler<never, never>>;
+  }
+  /** What a query needs of a running projection. */
+  export interface Freshness {
+    /** Waits until the tables show the writes of `after`. @throws CodedError `view-behind` */
+    awaitWrites(options: ReadOptions): Promise<void>;
+    /** Returns a number that changes whenever the tables are emptied. @throws CodedError `view-rebuilding` unless they are whole */
+    currentBuild(): Promise<number>;
+  }
+  /** A declared projection. It is a part of a service, and a source for `query`. */
+  export interface Projection<Db = unknown> extends Part<Freshness, never> {
+    readonly kind: 'projection';
+    readonly name: string;
+    readonly version: number;
+    readonly revision: number;
+    /** Its stack has the line that declares the projection. */
+    readonly declaredAt: Error;
+    readonly definition: AnyDefinition<Db>;
+    readonly handlers: readonly {
+      event: EventType;
+      handle: Handler<never, never>;
     }[];
-    /** The foreign topics that the service reads, if there are any. Their groups are among `groups`. */
-    sources?: Source[];
+    readonly topics: readonly string[];
   }
-  export type { PublicRoute };
+  export {};
+}
+
+declare module 'tradewind/internal/core/tables/projection/projection.ts' {
+  import { type Contract } from 'tradewind/internal/messages/contract.ts';
+  import { type EventName } from 'tradewind/internal/core/parts/handled-events.ts';
+  import type { Projection, ProjectionDefinition } from 'tradewind/internal/core/tables/projection/definition.ts';
+  /**
+   * Declares a projection: handlers that write events into the service's own tables, each event once.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function projection<Db, C extends Contract, Name extends EventName<C>>(name: string, definition: ProjectionDefinition<Db, C, Name>): Projection<Db>;
+}
+
+declare module 'tradewind/internal/core/tables/query/definition.ts' {
+  import type { z } from 'zod';
+  import type { Readable } from 'tradewind/internal/core/http/route.ts';
+  import type { RuleCaller } from 'tradewind/internal/core/http/spec.ts';
+  import type { Tables } from 'tradewind/internal/core/tables/definition.ts';
+  import type { Projection } from 'tradewind/internal/core/tables/projection/definition.ts';
+  export interface QueryContext {
+    caller: RuleCaller;
+    /** For a list: pass both to your statement. If `run` reads neither, it returns all rows, and the page is cut from them. */
+    limit: number;
+    offset: number;
+  }
+  /** A value as a driver may give it for a schema: a time as a `Date`, a number as a bigint or a text, and nothing as null. */
+  type FromSql<Value> = Value extends undefined ? null | undefined : Value extends number ? Value | bigint | string : Value extends string ? string | Date | bigint : Value extends object ? {
+    [Field in keyof Value]: FromSql<Value[Field]>;
+  } : Value;
+  type Found<Schema> = FromSql<z.input<Schema>>;
+  type Rows<Schema> = readonly Found<Schema>[] | {
+    rows: readonly Found<Schema>[];
+  };
+  export interface QueryDefinition<Db, Input, Row, Single> {
+    /** The projections whose tables the query reads. If it reads none, the service's tables. */
+    from: Projection<Db> | readonly Projection<Db>[] | Tables<Db>;
+    /** The parameters of the path and of the query string. */
+    input?: Input;
+    /** The schema of a row. The answer leaves out the fields that it lacks. */
+    row: Row;
+    /** With `true`, the answer is one row, or 404. Default: it is a page of rows. */
+    single?: Single;
+    /** Reads the rows, in a read-only transaction of the request's tenant. A list needs an order in which no rows tie. */
+    run(db: NoInfer<Db>, input: NoInfer<z.output<Input>>, context: QueryContext): NoInfer<PromiseLike<Single extends true ? Rows<Row> | Found<Row> | null | undefined : Rows<Row>>>;
+  }
+  /** A declared query. It is a target for `get`. */
+  export interface Query<Input = unknown, Row = unknown, Single extends boolean = boolean> extends Readable<Row> {
+    readonly kind: 'query';
+    readonly name: string;
+    readonly tables: Tables;
+    readonly projections: readonly Projection[];
+    readonly input: z.ZodObject;
+    readonly row: z.ZodObject;
+    readonly single: Single;
+    run(db: unknown, input: unknown, context: QueryContext): PromiseLike<unknown>;
+    /** A phantom field that is never set. The typed client reads the types from it. */
+    readonly types?: {
+      input: Input;
+      row: Row;
+    };
+  }
+  /** The parameters that the route of a query has besides its input. */
+  export type QueryOptions<Single> = {
+    after?: string | undefined;
+  } & (Single extends true ? unknown : {
+    cursor?: string | undefined;
+    limit?: number | undefined;
+  });
+  export {};
+}
+
+declare module 'tradewind/internal/core/tables/query/query.ts' {
+  import { z } from 'zod';
+  import type { Query, QueryDefinition } from 'tradewind/internal/core/tables/query/definition.ts';
+  type InputOf<Input extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Input['shape'] extends never ? unknown : z.input<Input>;
+  /**
+   * Declares a query over a service's own tables, which `get` serves as JSON or CSV.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function query<Db, Row extends import('tradewind/internal/schema.ts').ObjectSchema, Input extends import('tradewind/internal/schema.ts').ObjectSchema = z.ZodObject<Record<never, never>>, Single extends boolean = false>(name: string, definition: QueryDefinition<Db, Input, Row, Single>): Query<InputOf<Input>, z.output<Row>, NoInfer<Single>>;
+  export {};
+}
+
+declare module 'tradewind/internal/core/tables/tables.ts' {
+  import type pg from 'pg';
+  import { type Tables, type TablesDefinition } from 'tradewind/internal/core/tables/definition.ts';
+  /**
+   * Declares a service's own tables, which projections and workers write, and which queries read.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function tables<Db = Pick<pg.Pool, 'query'>, StandIn = Record<string, unknown>>(definition: TablesDefinition<Db, StandIn>): Tables<Db, StandIn>;
+}
+
+declare module 'tradewind/internal/core/tenants/closures.ts' {
+  /** The states of a tenant that is closed, in the order in which it passes them. Only `suspended` can be undone. */
+  export const CLOSED_STATES: readonly ["suspended", "deleting", "deleted"];
+  /** The record that a tenant is suspended or deleted. A tenant without one is served. */
+  export interface Closure {
+    tenant: string;
+    state: (typeof CLOSED_STATES)[number];
+    /** Who has asked for it, and when, in RFC 3339 format. */
+    by: string;
+    at: string;
+  }
+  /** The port to the closures in one service's database. Each method may throw CodedError `store-unavailable`. */
+  export interface Closures {
+    list(): Promise<Closure[]>;
+    /** Stores a closure, unless its tenant has that state or a later one. */
+    advance(closure: Closure): Promise<void>;
+    /** Ends a suspension. */
+    resume(tenant: string): Promise<void>;
+    close(): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/core/tenants/tenants.ts' {
+  /**
+   * Declares that all data belongs to tenants. `first` is the tenant that owns what was stored before. Its data stays
+   * where it is, so its ids and messages have no tenant in them.
+   */
+  export type Tenants = true | {
+    readonly first: string;
+  };
+  export {};
+}
+
+declare module 'tradewind/internal/core/unique/rule.ts' {
+  type Scalar = string | number | bigint | boolean | Date | null | undefined;
+  /** Computes a unique value. A list is one value that consists of several, such as a row and a seat. */
+  type Compute<State> = (state: State) => Scalar | readonly Scalar[];
+  /** An entry of `unique` with options. */
+  interface UniqueEntry<State> {
+    value: Compute<State>;
+    /** Raise it when a helper or an upcaster changes the values: the next start computes them all again. Default 1. */
+    version?: number;
+    /** Whether only one aggregate of all tenants may have the value. A refusal does not say whose it is. */
+    acrossTenants?: boolean;
+  }
+  /** The option `unique`. */
+  export type Unique<State> = Record<string, Compute<State> | UniqueEntry<State>>;
+  export {};
+}
+
+declare module 'tradewind/internal/core/views/declared-view.ts' {
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { z } from 'zod';
+  import type { ReadWait } from 'tradewind/internal/core/http/pending-read.ts';
+  import type { Readable } from 'tradewind/internal/core/http/route.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { DurationDefinition, FieldValue, Replaced, TotalsDefinition } from 'tradewind/internal/core/views/definition.ts';
+  import type { Fold } from 'tradewind/internal/core/views/fold/fold.ts';
+  import type { Indexes } from 'tradewind/internal/core/views/indexes/indexes.ts';
+  import type { Column } from 'tradewind/internal/core/views/indexes/kinds.ts';
+  export type AnyRow = Record<string, unknown>;
+  /** The types of what a view declares in `sort`, `search` and `totals`. */
+  export interface Queries {
+    sort: string;
+    search: string;
+    totals: Record<string, TotalsDefinition>;
+  }
+  /** A declared view. It is a part of a service, and a target for `get`. */
+  export interface View<Row = AnyRow, By extends string = string, Q extends Queries = Queries> extends Part<ViewReader<Row, By, Q>, never>, Readable<Row> {
+    readonly kind: 'view';
+    readonly name: string;
+    readonly storedAs: string;
+    readonly version: number;
+    readonly revision: number;
+    /** Its stack has the line that declares the view. */
+    readonly declaredAt: Error;
+    readonly row: z.ZodObject;
+    /** The name of the field that is the key, unless a function makes the key. */
+    readonly keyField: string | undefined;
+    readonly by: readonly string[];
+    readonly indexes: Indexes;
+    /** The columns that SQL can read, if the view has the option `sql`. */
+    readonly columns: Column[] | undefined;
+    /** The view's totals by their names. Each is a target for `get`. */
+    readonly totals: {
+      readonly [Name in keyof Q['totals']]: ViewTotals<Total<Row, Q['totals'][Name]>, GroupField<Q['totals'][Name]>>;
+    };
+    readonly durations: Record<string, DurationDefinition>;
+    readonly replaces: Replaced | undefined;
+    readonly fold: Fold;
+    /**
+     * Returns what an event would make of a row, and stores nothing. An event without a handler leaves the row as it is.
+     * @throws CodedError `view-fold-failed` · `view-row-invalid` · `view-key-invalid` · `message-from-the-future`
+     */
+    evolve(row: Row | undefined, event: Envelope): Row | undefined;
+  }
+  /** A phantom field that is never set. The typed client tells by it whether a path names one row or a list. */
+  export interface ViewTypes<Row, By, Key> {
+    readonly types?: {
+      row: Row;
+      by: By;
+      key: Key;
+    };
+  }
+  /** One of the `totals` of a view, as a target for `get`. */
+  export interface ViewTotals<Item = unknown, By extends string = string> extends Readable {
+    readonly kind: 'totals';
+    readonly name: string;
+    /** The fields that form a group. */
+    readonly by: readonly By[];
+    /** The schema of one group. */
+    readonly item: z.ZodType<Item>;
+  }
+  type GroupField<Totals extends TotalsDefinition> = Totals['by'][number];
+  /** One group: the values that form it, with null for a missing one, the number of its rows, and their sums. */
+  export type Total<Row, Totals extends TotalsDefinition> = GroupValues<Row, GroupField<Totals>> & {
+    count: number;
+    sum: Record<Totals extends {
+      sum: readonly (infer Field extends string)[];
+    } ? Field : never, number>;
+  };
+  type GroupValues<Row, Fields> = string extends Fields ? unknown : {
+    [Field in Fields & keyof Row]: Exclude<Row[Field], undefined> | (undefined extends Row[Field] ? null : never);
+  };
+  /**
+   * Reads a view's rows; other parts get it from `context.use(view)`. Its methods throw CodedError `view-behind`,
+   * `view-rebuilding` and `view-unavailable` (all canRetry).
+   */
+  export interface ViewReader<Row = AnyRow, By extends string = string, Q extends Queries = Queries> {
+    get(key: string | number, options?: ReadOptions<By> & Until<Row | undefined>): Promise<Row | undefined>;
+    /** Lists rows, by default in the order of their keys. @throws RangeError if no declared index serves the query */
+    list(options?: ListOptions<By, Row, Q> & Until<Page<Row>>): Promise<Page<Row>>;
+    /**
+     * Lists the groups of one of the view's `totals`.
+     * @throws RangeError if `where` skips one of their first fields · CodedError `sum-too-large` beyond 2^53
+     */
+    totals<Name extends keyof Q['totals'] & string>(name: Name, options?: PageOptions<GroupField<Q['totals'][Name]>>): Promise<Page<Total<Row, Q['totals'][Name]>>>;
+  }
+  export interface ReadOptions<By extends string = string> {
+    /** Returns only rows that have these field values. */
+    where?: {
+      [Field in By]?: FieldValue | undefined;
+    };
+    /** The token of a write that the result must include, for read-your-writes. */
+    after?: string | undefined;
+    /** Epoch milliseconds at which to stop waiting for `after` or `until`, if that is before the usual limit. */
+    deadline?: number;
+    /** Set if the gateway does the waiting for `after`. */
+    wait?: ReadWait | undefined;
+  }
+  export interface Until<Result> {
+    /** Waits until the result passes this test, for as long as `after` would wait. */
+    until?(this: void, result: Result): boolean;
+  }
+  export interface PageOptions<By extends string = string> extends ReadOptions<By> {
+    /** The `nextCursor` of the previous page. */
+    cursor?: string | undefined;
+    /** The most rows to return. Default 50. */
+    limit?: number;
+  }
+  export interface ListOptions<By extends string = string, Row = AnyRow, Q extends Queries = Queries> extends PageOptions<By> {
+    /** A field of the view's `sort`, with `-` before it for descending order. */
+    sort?: Q['sort'] | `-${Q['sort']}` | undefined;
+    /** Bounds for one field of the view's `sort`. The list is then sorted by that field. */
+    range?: {
+      [Field in Q['sort']]?: Bounds<BoundOf<Row, Field>> | undefined;
+    };
+    /** Returns only rows in which each of these words begins a word of a field of the view's `search`. */
+    search?: TextFor<Q['search']> | undefined;
+  }
+  /** Above, at or above, below, and at or below. */
+  export type Bounds<Value = string | number> = {
+    [Bound in 'gt' | 'gte' | 'lt' | 'lte']?: Value | undefined;
+  };
+  type BoundOf<Row, Field> = string extends Field ? string | number : NonNullable<Row[Field & keyof Row]> extends number ? number : string;
+  /** Any text if the view has a searched field, and otherwise nothing. */
+  type TextFor<Searched> = Searched extends string ? string : never;
+  /** The query parameters of the route that lists a view, or one of its totals. */
+  export type QueryOf<Target> = Target extends ViewTotals<unknown, infer By> ? Filters<By> : Target extends Part<ViewReader<infer Row, infer By, infer Q>, never> ? Filters<By> & Pick<ListOptions<By, Row, Q>, 'sort' | 'search'> & {
+    [Field in Q['sort'] as `${Field}.${keyof Bounds}`]?: BoundOf<Row, Field> | undefined;
+  } : never;
+  type Filters<By extends string> = NonNullable<ReadOptions<By>['where']> & Pick<PageOptions, 'after' | 'cursor' | 'limit'>;
+  export interface Page<Row> {
+    items: Row[];
+    /** The cursor of the next page; absent on the last page. */
+    nextCursor?: string;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/views/definition.ts' {
+  import type { Contract } from 'tradewind/internal/messages/contract.ts';
+  import type { z } from 'zod';
+  import type { DataNamed, EventFacts, FieldsOf } from 'tradewind/internal/core/parts/handled-events.ts';
+  import type { Renamable } from 'tradewind/internal/core/parts/stored-names.ts';
+  import type { ExpiresWith } from 'tradewind/internal/core/retention/expires-with.ts';
+  /** The metadata of an event that the functions of a view get besides its data. */
+  export interface ViewedEvent extends EventFacts {
+    /**
+     * The principal that caused the event: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or
+     * `unknown`.
+     */
+    by: string;
+    /** The event's number in its stream, from 1. */
+    version: number;
+    id: string;
+    /** The id of the message or request that caused the event. */
+    causationId: string;
+    /** The type with which the event was stored, such as `tradewind.rooms.held.v1`. */
+    wireType: string;
+  }
+  /** Gives the row after an event. `undefined` means that there is no such row, as an argument and as the result. */
+  export type RowHandler<Row, Data> = (row: Row | undefined, data: Data, event: ViewedEvent) => Row | undefined;
+  /** A value by which rows can be looked up. */
+  export type FieldValue = string | number | boolean;
+  /** The fields of a row that can be listed in `by`. */
+  export type LookupField<Row> = FieldsOf<Row, FieldValue | null | undefined>;
+  /** The fields of a row that can be listed in `sort`. */
+  export type SortField<Row> = FieldsOf<Row, string | number | null | undefined>;
+  /** The fields of a row that can be listed in `search`. */
+  export type TextField<Row> = FieldsOf<Row, string | readonly string[] | null | undefined>;
+  /** Counts rows, and sums fields of them, in groups. */
+  export interface TotalsDefinition<By = string, Sum = string> {
+    /** The fields whose values form a group. The first ones can filter. With none, all rows are one group. */
+    by: readonly By[];
+    /** Fields with whole numbers to sum in each group. */
+    sum?: readonly Sum[];
+  }
+  /** The `totals` that a view with this row can declare. */
+  export type TotalsOf<Row> = Record<string, TotalsDefinition<LookupField<Row>, FieldsOf<Row, number | null | undefined>>>;
+  /** A histogram of the seconds between two times of a row. Each row counts when it first has both. */
+  export interface DurationDefinition<Field = string> {
+    from: Field;
+    to: Field;
+    /** A field that is a `z.enum`, which becomes a label. */
+    by?: Field;
+    help?: string;
+    /** The upper bounds of the buckets, in seconds. Default: from 0.1 s to a day. */
+    buckets?: readonly number[];
+  }
+  /** A hand-written read model in the service's database. The three queries are SQL, and read one snapshot. */
+  export interface Replaced {
+    /** One of its tables. In a database without that table, the view is built from the log. */
+    table: string;
+    /** Its consumer group, whose parked records the view takes over. */
+    group: string;
+    /** Selects the view's rows: `key`, and `row` as JSON. */
+    rows: string;
+    /** Selects the last event that those rows have of each stream: `service`, `stream` and `version`. */
+    streams: string;
+    /** Selects the next offset to read in each partition: `topic`, `partition` and `next`. */
+    positions: string;
+  }
+  /**
+   * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
+   * event is skipped.
+   */
+  type KeyOf<Data> = FieldsOf<Data, string | number | undefined> | ((data: Data, event: ViewedEvent) => string | number | undefined);
+  /**
+   * The type of a view's handler. The conditional type is resolved before the handler's body is checked, which keeps a
+   * literal such as 'pending' from widening to string.
+   */
+  type HandlerOf<Schema, Data> = [Schema] extends [import('tradewind/internal/schema.ts').Schema] ? RowHandler<z.output<Schema>, Data> : never;
+  export interface ViewDefinition<C extends Contract, Schema extends import('tradewind/internal/schema.ts').ObjectSchema, Name extends string, By, Sort = never, Search = never, Totals = Record<never, never>> extends Renamable {
+    /** The contracts whose events the view folds. */
+    from: readonly C[];
+    /** The schema of a row. Rows are stored as JSON. */
+    row: Schema;
+    /** Chooses the row that an event changes. */
+    key: NoInfer<KeyOf<DataNamed<C, Name>>>;
+    /** Fields of the row that lists can be filtered by. Each has an index. */
+    by?: readonly By[];
+    /** Fields that lists can be sorted by, in both directions, and limited to a range of. */
+    sort?: readonly Sort[];
+    /** Fields whose words lists can be searched for. */
+    search?: readonly Search[];
+    /** Counts and sums by group, each under a name. They are kept up to date with the rows. */
+    totals?: Totals;
+    /** Histograms for Prometheus, each under the name of its metric. */
+    durations?: NoInfer<Record<string, DurationDefinition<FieldsOf<z.output<Schema>, string | null | undefined>>>>;
+    /** The hand-written read model whose rows the view begins with, in the place of reading the log from its start. */
+    replaces?: Replaced;
+    /** Whether SQL can read the rows, as `readable.NAME` with a column for each field that is not personal. */
+    sql?: boolean;
+    /**
+     * The view's version. Raise it when a handler, `key`, `row` or an index changes: the view is then built again from the
+     * log. Default 1.
+     */
+    version?: number;
+    /** Raise it in the place of `version` to say that a change of the code leaves the stored rows right. Default 0. */
+    revision?: number;
+    /** With `retention`: the saga or aggregate whose id is the key, and with which a row goes. With `never`, rows outlive their events. */
+    expiresWith?: ExpiresWith | 'never';
+    /** A pure function for each event that changes a row. Other events are skipped. */
+    on: {
+      [N in Name]: HandlerOf<Schema, DataNamed<C, N>>;
+    };
+  }
+  /** A view's definition without its type parameters. */
+  export interface AnyDefinition extends Renamable {
+    from: readonly Contract[];
+    row: z.ZodObject;
+    key: string | ((data: never, event: ViewedEvent) => unknown);
+    by?: readonly string[];
+    sort?: readonly string[];
+    search?: readonly string[];
+    totals?: Record<string, TotalsDefinition>;
+    durations?: Record<string, DurationDefinition>;
+    replaces?: Replaced;
+    sql?: boolean;
+    version?: number;
+    revision?: number;
+    expiresWith?: ExpiresWith | 'never';
+    on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/views/fold/fold.ts' {
+  import type { Fold } from 'tradewind/internal/core/views/fold/step.ts';
+  export type { Fold };
+}
+
+declare module 'tradewind/internal/core/views/fold/step.ts' {
+  import type { EventType } from 'tradewind/internal/messages/contract.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { PersonalField } from 'tradewind/internal/messages/personal.ts';
+  import type { Folds } from 'tradewind/internal/core/retention/expires-with.ts';
+  import type { AnyDefinition } from 'tradewind/internal/core/views/definition.ts';
+  /** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
+  export interface Fold {
+    /** The events that have a handler. */
+    readonly events: readonly EventType[];
+    readonly handlers: readonly {
+      event: EventType;
+      handle: AnyDefinition['on'][string];
+    }[];
+    readonly key: AnyDefinition['key'];
+    readonly folds?: Folds;
+    /** The topics that carry the view's events, and the notices with which its rows expire. */
+    readonly topics: readonly string[];
+    /**
+     * Returns an event's effect on the view, after upcasting.
+     * @returns undefined if the view skips the event
+     * @throws CodedError `view-key-invalid` · `view-fold-failed` · `message-from-the-future`
+     */
+    stepOf(envelope: Envelope): Step | undefined;
+    /** The personal fields of a row. */
+    readonly personal: readonly PersonalField[];
+    /** Returns a row with each personal value, encrypted or not, replaced by the placeholder. */
+    blank(row: string): string;
+    /**
+     * The same fold with placeholders for all personal values. It takes events as stored, and needs no decryption key.
+     */
+    readonly blind: Fold;
+  }
+  /** The effect of one event on one row. */
+  export interface Step {
+    /** The row's key. For an event that has a tenant, it also names that tenant. */
+    key: string;
+    /**
+     * Returns the row after the event. Rows are JSON text, so that a handler cannot change one in place. `undefined`
+     * stands for no row.
+     * @throws CodedError `view-fold-failed` · `view-row-invalid`
+     */
+    apply(row: string | undefined): string | undefined;
+  }
+}
+
+declare module 'tradewind/internal/core/views/indexes/indexes.ts' {
+  import { type Column } from 'tradewind/internal/core/views/indexes/kinds.ts';
+  /** The indexes that a view declares besides `by`. */
+  export interface Indexes {
+    sort: Column[];
+    search: string[];
+    totals: Grouping[];
+  }
+  /** One entry of a view's `totals`. */
+  export interface Grouping {
+    name: string;
+    by: Column[];
+    sum: readonly string[];
+  }
+}
+
+declare module 'tradewind/internal/core/views/indexes/kinds.ts' {
+  /** What a field of a row holds besides null. `texts` is a list of texts, and `json` is anything else. */
+  export type Kind = 'integer' | 'number' | 'text' | 'instant' | 'date' | 'boolean' | 'texts' | 'json';
+  /** A field of a row, with its kind. */
+  export interface Column {
+    field: string;
+    kind: Kind;
+  }
+}
+
+declare module 'tradewind/internal/core/views/view.ts' {
+  import type { Contract } from 'tradewind/internal/messages/contract.ts';
+  import type { z } from 'zod';
+  import type { EventName } from 'tradewind/internal/core/parts/handled-events.ts';
+  import { type View, type ViewTypes } from 'tradewind/internal/core/views/declared-view.ts';
+  import type { LookupField, SortField, TextField, TotalsOf, ViewDefinition } from 'tradewind/internal/core/views/definition.ts';
+  /**
+   * Declares a view: rows that are folded from events, and that `get` shows by key or as a list.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function view<C extends Contract, Schema extends import('tradewind/internal/schema.ts').ObjectSchema, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never, Sort extends SortField<z.output<Schema>> = never, Search extends TextField<z.output<Schema>> = never, const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>, Key extends string = never>(name: string, definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals> & {
+    key: Key | object;
+  }): View<z.output<Schema>, By, {
+    sort: Sort;
+    search: Search;
+    totals: Totals;
+  }> & ViewTypes<z.output<Schema>, By, Key>;
+}
+
+declare module 'tradewind/internal/core/webhooks/verification.ts' {
+  import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
+  /** A webhook's request, as its sender has sent it. */
+  interface WebhookRequest<Header extends string> {
+    body: Buffer;
+    /** The headers that the webhook names, spelled as it names them. */
+    headers: Record<Header, string>;
+    /** These and the usual headers that the request has, such as `content-type`, in lower case. */
+    allHeaders: Record<string, string>;
+  }
+  /** The functions that answer a provider who tests a webhook's address before it sends deliveries. */
+  interface Challenge<Delivery> {
+    /** Gets the query of a request without a body, by `GET` or `POST`. Nothing has verified that request. */
+    inQuery?(query: Record<string, string | undefined>, context: VerifyContext): ChallengeAnswer | Promise<ChallengeAnswer>;
+    /** Gets each delivery that `verify` has returned, before `handle` does. */
+    inDelivery?(delivery: Delivery, context: VerifyContext): ChallengeAnswer | Promise<ChallengeAnswer>;
+  }
+  export interface Verification<Header extends string, Delivery> {
+    /** The headers that `verify` gets. A request that lacks one of them is refused. */
+    headers: readonly Header[];
+    /** Checks that the request is the provider's, and returns its content. To refuse it, throw, or return `false`. */
+    verify(request: WebhookRequest<Header>, context: VerifyContext): Delivery | Unverified | Promise<Delivery | Unverified>;
+    challenge?: Challenge<NoInfer<Delivery>>;
+  }
+  export interface VerifyContext extends Pick<PartContext, 'use' | 'runtime'> {
+    /** The time in epoch milliseconds, for checking the age of a signature. */
+    now: number;
+  }
+  export type Unverified = false | null | undefined;
+  /** A text is sent as it is, and an object as JSON. The other values mean that the request is no challenge. */
+  export type ChallengeAnswer = string | object | Unverified;
+  export {};
+}
+
+declare module 'tradewind/internal/core/webhooks/webhook.ts' {
+  import type { Contract, EventIn } from 'tradewind/internal/messages/contract.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/core/parts/own-events.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import { type Renamable } from 'tradewind/internal/core/parts/stored-names.ts';
+  import type { Verification } from 'tradewind/internal/core/webhooks/verification.ts';
+  /** A command of a contract, or an event of it that has the field `Key`. */
+  export type WebhookMessage<C extends Contract, Key extends string> = ReturnType<C['commands'][keyof C['commands']]> | (EventIn<C> & {
+    data: Record<Key, string>;
+  });
+  export interface WebhookDefinition<Header extends string, Delivery, Key, Result, Item> extends Renamable, Verification<Header, Delivery> {
+    /** The path of the `POST` route. It has no parameters. */
+    path: string;
+    /** Ports and settings that `verify` gets from `use`. */
+    uses?: readonly Part[];
+    /** For a provider that sends batches: returns the items of a delivery. `id`, `tenant` and `handle` then get each item. */
+    split?(delivery: NoInfer<Delivery>): readonly Item[];
+    /** Returns the provider's id of the delivery or item, which its retries keep. */
+    id(delivery: NoInfer<Item>): string;
+    /** In a system with tenants: returns the tenant that a delivery is for. Take it from what the provider has signed. */
+    tenant?(delivery: NoInfer<Item>): string;
+    /**
+     * Returns a command of an aggregate, an event, a list of those, or `undefined` to ignore the delivery. It must be pure.
+     */
+    handle(delivery: NoInfer<Item>): Result;
+    /** If `handle` returns events: their field with the id of the saga, or other thing, that they are about. */
+    key?: Key;
+    /** The largest body in bytes, up to 16 MiB. Default 100 KB. */
+    bodyLimit?: number;
+    /** The route's summary in the OpenAPI document. */
+    summary?: string;
+  }
+  /** What a part gets from `use(webhook)`. */
+  export interface WebhookInlet {
+    /** Verifies and takes a delivery that has come without HTTP, as over a provider's socket. It throws where the route would refuse. */
+    deliver(body: string | Uint8Array, headers?: Record<string, string>): Promise<void>;
+  }
+  /**
+   * Declares a route for a provider's callbacks. A verified delivery becomes commands or events, once for its id.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends Decided<WebhookMessage<C, NoInfer<Key>>>, Key extends string = 'the field that the option key names', Item = Delivery>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result, Item>): Part<WebhookInlet, NamesIn<Result> & keyof C['events']>;
+}
+
+declare module 'tradewind/internal/core/workers/limits.ts' {
+  /** Upper bounds on the calls of a worker, over all processes of its service. */
+  export interface Bounds {
+    /** How many calls may run at the same time. */
+    atOnce?: number;
+    /** How many calls may begin within any one second. */
+    perSecond?: number;
+  }
+  type KeyField<Data> = {
+    [Field in keyof Data]-?: Data[Field] extends string | number ? Field : never;
+  }[keyof Data];
+  /** The limits of a worker as they are declared. */
+  export interface Limits<Data> extends Bounds {
+    /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
+    each?: Bounds & {
+      by: KeyField<Data> | 'tenant' | ((command: Data) => string | number);
+    };
+  }
+  /** The limits of a worker without the means to find a key. */
+  export interface AllBounds extends Bounds {
+    each?: Bounds;
+  }
+  /** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
+  export type WatchCall = (call: {
+    worker: string;
+    limits: AllBounds;
+    key: string;
+  }) => () => void;
+  export {};
+}
+
+declare module 'tradewind/internal/core/workers/queue.ts' {
+  export interface WorkerQueue {
+    /** It begins with the service's name and a dot. */
+    name: string;
+    /** The routing keys that the queue gets, such as `order.confirmed.*` on a topic exchange. */
+    patterns: readonly string[];
+  }
+}
+
+declare module 'tradewind/internal/core/workers/retries.ts' {
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
+  /** The retries of a worker as they are declared. */
+  export interface Retries {
+    /** How many calls may fail until the command is a dead letter. Default 8. */
+    attempts?: number;
+    /** The wait after the first failure. It doubles with each further one. Default `200ms`. */
+    wait?: Duration;
+    /** The longest wait. Default: `30s`, or `wait` if that is longer. */
+    maxWait?: Duration;
+  }
+  /** A worker throws this to have its command tried again later. That uses up no attempt. */
+  export class RetryAfter extends Error {
+    readonly name: string;
+    readonly wait: string | null | undefined;
+    /**
+     * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. A time in epoch
+     * seconds or milliseconds is a date too. Anything else makes this an ordinary failure.
+     */
+    constructor(wait: string | null | undefined, options?: ErrorOptions);
+  }
+}
+
+declare module 'tradewind/internal/core/workers/transactional.ts' {
+  import type { CallerTransaction } from 'tradewind/event-store/port.ts';
+  import type { Part, PartContext } from 'tradewind/internal/core/parts/part.ts';
+  /** A worker's code for one command, in its real and in its simulated form. */
+  export interface StepWork<Db, StandIn, Result> {
+    tenant: string | undefined;
+    /** Rolls the transaction back when it aborts. */
+    signal: AbortSignal;
+    run(db: Db): Result | Promise<Result>;
+    simulate(standIn: StandIn): Result;
+  }
+  /** The result of a worker whose writes wait for the commit of its answer. */
+  export interface Uncommitted<Result> {
+    result: Result;
+    transaction?: OpenTransaction;
+  }
+  /** A part in which a worker can have a transaction. */
+  export interface Transactional<Db, StandIn> extends Part {
+    /** Runs a worker's code, and leaves its transaction open. If the code throws, the transaction is rolled back. */
+    begin<Result>(context: Pick<PartContext, 'use'>, work: StepWork<Db, StandIn, Result>): Promise<Uncommitted<Result>>;
+  }
+  export interface OpenTransaction extends CallerTransaction {
+    /** Rolls the transaction back, unless it is committed. It never rejects. */
+    end(): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/core/workers/worker.ts' {
+  import type { CommandType, DataOf, Named } from 'tradewind/internal/messages/contract.ts';
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
+  import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
+  import type { Decided, NamesIn } from 'tradewind/internal/core/parts/own-events.ts';
+  import type { Part, PartContext } from 'tradewind/internal/core/parts/part.ts';
+  import { type Limits } from 'tradewind/internal/core/workers/limits.ts';
+  import { type WorkerQueue } from 'tradewind/internal/core/workers/queue.ts';
+  import { type Retries } from 'tradewind/internal/core/workers/retries.ts';
+  import { type Transactional } from 'tradewind/internal/core/workers/transactional.ts';
+  export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
+    /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
+    key: string;
+    /** The tenant that the command belongs to, in a system that has tenants. */
+    tenant: string | undefined;
+    /** For a compensation, the `key` of the command that it undoes. */
+    undoes: string | undefined;
+    /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
+    signal: AbortSignal;
+    /** The command's correlation id and trace context, to pass on to the external system. */
+    lineage?: Pick<Lineage, 'correlationid' | 'traceparent'>;
+  }
+  export type Worked = Decided<Named> | void;
+  export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
+    /** Ports, settings and other parts that `run` gets from `use`. */
+    uses?: readonly Part[];
+    /** For a command with an `exchange` of its own: the worker's durable queue, and the patterns that bind it there. */
+    queue?: WorkerQueue;
+    /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. Default 5 minutes. */
+    deadline?: Duration;
+    /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
+    limits?: Limits<DataOf<Command>>;
+    /** How often a call that throws is tried, and the waits between. */
+    retries?: Retries;
+    /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
+    transaction?: Transactional<Db, StandIn>;
+    /**
+     * With `transaction`: says that `run` has no effect but its writes to `db`. A call that is rolled back then needs no undo.
+     * Otherwise the command is run to its end, and is then undone.
+     */
+    confined?: boolean;
+    /**
+     * Says what had the command before, and that the worker's outside system knows its keys. After a handler, a compensation can get a
+     * key in `undoes` that was never used.
+     */
+    replaces?: 'handler' | 'program';
+    /** With `transaction`: what a simulation calls in the place of `run`. Its `db` is the stand-in of the tenant's tables. */
+    simulate?(command: DataOf<Command>, context: Pick<WorkContext, 'key' | 'tenant' | 'undoes'> & {
+      db: NoInfer<StandIn>;
+    }): Worked;
+    /**
+     * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it, or `RetryAfter` to
+     * have it tried later. Any other error is retried. It returns events, or one command for an aggregate in `uses`.
+     */
+    run(command: DataOf<Command>, context: WorkContext & {
+      db: NoInfer<Db>;
+    }): Result;
+  }
+  /**
+   * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
+   * `COMMAND:SAGA-ID`.
+   */
+  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>, Db = undefined, StandIn = never>(command: Command, definition: WorkerDefinition<Command, Result, Db, StandIn>): Part<undefined, NamesIn<Awaited<Result>>>;
 }
 
 declare module 'tradewind/internal/event-store/continuity/port.ts' {
@@ -4288,462 +6557,6 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
     pollMs: number;
   }
   export {};
-}
-
-declare module 'tradewind/internal/ledger/audit.ts' {
-  import type { System, SystemInvariant } from 'tradewind/internal/declaration/system.ts';
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { Contract, EventIn, Named } from 'tradewind/internal/messages/contract.ts';
-  import type { Breaches } from 'tradewind/internal/ledger/breaches.ts';
-  import type { CheckResult, InvariantResult } from 'tradewind/internal/ledger/check-result.ts';
-  import type { LedgerExpiry } from 'tradewind/internal/ledger/expiry.ts';
-  import type { SagaProgress } from 'tradewind/internal/ledger/saga-progress.ts';
-  import type { LedgerSources, StoreRow } from 'tradewind/internal/ledger/sources.ts';
-  import type { KeptTable, StateTable } from 'tradewind/internal/ledger/tables.ts';
-  /** One or more hand-written invariants, for checks that the per-key fold of `invariant()` cannot express. */
-  export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
-    readonly kind: 'audit';
-    /**
-     * Source text that identifies this version of the audit. If it changes, the next check ignores its saved state and
-     * reads everything. Default: the source text of the function `begin`.
-     */
-    readonly text?: string;
-  }
-  interface AuditDefinition<From extends readonly Contract[], Event> {
-    /** The services whose stores and topics the audit reads. An external service shows only events and records. */
-    readonly from: From;
-    /** A service of `from` whose store must be read before the others. */
-    readonly first?: From[number];
-    /** The name prefixes of the levels that the audit reads. */
-    readonly levels?: readonly string[];
-    /**
-     * Whether the audit can continue from an earlier check. It is then shown each event and record only once, and must
-     * store whatever it needs later in `context.keep`. If any audit is not resumable, every check reads all data.
-     */
-    readonly resumable?: boolean;
-    /** Creates the audit's state, once for each check. */
-    begin(context: AuditContext): AuditRun<Event>;
-  }
-  export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
-    readonly system: System;
-    /** Set if the system has `retention`. An audit must not judge what has expired. */
-    readonly expiry?: LedgerExpiry | undefined;
-    /** Creates a table for states. Only states in tables can be spilled to disk. */
-    table<State>(): StateTable<State>;
-    /** Opens a table that is saved for the next check to continue from. Its name must be unique in the audit. */
-    keep<State>(name: string): KeptTable<State>;
-    /** Creates a list of breaches that can be spilled to disk. */
-    breaches(): Breaches;
-    /**
-     * If this check continues an earlier one: a time in epoch milliseconds, such that the earlier check could read all
-     * data with an earlier timestamp. Undefined in a full check.
-     */
-    readonly continuedSince: number | undefined;
-    /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
-    predatesCheck(at: number): boolean;
-    /**
-     * Returns the progress of the sagas with this id; undefined if there are none. `ended` means that they had ended
-     * before any store was read, so that every store shows all their effects. Call it only in `findings`.
-     */
-    sagaProgress(id: string): SagaProgress | undefined;
-    /**
-     * Whether the external ones among these services have published all that follows from an event of this time (epoch
-     * ms). Call it only in `findings`, for something that looks like a breach: the report gives the reason for each `false`.
-     */
-    haveCaughtUp(services: readonly string[], at: number): boolean;
-    /** Lists the ids whose sagas have not ended, or whose reactions are under way. Call it only in `findings`. */
-    unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
-  }
-  export interface AuditRun<Event = Named> {
-    /**
-     * Handlers for the data, called in this order: the ids that clients were told are accepted, a snapshot of each store,
-     * the log.
-     */
-    on?: Handlers<Event>;
-    /**
-     * Returns the audit's findings, once, after the log was read. Data further downstream, such as a read model, is read
-     * here.
-     */
-    findings(): Finding[] | Promise<Finding[]>;
-    /** Called after `findings`. `lines` replace the summary of the report, and `fields` are added to its JSON. */
-    summarize?(result: CheckResult): {
-      lines: string[];
-      fields?: object;
-    };
-  }
-  /** One item that the ledger has read. `event` is absent if the service's contract does not list its type. */
-  export type Observation<Event = Named> = {
-    service: string;
-  } & (Exclude<StoreRow, {
-    type: 'event';
-  }> | (Extract<StoreRow, {
-    type: 'event';
-  }> & {
-    event: Event | undefined;
-  }) | {
-    type: 'record';
-    record: LogRecord;
-    event: Event | undefined;
-  });
-  export type Handlers<Event = Named> = {
-    [Type in Observation['type']]?: (seen: Extract<Observation<Event>, {
-      type: Type;
-    }>) => void;
-  } & {
-    /**
-     * Called with each id that a client was told is accepted. If an audit has this handler, the ledger leaves the
-     * checking of these ids to that audit.
-     */
-    acknowledged?: (id: string) => void;
-  };
-  /** The result of checking one invariant in an audit. */
-  export interface Finding extends Omit<InvariantResult, 'holds' | 'breaches'> {
-    breaches: Breaches;
-  }
-  /** The union of all events of the given contracts. */
-  export type EventFrom<C extends Contract> = C extends Contract ? EventIn<C> : never;
-  /** Declares invariants that are written by hand. @throws CodedError `declaration-invalid` */
-  export function audit<const From extends readonly Contract[]>(definition: AuditDefinition<From, EventFrom<From[number]>>): Audit;
-  export {};
-}
-
-declare module 'tradewind/internal/ledger/breaches.ts' {
-  import type { StateTable } from 'tradewind/internal/ledger/tables.ts';
-  export interface Breach {
-    subject: string;
-    detail: string;
-    /** What distinguishes this breach from others with the same subject, for acknowledgements. Default: `detail`. */
-    identity?: string;
-  }
-  /** Counts breaches, and lists as many as may be needed to find the first few that are not acknowledged. */
-  export class Breaches {
-    #private;
-    count: number;
-    /** @param table where the breaches are listed. Default: in memory. */
-    constructor(table?: StateTable<Breach>);
-    /**
-     * Records a breach.
-     * @param subject the stream, key or id that is wrong.
-     * @param identity the text that identifies the breach for an acknowledgement, instead of `detail`. Give it if the
-     * detail has figures that change in ordinary use, or if the detail stays the same when the breach gets worse.
-     */
-    add(subject: string, detail: string, identity?: string): void;
-    listed(): Iterable<Breach>;
-  }
-}
-
-declare module 'tradewind/internal/ledger/check-result.ts' {
-  /**
-   * The result of a ledger check. `tradewind ledger check --json` prints it, with the fields that the system's audits
-   * add.
-   */
-  export interface CheckResult {
-    /** Whether no invariant is broken. Work in flight was not checked. */
-    holds: boolean;
-    /** The largest number of items that any one invariant could not check yet; 0 when everything has settled. */
-    inFlight: number;
-    /** The result of each invariant: first those that always hold, then those that hold once work has settled. */
-    invariants: InvariantResult[];
-    /** The parked records of each consumer group. Their keys count as in flight until a person redrives the records. */
-    parkedRecords: {
-      group: string;
-      keys: number;
-      records: number;
-    }[];
-    /** The number of log records that repeat an event. */
-    duplicatesDelivered: number;
-    /** The lines of the report between the invariants and the conclusion. */
-    summary: string[];
-    /** The number of breaches that a person has acknowledged, if there are any. They break no invariant. */
-    acknowledgedBreaches?: number;
-    /** The steps that operators have ended by hand, and the dead letters that they have archived, if there are any. */
-    byHand?: {
-      count: number;
-      latest: HandAction[];
-    };
-    /** The external services, whose stores are not read, and how many invariants over them were left out, and why. */
-    unchecked?: {
-      services: string[];
-      invariants: number;
-      reasons: string[];
-    };
-    /** Why keys that do not hold count as in flight: an external service may still publish what they lack. */
-    notCaughtUp?: string[];
-    /** The services that run without being in the checked system, and the other system files that processes run. */
-    alsoRunning?: {
-      services: string[];
-      files: string[];
-    };
-    /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
-    reading?: Reading;
-  }
-  export interface HandAction {
-    /** The id of the saga, or the correlation id of the dead letter. */
-    subject: string;
-    /** Completes "The operator has …", such as `skipped void`. */
-    what: string;
-    by: string;
-    reason: string;
-    /** The time in RFC 3339 format. */
-    at: string;
-  }
-  export type Reading = {
-    kind: 'full';
-    why: string;
-  }
-  /** `since` is when the check before began, and `lastFull` when the last full one did, in RFC 3339 format. */
-   | {
-    kind: 'continued';
-    since: string;
-    lastFull: string;
-  };
-  export interface InvariantResult {
-    name: string;
-    /** The invariant, as a sentence. */
-    says: string;
-    /**
-     * When the invariant must hold. `always`: at any time. `settled`: once the work on an item has ended; until then it
-     * is in flight.
-     */
-    kind: 'always' | 'settled';
-    holds: boolean;
-    /** The number of items checked, which `of` names, as in `500 customers`. */
-    judged: number;
-    of: string;
-    inFlight: number;
-    /**
-     * The number of items that were not checked because their saga waits for a time or an external event. They are not in
-     * flight.
-     */
-    waiting?: number;
-    /** Why the verdict does not rest on all events. */
-    caveat?: string;
-    /**
-     * The number of breaches, and the first ten with their stream, key or id. Those that are acknowledged are counted
-     * apart.
-     */
-    breaches: {
-      count: number;
-      first: {
-        subject: string;
-        detail: string;
-      }[];
-      acknowledged?: number;
-    };
-  }
-}
-
-declare module 'tradewind/internal/ledger/expiry.ts' {
-  import type { FindTombstones } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import type { Log } from 'tradewind/log/port.ts';
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  /** Lets a check tell expired data from lost data, also while the job of retention runs. */
-  export interface LedgerExpiry {
-    /** Whether anything may have expired by the end of this check. */
-    hasBegun: boolean;
-    /** Whether the log may have dropped this event, and the store its stream. */
-    mayBeGone(event: Envelope): boolean;
-    /** A tombstone is stored before anything of its id goes, so ask after reading. */
-    findTombstones: FindTombstones;
-    /** Reads `HISTORY_PARTITION`. */
-    history: Pick<Log, 'read'>;
-  }
-}
-
-declare module 'tradewind/internal/ledger/invariant.ts' {
-  import { type DataNamed, type EventFacts, type EventName, type FieldsOf } from 'tradewind/internal/declaration/handled-events.ts';
-  import { type ExpiresWith } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import type { Contract } from 'tradewind/internal/messages/contract.ts';
-  import type { Audit } from 'tradewind/internal/ledger/audit.ts';
-  type Key = string | number;
-  /**
-   * The type of an invariant's handler. It is conditional so that a literal such as 'open' does not widen to string in
-   * the handler's body.
-   */
-  type Step<State, Data> = [State] extends [unknown] ? (state: State, data: Data, event: EventFacts & {
-    key: string;
-  }) => State : never;
-  export interface InvariantDefinition<C extends Contract, State, Name extends string> {
-    /**
-     * The contracts whose stored events the invariant folds. Those of one service come in order; services come in no set
-     * order.
-     */
-    from: readonly C[];
-    /** A field that all handled events have, or a function that gives an event's key, its keys, or none. */
-    key: NoInfer<FieldsOf<DataNamed<C, Name>, Key | undefined> | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)>;
-    /** The initial state, as a JSON value. Each key gets its own copy. */
-    initial: State;
-    /** Gives the state of a key after an event. Other events are skipped. */
-    on: {
-      [N in Name]: Step<NoInfer<State>, DataNamed<C, N>>;
-    };
-    /** Checks a key's state. It returns true, or else false or a sentence that says what is wrong. */
-    holds(state: NoInfer<State>): boolean | string;
-    /**
-     * An extra condition for checking a key. A key is checked once the sagas that its events correlate with have ended,
-     * and this is true.
-     */
-    settled?(state: NoInfer<State>): boolean;
-    /** Checks each key after each of its events, instead of once it has settled. All events must be of one service. */
-    always?: boolean;
-    /** With `retention`: the saga or aggregate whose id is the key. Once it has expired, its key is not checked. With `never`, each is. */
-    expiresWith?: ExpiresWith | 'never';
-    /** The invariant's name in reports and scripts. Default: the sentence, with hyphens. */
-    name?: string;
-    /** What the keys name, in the plural. Default `keys`. */
-    of?: string;
-  }
-  /**
-   * Declares something that must be true of each key, as a fold over events.
-   * @param says what must be true, in a sentence.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function invariant<C extends Contract, State, Name extends EventName<C>>(says: string, definition: InvariantDefinition<C, State, Name>): Audit;
-  export {};
-}
-
-declare module 'tradewind/internal/ledger/saga-progress.ts' {
-  /**
-   * A saga's progress. `waiting` means that it waits for a time or an external event, so that nothing of it is in flight.
-   */
-  export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
-}
-
-declare module 'tradewind/internal/ledger/sources.ts' {
-  import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
-  import type { Horizon } from 'tradewind/internal/event-store/horizon.ts';
-  import type { Level, StoredResponse, Removing, EventStore } from 'tradewind/event-store/port.ts';
-  import type { ExcludedRecord } from 'tradewind/internal/log/parking/port.ts';
-  import type { Log } from 'tradewind/log/port.ts';
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { Tasks } from 'tradewind/tasks/port.ts';
-  /** The data that the ledger reads. It is all stored data, never a response of a service. */
-  export interface LedgerSources {
-    store(service: string): StoreSource;
-    log: Pick<Log, 'read' | 'ends' | 'lag'> & Partial<Pick<Log, 'groups'>>;
-    tasks: Pick<Tasks, 'depths' | 'deadLetters'> & Partial<Pick<Tasks, 'features'>>;
-    /** Lists the records that the consumer groups of all services have parked or dropped. */
-    setAside(): AsyncIterable<ExcludedRecord & {
-      group: string;
-      eventId?: string | undefined;
-    }>;
-    open<Reader>(source: OwnSource<Reader>): Reader;
-    /** Returns a fingerprint of each database, which changes whenever the database may have been restored. */
-    stamps?(): Promise<Record<string, string>>;
-  }
-  /** The event store of one service. */
-  export interface StoreSource {
-    /**
-     * Reads the whole store as of one instant. Events come in the order of their commits.
-     * @param levels the name prefixes of the levels to read.
-     * @param progress for a check with a state file: which events and responses to leave out.
-     */
-    read(levels?: readonly string[], progress?: StoreProgress): AsyncIterable<StoreRow>;
-    /**
-     * The streams whose names start with `prefix`, as of one instant.
-     * @param after leaves out the streams that have no event above this cursor's mark.
-     */
-    streams(prefix: string, after?: StoreCursor): AsyncIterable<{
-      stream: string;
-      version: number;
-    }>;
-    /** What retention has left. */
-    expiry?: Pick<Removing, 'findTombstones'> & {
-      readHorizon(): Promise<Horizon | undefined>;
-      /** Reads the events after a position that the log has dropped. */
-      readHistory(after: number, limit: number): ReturnType<EventStore['readAll']>;
-    };
-    /** Whether the store still has this event at this position. */
-    has?(event: NonNullable<StoreCursor['last']>): Promise<boolean>;
-  }
-  /** Which events of a store were read. */
-  export interface StoreCursor {
-    /** The high-water mark: all events up to this position were read, and none will be committed below it. */
-    mark: number;
-    /** The positions of the events above the mark that were read too. */
-    ahead: number[];
-    /** The event with the highest position. The next check looks it up, to verify that the store was not restored. */
-    last?: {
-      position: number;
-      id: string;
-    } | undefined;
-  }
-  export interface StoreProgress {
-    /** The cursor of the last check; absent in a full one. */
-    from?: StoreCursor | undefined;
-    /** Responses from before this time, in epoch milliseconds, are left out. */
-    responsesSince?: number | undefined;
-    /** Called with the cursor after this reading, unless the store cannot give one. */
-    reached(cursor: StoreCursor): void;
-  }
-  export type StoreRow = {
-    type: 'event';
-    envelope: Envelope;
-  }
-  /** An event that waits in the outbox, so the log may not have it yet. */
-   | {
-    type: 'unpublished';
-    stream: string;
-    version: number;
-  }
-  /** A command that waits in the outbox. */
-   | {
-    type: 'unsent';
-    message: Envelope;
-  } | {
-    type: 'level';
-    level: Level;
-  } | {
-    type: 'timer';
-    id: string;
-  }
-  /** A 2xx response that is stored under an idempotency key. `after` is the token of its write, if a header has that. */
-   | ({
-    type: 'response';
-    after?: string | null | undefined;
-  } & Pick<StoredResponse, 'status' | 'body' | 'at'>);
-  /** Data outside of the event stores and the log, such as tables of your own, with a way to read it in each topology. */
-  export interface OwnSource<Reader> {
-    /**
-     * Opens the reader on PostgreSQL.
-     * @param url gives a database's URL by its name. Its user may be read-only.
-     */
-    postgres(url: (database: string) => string): Reader;
-    /** Opens the reader on memory ports. `memory.keptBy` gives the state of a port's simulated adapter. */
-    memory(memory: SystemMemory): Reader;
-  }
-}
-
-declare module 'tradewind/internal/ledger/tables.ts' {
-  /** States by key. A state is JSON, since it may leave memory at any time and come back as a copy. */
-  export interface StateTable<State> {
-    /** Returns a key's state. A change to it counts only once it is `set`. */
-    get(key: string): State | undefined;
-    set(key: string, state: State): void;
-    /** Lists the entries in the order in which the keys were first set. Do not `set` in this table meanwhile. */
-    entries(): Iterable<[key: string, state: State]>;
-  }
-  /**
-   * A table that is saved for the next check to continue from. A key is "due", and so must be judged, if this check has
-   * set it, or if the last check's verdict on it was `open`. In a full check every key is due.
-   */
-  export interface KeptTable<State> extends StateTable<State> {
-    /** Lists the entries that are due. Meanwhile you may `set` the keys that were listed already. */
-    due(): AsyncIterable<[key: string, state: State]>;
-    /**
-     * Judges each key that is due. Call it once in a check.
-     * @returns the sums of the latest counts of all keys, also of those that were not due.
-     */
-    review(judge: (state: State, key: string) => Verdict): Promise<Counts>;
-    clear(): void;
-  }
-  export type Counts = Partial<Record<string, number>>;
-  export interface Verdict {
-    /** What the key adds to the sums of its table, such as `{ judged: 1 }`. */
-    counts: Counts;
-    /** Whether the next check must judge the key again, even if it has not changed: it is in flight, or a breach. */
-    open: boolean;
-  }
 }
 
 declare module 'tradewind/internal/log/group/store.ts' {
@@ -5601,7 +7414,7 @@ declare module 'tradewind/internal/platform/cli/table.ts' {
 
 declare module 'tradewind/internal/platform/cli/terminal.ts' {
   import type { Screen } from 'tradewind/internal/platform/client/progress.ts';
-  import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
+  import type { Manifest } from 'tradewind/internal/core/systems/runtime/manifest.ts';
   import type { SystemNames } from 'tradewind/internal/platform/cli/system-names.ts';
   /** The output streams, environment and signals that a command uses. */
   export interface Terminal {
@@ -5729,7 +7542,7 @@ declare module 'tradewind/internal/platform/client/progress.ts' {
 }
 
 declare module 'tradewind/internal/platform/client/typed/client.ts' {
-  import type { Method } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  import type { Method } from 'tradewind/internal/core/routes/own-route-types.ts';
   import type { GetOf, OwnOf, OwnPathOf, PathOf, PostOf } from 'tradewind/internal/platform/client/typed/routes.ts';
   import { type Fields } from 'tradewind/internal/platform/client/typed/target.ts';
   import { type ClientOptions } from 'tradewind/internal/platform/client/typed/transport.ts';
@@ -5776,13 +7589,13 @@ declare module 'tradewind/internal/platform/client/typed/client.ts' {
 }
 
 declare module 'tradewind/internal/platform/client/typed/routes.ts' {
-  import type { Aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
-  import type { Chosen, EndpointName, EndpointOf } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import type { BodySchemaOf, Method } from 'tradewind/internal/declaration/routes/own-route-types.ts';
+  import type { Aggregate } from 'tradewind/internal/core/aggregates/aggregate.ts';
+  import type { Chosen, EndpointName, EndpointOf } from 'tradewind/internal/core/http/endpoint.ts';
+  import type { BodySchemaOf, Method } from 'tradewind/internal/core/routes/own-route-types.ts';
+  import type { Saga } from 'tradewind/internal/core/sagas/saga.ts';
+  import type { Query, QueryOptions } from 'tradewind/internal/core/tables/query/definition.ts';
+  import type { Page, QueryOf, ViewTotals } from 'tradewind/internal/core/views/declared-view.ts';
   import type { Contract } from 'tradewind/internal/messages/contract.ts';
-  import type { Saga } from 'tradewind/internal/sagas/saga.ts';
-  import type { Query, QueryOptions } from 'tradewind/internal/tables/query/definition.ts';
-  import type { Page, QueryOf, ViewTotals } from 'tradewind/internal/views/declared-view.ts';
   import type { z } from 'zod';
   /** The paths that the services offer for a method. */
   export type PathOf<Services, Method extends 'GET' | 'POST'> = PathIn<EndpointName<Services>, Method>;
@@ -5944,9 +7757,67 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
   }
 }
 
-declare module 'tradewind/internal/platform/embed/embed.ts' {
-  import type { SystemDeclaration } from 'tradewind/internal/declaration/system.ts';
-  import type { Embedded, EmbedOptions } from 'tradewind/internal/platform/embed/types.ts';
+declare module 'tradewind/internal/platform/library/declare/index.ts' {
+  export { z } from 'zod';
+  export { contract, withLocalCommands, type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/internal/messages/contract.ts';
+  export { versions } from 'tradewind/internal/messages/versions.ts';
+  export { personal } from 'tradewind/internal/messages/personal.ts';
+  export { id, int64 } from 'tradewind/internal/messages/id.ts';
+  export { textLine } from 'tradewind/internal/chassis/http/fields.ts';
+  export { parseExactJson } from 'tradewind/internal/messages/large-integers.ts';
+  export { MAX_AMOUNT, money, type Money } from 'tradewind/internal/messages/money.ts';
+  export { formatMoney } from 'tradewind/internal/messages/format-money.ts';
+  export type { Duration } from 'tradewind/internal/messages/duration.ts';
+  export { system } from 'tradewind/internal/core/systems/system.ts';
+  export { standIn } from 'tradewind/internal/core/systems/stand-in.ts';
+  export { service, type DeclaredService } from 'tradewind/internal/core/services/service.ts';
+  export { aggregate } from 'tradewind/internal/core/aggregates/aggregate.ts';
+  export { worker } from 'tradewind/internal/core/workers/worker.ts';
+  export { saga } from 'tradewind/internal/core/sagas/saga.ts';
+  export { schedule } from 'tradewind/internal/core/schedules/schedule.ts';
+  export { on } from 'tradewind/internal/core/reactions/on.ts';
+  export { ask } from 'tradewind/internal/core/questions/ask.ts';
+  export { answer } from 'tradewind/internal/core/questions/answer.ts';
+  export type { QueryOf } from 'tradewind/internal/core/views/declared-view.ts';
+  export type { ViewedEvent } from 'tradewind/internal/core/views/definition.ts';
+  export { view } from 'tradewind/internal/core/views/view.ts';
+  export { tables } from 'tradewind/internal/core/tables/tables.ts';
+  export { projection } from 'tradewind/internal/core/tables/projection/projection.ts';
+  export { query } from 'tradewind/internal/core/tables/query/query.ts';
+  export { post } from 'tradewind/internal/core/routes/post.ts';
+  export { get } from 'tradewind/internal/core/http/route.ts';
+  export { route } from 'tradewind/internal/core/routes/own-route.ts';
+  export type { Lookups as RouteContext, OwnRequest as RouteRequest } from 'tradewind/internal/core/routes/own-route-types.ts';
+  export { identify } from 'tradewind/internal/core/identify/identify.ts';
+  export { webhook } from 'tradewind/internal/core/webhooks/webhook.ts';
+  export { source } from 'tradewind/internal/core/sources/source.ts';
+  export { remote } from 'tradewind/internal/core/programs/remote.ts';
+  export { upstream } from 'tradewind/internal/core/programs/upstream.ts';
+  export { counter } from 'tradewind/internal/core/parts/counter.ts';
+  export { port } from 'tradewind/internal/core/parts/port.ts';
+  export { settings } from 'tradewind/internal/core/parts/settings.ts';
+  export { Refusal } from 'tradewind/internal/messages/decider.ts';
+  export { RetryAfter } from 'tradewind/internal/core/workers/retries.ts';
+  export { invariant } from 'tradewind/internal/upkeep/ledger/invariant.ts';
+  export { workload, type Visitor } from 'tradewind/internal/core/systems/workload.ts';
+  export { part } from 'tradewind/internal/core/parts/custom.ts';
+  export { handler, type CommandContext } from 'tradewind/internal/core/commands/handler.ts';
+  export { callerOf, router } from 'tradewind/internal/core/routes/express/router.ts';
+  export type { Part, PartContext, Port, PortDefinition } from 'tradewind/internal/core/parts/part.ts';
+  export type { PartWrite } from 'tradewind/internal/core/routes/own-route-types.ts';
+  export type { ImpliedLevel, Review } from 'tradewind/internal/core/parts/recovery.ts';
+  export type { Envelope, Lineage, NewEvent } from 'tradewind/internal/messages/envelope.ts';
+  export type { SagaFormat, SagaSubject } from 'tradewind/internal/core/sagas/definition.ts';
+  export { defineRoute, type Caller } from 'tradewind/internal/chassis/http/route.ts';
+  export { Problem } from 'tradewind/internal/chassis/http/problem.ts';
+  export { audit, type Finding } from 'tradewind/internal/upkeep/ledger/audit.ts';
+  export { Breaches } from 'tradewind/internal/upkeep/ledger/breaches.ts';
+  export type { OwnSource } from 'tradewind/internal/upkeep/ledger/sources.ts';
+}
+
+declare module 'tradewind/internal/platform/run/embed/embed.ts' {
+  import type { SystemDeclaration } from 'tradewind/internal/core/systems/system.ts';
+  import type { Embedded, EmbedOptions } from 'tradewind/internal/platform/run/embed/types.ts';
   /**
    * Starts a system in this process, on one PostgreSQL database, which it migrates. It opens no port, installs no signal
    * handler and ends no process.
@@ -5956,15 +7827,15 @@ declare module 'tradewind/internal/platform/embed/embed.ts' {
   export function embed<Adapters extends unknown[] = []>(system: SystemDeclaration | string | URL, options?: EmbedOptions<Adapters>): Promise<Embedded>;
 }
 
-declare module 'tradewind/internal/platform/embed/types.ts' {
+declare module 'tradewind/internal/platform/run/embed/types.ts' {
   import type { IncomingMessage, ServerResponse } from 'node:http';
   import type { Logger } from 'tradewind/internal/chassis/logger.ts';
-  import type { Port } from 'tradewind/internal/declaration/part.ts';
+  import type { Port } from 'tradewind/internal/core/parts/part.ts';
+  import type { Saga } from 'tradewind/internal/core/sagas/saga.ts';
+  import type { OrmConnection } from 'tradewind/internal/core/tables/orm-statements.ts';
+  import type { Query, QueryOptions } from 'tradewind/internal/core/tables/query/definition.ts';
+  import type { ListOptions, Page, PageOptions, Queries, ReadOptions, View, ViewTotals } from 'tradewind/internal/core/views/declared-view.ts';
   import type { CommandType, DataOf, Named } from 'tradewind/internal/messages/contract.ts';
-  import type { Saga } from 'tradewind/internal/sagas/saga.ts';
-  import type { OrmConnection } from 'tradewind/internal/tables/orm-statements.ts';
-  import type { Query, QueryOptions } from 'tradewind/internal/tables/query/definition.ts';
-  import type { ListOptions, Page, PageOptions, Queries, ReadOptions, View, ViewTotals } from 'tradewind/internal/views/declared-view.ts';
   export interface EmbedOptions<Adapters extends unknown[] = unknown[]> {
     /** The database of the system. Default: `DATABASE_URL` of `env`. */
     databaseUrl?: string | undefined;
@@ -6087,69 +7958,11 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/platform/library/declare/index.ts' {
-  export { z } from 'zod';
-  export { contract, withLocalCommands, type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/internal/messages/contract.ts';
-  export { versions } from 'tradewind/internal/messages/versions.ts';
-  export { personal } from 'tradewind/internal/messages/personal.ts';
-  export { id, int64 } from 'tradewind/internal/messages/id.ts';
-  export { textLine } from 'tradewind/internal/chassis/http/fields.ts';
-  export { parseExactJson } from 'tradewind/internal/messages/large-integers.ts';
-  export { MAX_AMOUNT, money, type Money } from 'tradewind/internal/messages/money.ts';
-  export { formatMoney } from 'tradewind/internal/messages/format-money.ts';
-  export type { Duration } from 'tradewind/internal/messages/duration.ts';
-  export { system } from 'tradewind/internal/declaration/system.ts';
-  export { standIn } from 'tradewind/internal/declaration/stand-in.ts';
-  export { service, type DeclaredService } from 'tradewind/internal/declaration/service.ts';
-  export { aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
-  export { worker } from 'tradewind/internal/declaration/parts/worker.ts';
-  export { saga } from 'tradewind/internal/sagas/saga.ts';
-  export { schedule } from 'tradewind/internal/sagas/schedules/schedule.ts';
-  export { on } from 'tradewind/internal/declaration/reactions/on.ts';
-  export { ask } from 'tradewind/internal/declaration/questions/ask.ts';
-  export { answer } from 'tradewind/internal/declaration/questions/answer.ts';
-  export type { QueryOf } from 'tradewind/internal/views/declared-view.ts';
-  export type { ViewedEvent } from 'tradewind/internal/views/definition.ts';
-  export { view } from 'tradewind/internal/views/view.ts';
-  export { tables } from 'tradewind/internal/tables/tables.ts';
-  export { projection } from 'tradewind/internal/tables/projection/projection.ts';
-  export { query } from 'tradewind/internal/tables/query/query.ts';
-  export { post } from 'tradewind/internal/declaration/routes/post.ts';
-  export { get } from 'tradewind/internal/declaration/routes/route.ts';
-  export { route } from 'tradewind/internal/declaration/routes/own-route.ts';
-  export type { Lookups as RouteContext, OwnRequest as RouteRequest } from 'tradewind/internal/declaration/routes/own-route-types.ts';
-  export { identify } from 'tradewind/internal/declaration/identify/identify.ts';
-  export { webhook } from 'tradewind/internal/declaration/webhooks/webhook.ts';
-  export { source } from 'tradewind/internal/declaration/sources/source.ts';
-  export { remote } from 'tradewind/internal/declaration/programs/remote.ts';
-  export { upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
-  export { counter } from 'tradewind/internal/declaration/parts/counter.ts';
-  export { port } from 'tradewind/internal/declaration/parts/port.ts';
-  export { settings } from 'tradewind/internal/declaration/parts/settings.ts';
-  export { Refusal } from 'tradewind/internal/messages/decider.ts';
-  export { RetryAfter } from 'tradewind/internal/declaration/workers/retries.ts';
-  export { invariant } from 'tradewind/internal/ledger/invariant.ts';
-  export { workload, type Visitor } from 'tradewind/internal/declaration/workload.ts';
-  export { part } from 'tradewind/internal/declaration/parts/custom.ts';
-  export { handler, type CommandContext } from 'tradewind/internal/declaration/parts/handler.ts';
-  export { callerOf, router } from 'tradewind/internal/declaration/express/router.ts';
-  export type { Part, PartContext, Port, PortDefinition } from 'tradewind/internal/declaration/part.ts';
-  export type { PartWrite } from 'tradewind/internal/declaration/routes/own-route-types.ts';
-  export type { ImpliedLevel, Review } from 'tradewind/internal/declaration/recovery.ts';
-  export type { Envelope, Lineage, NewEvent } from 'tradewind/internal/messages/envelope.ts';
-  export type { SagaFormat, SagaSubject } from 'tradewind/internal/sagas/definition.ts';
-  export { defineRoute, type Caller } from 'tradewind/internal/chassis/http/route.ts';
-  export { Problem } from 'tradewind/internal/chassis/http/problem.ts';
-  export { audit, type Finding } from 'tradewind/internal/ledger/audit.ts';
-  export { Breaches } from 'tradewind/internal/ledger/breaches.ts';
-  export type { OwnSource } from 'tradewind/internal/ledger/sources.ts';
-}
-
 declare module 'tradewind/internal/platform/simulator/given.ts' {
-  import { type Identify } from 'tradewind/internal/declaration/identify/identify.ts';
+  import { type Identify } from 'tradewind/internal/core/identify/identify.ts';
+  import { type Projection } from 'tradewind/internal/core/tables/projection/definition.ts';
   import type { Named } from 'tradewind/internal/messages/contract.ts';
-  import { type Projection } from 'tradewind/internal/tables/projection/definition.ts';
-  import { given as givenInMemory } from 'tradewind/internal/testing/given.ts';
+  import { given as givenInMemory } from 'tradewind/internal/simulation/given/given.ts';
   import { IdentifyScenario } from 'tradewind/internal/platform/simulator/identify-scenario.ts';
   import { ProjectionScenario } from 'tradewind/internal/platform/simulator/projections/scenario.ts';
   import { RouteScenario } from 'tradewind/internal/platform/simulator/route-scenario.ts';
@@ -6170,7 +7983,7 @@ declare module 'tradewind/internal/platform/simulator/given.ts' {
 }
 
 declare module 'tradewind/internal/platform/simulator/identify-scenario.ts' {
-  import type { Identify, User } from 'tradewind/internal/declaration/identify/identify.ts';
+  import type { Identify, User } from 'tradewind/internal/core/identify/identify.ts';
   import type { Named } from 'tradewind/internal/messages/contract.ts';
   /** A test of an `identify`, whose aggregates and views have had some events. */
   export class IdentifyScenario {
@@ -6185,9 +7998,9 @@ declare module 'tradewind/internal/platform/simulator/identify-scenario.ts' {
 }
 
 declare module 'tradewind/internal/platform/simulator/projections/scenario.ts' {
+  import type { Projection } from 'tradewind/internal/core/tables/projection/definition.ts';
+  import type { Query } from 'tradewind/internal/core/tables/query/definition.ts';
   import type { Contract, Named } from 'tradewind/internal/messages/contract.ts';
-  import type { Projection } from 'tradewind/internal/tables/projection/definition.ts';
-  import type { Query } from 'tradewind/internal/tables/query/definition.ts';
   /** A given-when-then test of one projection. Scenarios are immutable. Each assertion makes a database, so await it. */
   export class ProjectionScenario {
     #private;
@@ -6221,7 +8034,7 @@ declare module 'tradewind/internal/platform/simulator/projections/scenario.ts' {
 }
 
 declare module 'tradewind/internal/platform/simulator/route-scenario.ts' {
-  import type { OwnRoutePart } from 'tradewind/internal/declaration/routes/own-route.ts';
+  import type { OwnRoutePart } from 'tradewind/internal/core/routes/own-route.ts';
   import type { Named } from 'tradewind/internal/messages/contract.ts';
   import type { RouteTestRequest, RouteTestResult } from 'tradewind/internal/platform/simulator/route-test.ts';
   /** A test of one route, whose aggregates and views have had some events. Each request begins with those alone. */
@@ -6291,1839 +8104,6 @@ declare module 'tradewind/internal/platform/simulator/simulate-in-test.ts' {
    * @throws Error whose message is the story of the first breach, or the line that says why no seed could be played
    */
   export function simulate(file: string | URL, options?: SimulateInTestOptions): Promise<SimulatedInTest>;
-}
-
-declare module 'tradewind/internal/privacy/cipher.ts' {
-  /** Names one key of a person. */
-  export interface KeyName {
-    subject: string;
-    key: string;
-  }
-}
-
-declare module 'tradewind/internal/privacy/keys/port.ts' {
-  /**
-   * The port to the keys of a system's people, which its services share. An erasure is final: no key of that person is
-   * kept or accepted after it. Every method may throw CodedError `keys-unavailable` (canRetry).
-   */
-  export interface KeyStore extends KeyIds {
-    /** Returns the secrets of each person, or `erased`. People who have neither are left out. */
-    find(subjects: string[]): Promise<Map<string, string[] | 'erased'>>;
-    /** Stores keys durably. It skips those that it has, and those of erased people. */
-    add(keys: PersonalKey[]): Promise<void>;
-    /** Destroys the keys of people, and remembers that. The first erasure of a person stays on record. */
-    erase(erasures: Erasure[]): Promise<void>;
-    /** Destroys the keys of a deleted tenant's people, and keeps no record of who they were. An adapter may lack the method. */
-    discard?(subjects: string[]): Promise<void>;
-    /** @param since lets an adapter leave out the erasures from before this time. */
-    erasures(since?: string): Promise<Erasure[]>;
-    countErasures(): Promise<number>;
-    /** Reads all keys, a page at a time, for a backup. @param onCount is told first about how many there are */
-    all(onCount?: (keys: number) => void): AsyncIterable<PersonalKey[]>;
-    close(): Promise<void>;
-  }
-  /** The part of a key store that shows no secret, which is all that the ledger may read. */
-  export interface KeyIds {
-    /** Works like `find`, with the id of each key in the place of its secret. */
-    findIds(subjects: string[]): Promise<Map<string, string[] | 'erased'>>;
-  }
-  export interface PersonalKey {
-    subject: string;
-    /** 256 bits in base64url. */
-    secret: string;
-  }
-  export interface Erasure {
-    subject: string;
-    /** The caller who asked for the erasure. */
-    by: string;
-    /** The time of the erasure, in RFC 3339 format. */
-    at: string;
-  }
-}
-
-declare module 'tradewind/internal/privacy/personal-data.ts' {
-  import type { EventStore } from 'tradewind/event-store/port.ts';
-  import { type WireMessage } from 'tradewind/messages/codec.ts';
-  import type { EventType } from 'tradewind/internal/messages/contract.ts';
-  import { type PersonalField } from 'tradewind/internal/messages/personal.ts';
-  import { type SystemKeys } from 'tradewind/internal/privacy/system-keys.ts';
-  type Described<Data> = Pick<EventType, 'definition'> & ((data: Data) => unknown);
-  /** What the parts of a service get to seal and open data themselves. Each method throws as `Sealer` does. */
-  export interface Personal {
-    /** Seals the personal fields in the data of a message. They keep their types, but are opaque until opened. */
-    seal<Data>(message: Described<never>, data: Data): Promise<Data>;
-    /**
-     * Decrypts values that have the personal fields and person ids of a message, with at most one read of the key store.
-     */
-    open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
-    /**
-     * Decrypts the sealed values anywhere in plain objects and lists.
-     * @throws TypeError for a value that is not under the name of its field
-     */
-    openWithin<Value>(value: Value): Promise<Value>;
-    /**
-     * Refuses a request whose message has a value of an erased person, which would be stored as its placeholder.
-     * @throws Problem `person-erased`
-     */
-    checkNotErased(message: Described<never>, data: unknown): Promise<void>;
-    /** Decrypts the sealed values of messages that are in their wire format. */
-    openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
-    /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
-    asDelivered<Message extends WireMessage>(message: Message): Promise<Message>;
-    /**
-     * Returns the service's store with reads that decrypt only stored responses, so that a load never waits for a key.
-     */
-    leaveSealed(store: EventStore): EventStore;
-    /**
-     * Seals a message that is in its wire format, and a note about it that has no schema, such as a hash of the request.
-     * The note is encrypted as a whole with the keys of the people in the message, if it has any.
-     */
-    sealWithNote(message: WireMessage, note: unknown): Promise<{
-      message: WireMessage;
-      note: unknown;
-    }>;
-    /** Decrypts a note of `sealWithNote`. The result is undefined if one of its people is erased. */
-    openNote(note: unknown): Promise<unknown>;
-    /** Seals or opens rows of the current tenant that are JSON texts with these personal fields. */
-    rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
-    /** For the runtime. It is absent if the service seals nothing, and has no key store. */
-    readonly systemKeys?: SystemKeys;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/privacy/personal-messages.ts' {
-  import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import { type EventType } from 'tradewind/internal/messages/contract.ts';
-  import { type PersonalField, type Replace } from 'tradewind/internal/messages/personal.ts';
-  import { type KeyName } from 'tradewind/internal/privacy/cipher.ts';
-  type MessageType = Pick<EventType, 'service' | 'type' | 'definition'>;
-  /** The schemas of everything that a service stores, sends or reads, in which personal fields are looked for. */
-  export interface Described {
-    messages: readonly MessageType[];
-    /**
-     * The input schema of each saga, with the name of the saga's streams. All inputs share one wire type, so only the
-     * stream tells which schema applies.
-     */
-    inputs: readonly {
-      streams: string;
-      input: MessageType;
-    }[];
-    /** The personal fields of the rows of views. */
-    rows: readonly PersonalField[];
-    /** Whether the service has tenants. */
-    hasTenants?: boolean;
-  }
-  /** Knows where the personal values are in the messages of one service. It is pure, and needs no key. */
-  export class PersonalMessages {
-    #private;
-    /** All personal fields of the service. */
-    readonly fields: readonly PersonalField[];
-    readonly hasTenants: boolean;
-    /** Describes a service that marks no field. */
-    static none(hasTenants: boolean): PersonalMessages;
-    /** @throws CodedError `declaration-invalid` */
-    constructor({ messages, inputs, rows, hasTenants }: Described);
-    /**
-     * Replaces the personal values of a message, also of the messages that it embeds.
-     * @param stream the stream of an event that is not stored yet.
-     * @param around the tenant of the message that embeds this one.
-     */
-    replace<Message extends WireMessage>(message: Message, replace: Replace, stream?: string, around?: string): Message;
-    /**
-     * Replaces the personal values of messages that are embedded in the runtime's own data, such as a stored command with
-     * its answer.
-     */
-    replaceEmbedded(data: unknown, replace: Replace, stream?: string, tenant?: string): unknown;
-    /** Returns a message with the placeholder in the place of each personal value, sealed or not. */
-    blank<Message extends WireMessage>(message: Message): Message;
-    /** Lists the keys that a stored message needs. */
-    keysIn(message: WireMessage): KeyName[];
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/privacy/system-keys.ts' {
-  /** What the runtime needs of the key store to keep personal values unique. */
-  export interface SystemKeys {
-    /**
-     * Returns a secret that belongs to no person, with its public id.
-     * @param key the id of the secret. Without it, any is returned, and one is made if there is none.
-     * @throws CodedError `personal-key-unavailable` · `keys-unavailable`
-     */
-    secret(key?: string): Promise<{
-      key: string;
-      secret: string;
-    }>;
-    /** Learns of all erasures so far, without waiting for the next poll. */
-    learnErasures(): Promise<void>;
-  }
-}
-
-declare module 'tradewind/internal/recovery/report.ts' {
-  /** What a recovery did, or would do in a dry run. It has names, ids and counts, and no data of any event. */
-  export interface RecoveryReport {
-    dryRun: boolean;
-    /** Whether there was something to repair. Losses alone do not count: no recovery brings them back. */
-    needed: boolean;
-    /** False if a dry run found more missing events than it can hold in memory. Its figures are then lower bounds. */
-    complete: boolean;
-    /** One entry for each service that has an event store. */
-    databases: DatabaseReport[];
-    /** Sagas that were repaired: the first 1,000. `counts` has the number of all. */
-    sagas: SagaRepair[];
-    /** The data that parts of services have rebuilt from the events of other services. */
-    rebuilt: Rebuilt[];
-    /** Data that is lost for good, and effects that a person must settle: the first 1,000, new ones first. */
-    losses: Loss[];
-    /**
-     * The totals, beyond the limits of the lists. `reportedBefore` counts the losses that an earlier recovery reported.
-     */
-    counts: Record<SagaRepair['action'] | 'losses' | 'reportedBefore', number>;
-  }
-  export interface DatabaseReport {
-    service: string;
-    /**
-     * `current`: the database lacked none of the log's events. `behind`: it lacks some, and this is a dry run. `held`: it
-     * cannot get all events that it has published, and its service takes no write until a person accepts that.
-     */
-    state: 'current' | 'behind' | 'recovered' | 'held';
-    /** The time of the newest event that the database had before the recovery began; absent if it had none. */
-    since?: string;
-    /** The time of the newest event that the log has of this service. A later commit that was lost has left no trace. */
-    knownUntil?: string;
-    /**
-     * The time up to which no commit can be lost without a trace; absent if there is none. It can lie before `knownUntil`:
-     * a batch may reach only some partitions.
-     */
-    completeUntil?: string;
-    /** What this run has recovered from the log into the database. */
-    recovered: {
-      events: number;
-      levels: number;
-      inbox: number;
-      answers: number;
-      tasks: number;
-    };
-    /** The number of streams of which only the log has some events, since they follow a gap or their versions are taken. */
-    leftOut?: Partial<Record<'gap' | 'diverged', number>>;
-    /** Commands that were taken out of the outbox, since they had been answered. */
-    droppedCommands: number;
-  }
-  export interface SagaRepair {
-    service: string;
-    saga: string;
-    id: string;
-    /**
-     * `compensated`: the saga itself was lost, and its effects are undone. `continued`: it got the answers that it had
-     * missed, or the rest of a commit. `asked-again`: a command that had left no trace was sent again.
-     */
-    action: 'compensated' | 'continued' | 'asked-again';
-    steps: string[];
-  }
-  export interface Rebuilt {
-    service: string;
-    /** A plural noun, such as `notifications`. */
-    what: string;
-    count: number;
-  }
-  export interface Loss {
-    /**
-     * - `log-begins-later`: retention has dropped records that are newer than the database.
-     * - `gap`: a stream's later events are in the log, and those before them are nowhere.
-     * - `diverged`: the stream's versions were used twice. If a person accepts that, the store's events stay, and the log's others are left out.
-     * - `overdrawn`: the events take more from a level than it had.
-     * - `saga`: a saga is lost with its input. Whoever started it may have had an answer.
-     * - `not-undone`: a step of a lost saga was done, and cannot be compensated.
-     * - `effect`: a saga has an answer whose event the participant no longer has.
-     * - `outside`: a system outside, or a table of the user, disagrees with the events, or could not be asked.
-     */
-    kind: 'log-begins-later' | 'gap' | 'diverged' | 'overdrawn' | 'saga' | 'not-undone' | 'effect' | 'outside';
-    service: string;
-    /** The stream, level, partition or key. */
-    subject: string;
-    /** A sentence for a person. */
-    detail: string;
-    /** Set if an earlier recovery that finished has reported this loss. */
-    reportedBefore?: true;
-  }
-}
-
-declare module 'tradewind/internal/recovery/system/report.ts' {
-  import type { RecoveryReport } from 'tradewind/internal/recovery/report.ts';
-  /** What the recovery of a whole system (databases, log and consumers) did, or would do in a dry run. */
-  export interface SystemReport extends RecoveryReport {
-    /** `short`: the log was read from the bookmarks of restored services on. `full`: everything was compared. */
-    extent?: 'short' | 'full';
-    /** Set if the recovery must be run again. A note says why. */
-    unfinished?: true;
-    /** The topics that lacked events, did not exist, or get more partitions. */
-    topics: TopicReport[];
-    consumers: ConsumerReport[];
-    /** The services that had stopped taking writes. */
-    held: string[];
-    /**
-     * The services that found their database restored or replaced, and kept serving since it had all that the log has.
-     * `at` is when they found that.
-     */
-    replaced: {
-      service: string;
-      at: string;
-    }[];
-    /** What a person should know besides, in sentences. */
-    notes: string[];
-  }
-  export interface TopicReport {
-    topic: string;
-    /** The number of published events that the topic lacked. */
-    missing: number;
-    /** The number of records that this run published. */
-    published: number;
-    /**
-     * The partitions that got new events after older ones were lost. They are emptied, and all their events are
-     * republished.
-     */
-    replaced: number[];
-    /** Set if the partitions are raised. `events` is an upper bound of the stored events that are published again. */
-    raised?: {
-      from: number;
-      to: number;
-      events: number;
-    };
-  }
-  export interface ConsumerReport {
-    group: string;
-    /**
-     * `rebuilt`: the view's rows are dropped, and it reads the whole log again. `rewound`: the consumer reads the log
-     * again from `since`.
-     */
-    action: 'rewound' | 'rebuilt';
-    since?: string;
-  }
-}
-
-declare module 'tradewind/internal/sagas/deadlines/deadlines.ts' {
-  import type { StepDefinition } from 'tradewind/internal/sagas/definition.ts';
-  /** The steps of one saga that are about to give up, and the time up to which an answer counts. */
-  export interface Deadline {
-    id: string;
-    at: number;
-    steps: StepDefinition[];
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/deadlines/limits.ts' {
-  /** What a process knows of the times at which no timer of its service could be handled. Times are epoch milliseconds. */
-  export interface OwnOutage {
-    /** When the saga's own database last came back. */
-    databaseBackAt: number;
-    /** When this process began to poll. Others may have run before. */
-    startedAt: number;
-  }
-}
-
-declare module 'tradewind/internal/sagas/definition.ts' {
-  import type { OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import type { Beginning } from 'tradewind/internal/declaration/reactions/beginning.ts';
-  import type { Decided } from 'tradewind/internal/declaration/commands/own-events.ts';
-  import type { CommandType, Contract, EventType, Named } from 'tradewind/internal/messages/contract.ts';
-  import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
-  import type { Plan, SagaEvent, Trait } from 'tradewind/internal/sagas/domain/events.ts';
-  import type { Cancellation } from 'tradewind/internal/sagas/domain/state.ts';
-  import type { Conclusion } from 'tradewind/internal/sagas/domain/transition.ts';
-  /** A saga as the engine runs it, without the types of its messages. `saga.ts` builds it. */
-  export interface SagaDefinition {
-    /** The name in the saga's streams, timers, command ids and consumer group. */
-    name: string;
-    /** The name in routes and tools. It differs from `name` if the saga was renamed with `formerly`. */
-    title: string;
-    contract: Contract;
-    /** The schema and versions of the saga's input. */
-    input: EventType;
-    /** The field of the input that holds the saga's id. */
-    id: string;
-    /** The plan of steps that new sagas get. */
-    plan: Plan;
-    /** Steps and compensations by name, the retired ones too. */
-    steps: ReadonlyMap<string, StepDefinition>;
-    triggers: readonly Trigger[];
-    started?(input: unknown): Decided<Named>;
-    confirmed?(input: unknown): Decided<Named>;
-    cancelled?(input: unknown, why: Cancellation): Decided<Named>;
-    /** The names that fields of the input have in the saga's commands and answers, where those differ. */
-    inputAliases?: Record<string, string | undefined>;
-    subject?: Part<SagaSubject>;
-    format?: SagaFormat;
-    dormant?: Part<boolean>;
-    operatorRoutes?: boolean;
-  }
-  export type StepDefinition = CommandStep | EventStep | TimeStep | ChildStep | ControlStep;
-  /** A function of the declaration, with its types removed. `occasion` has the round, and the item or the time. */
-  export type StepFunction<Result> = (input: unknown, answers: Record<string, unknown>, occasion: object) => Result;
-  interface AnyStep {
-    name: string;
-    /** Whether the step comes after the saga's confirmation. */
-    afterwards?: boolean;
-    traits?: readonly Trait[];
-    /** The repeat that the step is part of. */
-    within?: string;
-    when?: StepFunction<unknown> | EventType;
-    list?: {
-      each: StepFunction<unknown>;
-      by?: string;
-      atOnce: number;
-    };
-    /** Returns the end of a wait: a duration or a date, as `returns` says. */
-    due?: {
-      returns: 'duration' | 'date';
-      compute: StepFunction<unknown>;
-    };
-    timeoutMs?: number;
-    /** For a compensation, the name of the step that it undoes. */
-    undoes?: string;
-  }
-  export interface CommandStep extends AnyStep {
-    kind: 'command';
-    send: CommandType;
-    data(input: unknown, answers: Record<string, unknown>, occasion?: object): unknown;
-    done: readonly EventType[];
-    rejected: readonly EventType[];
-    tolerated?: readonly EventType[];
-    key?: string;
-    reason: string;
-    detail?(event: unknown): string;
-    attempts: number;
-    pivot?: boolean;
-    mayStay?: boolean;
-    /** Set if the step declares neither `attempts` nor `timeout`. */
-    declaresNoLimit?: boolean;
-  }
-  export interface EventStep extends AnyStep {
-    kind: 'event';
-    event: EventType;
-    /** Further events that end the step. */
-    others?: readonly EventType[];
-    key: string;
-    early?: boolean;
-  }
-  export interface TimeStep extends AnyStep {
-    kind: 'time';
-  }
-  /** A step that starts another saga of the service, or the compensation that cancels that saga. */
-  export interface ChildStep extends AnyStep {
-    kind: 'child';
-    saga: Part & {
-      definition: SagaDefinition;
-    };
-    data: StepFunction<unknown>;
-    reason: string;
-  }
-  /** A step that sends nothing: a branch, a check or the end of a round, or the wait of a child saga for its parent. */
-  export interface ControlStep extends AnyStep {
-    kind: 'decision' | 'parent';
-  }
-  /** An event that starts or cancels a saga. `read` returns undefined for an occurrence that should be ignored. */
-  export type Trigger = ({
-    type: 'start';
-    event: EventType;
-    read(data: unknown, facts: {
-      time: string;
-    }): unknown;
-  } & Beginning) | {
-    type: 'cancel';
-    event: EventType;
-    early?: boolean;
-    read(data: unknown): ({
-      id: string;
-    } & Cancellation) | undefined;
-  };
-  /** An aggregate of the saga's own service that is confirmed or cancelled in the same commit as the saga. */
-  export interface SagaSubject {
-    /**
-     * Loads the aggregate.
-     * @param fresh whether to read from the store instead of the cache.
-     */
-    load(id: string, fresh: boolean): Promise<LoadedSubject>;
-  }
-  export interface LoadedSubject {
-    /**
-     * The reason, if the aggregate is already cancelled. The saga is then cancelled for that reason, and never confirmed.
-     */
-    cancelledFor?: string | undefined;
-    /**
-     * Returns the write and tasks that commit with the saga's outcome. The write expects the loaded version, even if it
-     * has no events.
-     * @param lostInput what is known of the saga's input, if a restore removed the saga and only its effects remain.
-     */
-    conclude(conclusion: Conclusion, lineage: Lineage, lostInput?: unknown): {
-      write: StreamWrite;
-      tasks: OutgoingTask[];
-      committed(): void;
-    };
-  }
-  /**
-   * A custom storage format, for a saga that replaces a hand-written implementation. The saga then keeps writing the
-   * events that the earlier code and its readers know.
-   */
-  export interface SagaFormat<Event extends Named = Named> {
-    /**
-     * Returns the events to store for an event of the saga engine: events of the service's contract, and also `event`
-     * itself if those cannot express all of it.
-     */
-    write(event: SagaEvent, id: string): (Event | SagaEvent)[];
-    /** Translates a stored event of the contract into an engine event. */
-    read(event: Event): SagaEvent | undefined;
-    /**
-     * Returns the id and `subject` of a step's command, if they differ from those that the engine would give it. The
-     * command's answers are then matched to the saga by the step's `key` field.
-     */
-    command(step: string, input: never, resumed: number): {
-      id: string;
-      subject: string;
-    } | undefined;
-    /** The reverse of `command`. Without it, a recovery cannot find the effects of sagas that a restore has removed. */
-    parseCommandId?(commandId: string): {
-      id: string;
-      step: string;
-      resumed: number;
-    } | undefined;
-    timerId(id: string): string;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/domain/abandoned-steps.ts' {
-  import type { PendingStep } from 'tradewind/internal/sagas/domain/state.ts';
-  /** A step that had no answer when its saga was cancelled. */
-  export interface AbandonedStep extends PendingStep {
-    hasUndo: boolean;
-  }
-}
-
-declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
-  import type { SagaInput } from 'tradewind/internal/sagas/domain/inputs.ts';
-  /** An input that ends a step. With `isAnswer`, the step's own command has caused its event. */
-  export type StepInput = Extract<SagaInput, {
-    type: 'done' | 'rejected';
-  }> & {
-    isAnswer?: boolean;
-  };
-}
-
-declare module 'tradewind/internal/sagas/domain/events.ts' {
-  import { wireMessage } from 'tradewind/internal/declaration/commands/engine-events.ts';
-  import { type EventIn } from 'tradewind/internal/messages/contract.ts';
-  import { z } from 'zod';
-  const stepFlowSchema: z.ZodObject<{
-    traits: z.ZodArray<z.ZodEnum<{
-      check: "check";
-      when: "when";
-      date: "date";
-      repeat: "repeat";
-      tolerated: "tolerated";
-      each: "each";
-      child: "child";
-      branch: "branch";
-    }>>;
-    atOnce: z.ZodOptional<z.ZodInt>;
-    ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
-    ifFalse: z.ZodOptional<z.ZodArray<z.ZodString>>;
-    atMost: z.ZodOptional<z.ZodInt>;
-    within: z.ZodOptional<z.ZodString>;
-  }, z.core.$strip>;
-  /** What sets a step apart from one that runs once, always, and cancels the saga if it fails. */
-  export type StepFlow = z.infer<typeof stepFlowSchema>;
-  export type Trait = StepFlow['traits'][number];
-  const parentSchema: z.ZodObject<{
-    saga: z.ZodString;
-    id: z.ZodString;
-    step: z.ZodString;
-    holds: z.ZodBoolean;
-  }, z.core.$strip>;
-  /** The saga that has started another one as its child, in the same service. */
-  export type Parent = z.infer<typeof parentSchema>;
-  const decisionSchema: z.ZodObject<{
-    holds: z.ZodBoolean;
-    items: z.ZodOptional<z.ZodArray<z.ZodString>>;
-    children: z.ZodOptional<z.ZodArray<z.ZodString>>;
-    dueAt: z.ZodOptional<z.ZodNumber>;
-  }, z.core.$strip>;
-  /** What the functions of a declaration have said about a step, when the saga reached it. */
-  export type Decision = z.infer<typeof decisionSchema>;
-  const byHandSchema: z.ZodObject<{
-    action: z.ZodEnum<{
-      skipped: "skipped";
-      answered: "answered";
-    }>;
-    by: z.ZodString;
-    reason: z.ZodString;
-  }, z.core.$strip>;
-  /** Who has ended a step by hand, and why. */
-  export type ByHand = z.infer<typeof byHandSchema>;
-  const earlySchema: z.ZodObject<{
-    until: z.ZodNumber;
-    cancels: z.ZodOptional<z.ZodObject<{
-      reason: z.ZodString;
-      detail: z.ZodOptional<z.ZodString>;
-    }, z.core.$strip>>;
-  }, z.core.$strip>;
-  /** An event that was read before its saga had started. */
-  export interface EarlyEvent {
-    /** The waits that the event may end. */
-    steps: string[];
-    answer: z.infer<typeof wireMessage>;
-    beforeStart: z.infer<typeof earlySchema>;
-  }
-  const planSchema: z.ZodObject<{
-    steps: z.ZodArray<z.ZodArray<z.ZodString>>;
-    afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
-    undo: z.ZodRecord<z.ZodString, z.ZodString>;
-    flow: z.ZodOptional<z.ZodRecord<z.ZodString, z.ZodObject<{
-      traits: z.ZodArray<z.ZodEnum<{
-        check: "check";
-        when: "when";
-        date: "date";
-        repeat: "repeat";
-        tolerated: "tolerated";
-        each: "each";
-        child: "child";
-        branch: "branch";
-      }>>;
-      atOnce: z.ZodOptional<z.ZodInt>;
-      ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
-      ifFalse: z.ZodOptional<z.ZodArray<z.ZodString>>;
-      atMost: z.ZodOptional<z.ZodInt>;
-      within: z.ZodOptional<z.ZodString>;
-    }, z.core.$strip>>>;
-  }, z.core.$strip>;
-  /** The steps of one saga, by name. */
-  export type Plan = z.infer<typeof planSchema>;
-  /**
-   * The events in which the engine stores any saga's progress. Step names and reasons are free strings, since each system
-   * has its own.
-   */
-  export const engine: import("tradewind/internal/messages/contract.ts").ContractOf<"engine", {}, {
-    SagaStarted: {
-      schema: z.ZodObject<{
-        input: z.ZodObject<{
-          type: z.ZodString;
-          data: z.ZodUnknown;
-        }, z.core.$strip>;
-        plan: z.ZodObject<{
-          steps: z.ZodArray<z.ZodArray<z.ZodString>>;
-          afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
-          undo: z.ZodRecord<z.ZodString, z.ZodString>;
-          flow: z.ZodOptional<z.ZodRecord<z.ZodString, z.ZodObject<{
-            traits: z.ZodArray<z.ZodEnum<{
-              check: "check";
-              when: "when";
-              date: "date";
-              repeat: "repeat";
-              tolerated: "tolerated";
-              each: "each";
-              child: "child";
-              branch: "branch";
-            }>>;
-            atOnce: z.ZodOptional<z.ZodInt>;
-            ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
-            ifFalse: z.ZodOptional<z.ZodArray<z.ZodString>>;
-            atMost: z.ZodOptional<z.ZodInt>;
-            within: z.ZodOptional<z.ZodString>;
-          }, z.core.$strip>>>;
-        }, z.core.$strip>;
-        parent: z.ZodOptional<z.ZodObject<{
-          saga: z.ZodString;
-          id: z.ZodString;
-          step: z.ZodString;
-          holds: z.ZodBoolean;
-        }, z.core.$strip>>;
-      }, z.core.$strip>;
-      summary: string;
-    };
-    SagaStepDecided: {
-      schema: z.ZodObject<{
-        holds: z.ZodBoolean;
-        items: z.ZodOptional<z.ZodArray<z.ZodString>>;
-        children: z.ZodOptional<z.ZodArray<z.ZodString>>;
-        dueAt: z.ZodOptional<z.ZodNumber>;
-        step: z.ZodString;
-      }, z.core.$strip>;
-      summary: string;
-    };
-    SagaStepDone: {
-      schema: z.ZodObject<{
-        step: z.ZodString;
-        answer: z.ZodOptional<z.ZodObject<{
-          type: z.ZodString;
-          data: z.ZodUnknown;
-        }, z.core.$strip>>;
-        byHand: z.ZodOptional<z.ZodObject<{
-          action: z.ZodEnum<{
-            skipped: "skipped";
-            answered: "answered";
-          }>;
-          by: z.ZodString;
-          reason: z.ZodString;
-        }, z.core.$strip>>;
-      }, z.core.$strip>;
-      summary: string;
-    };
-    SagaStepTolerated: {
-      schema: z.ZodObject<{
-        step: z.ZodString;
-        answer: z.ZodOptional<z.ZodObject<{
-          type: z.ZodString;
-          data: z.ZodUnknown;
-        }, z.core.$strip>>;
-        reason: z.ZodOptional<z.ZodString>;
-        byHand: z.ZodOptional<z.ZodObject<{
-          action: z.ZodEnum<{
-            skipped: "skipped";
-            answered: "answered";
-          }>;
-          by: z.ZodString;
-          reason: z.ZodString;
-        }, z.core.$strip>>;
-      }, z.core.$strip>;
-      summary: string;
-    };
-    SagaEventKept: {
-      schema: z.ZodObject<{
-        steps: z.ZodArray<z.ZodString>;
-        answer: z.ZodObject<{
-          type: z.ZodString;
-          data: z.ZodUnknown;
-        }, z.core.$strip>;
-        beforeStart: z.ZodOptional<z.ZodObject<{
-          until: z.ZodNumber;
-          cancels: z.ZodOptional<z.ZodObject<{
-            reason: z.ZodString;
-            detail: z.ZodOptional<z.ZodString>;
-          }, z.core.$strip>>;
-        }, z.core.$strip>>;
-      }, z.core.$strip>;
-      summary: string;
-    };
-    SagaStepResent: {
-      schema: z.ZodObject<{
-        step: z.ZodString;
-        attempt: z.ZodInt;
-      }, z.core.$strip>;
-      summary: string;
-    };
-    SagaCompensating: {
-      schema: z.ZodObject<{
-        reason: z.ZodString;
-        detail: z.ZodOptional<z.ZodString>;
-        steps: z.ZodArray<z.ZodString>;
-      }, z.core.$strip>;
-      summary: string;
-    };
-    SagaCompensationFailed: {
-      schema: z.ZodObject<{
-        step: z.ZodString;
-        detail: z.ZodString;
-      }, z.core.$strip>;
-      summary: string;
-    };
-    SagaResumed: {
-      schema: z.ZodObject<{
-        step: z.ZodString;
-        by: z.ZodString;
-      }, z.core.$strip>;
-      summary: string;
-    };
-    SagaEnded: {
-      schema: z.ZodObject<{
-        outcome: z.ZodEnum<{
-          cancelled: "cancelled";
-          confirmed: "confirmed";
-        }>;
-      }, z.core.$strip>;
-      summary: string;
-    };
-  }, {}>;
-  export type EngineEvent = EventIn<typeof engine>;
-  /** The events of a saga that is no straight line. */
-  export type FlowEvent = Extract<EngineEvent, {
-    type: 'SagaStepDecided' | 'SagaStepTolerated' | 'SagaEventKept';
-  }>;
-  /** The events that any saga has. One with a custom format has no others. */
-  export type SagaEvent = Exclude<EngineEvent, FlowEvent>;
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/domain/inputs.ts' {
-  import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/sagas/domain/events.ts';
-  import type { Cancellation, DoneStep, PendingStep, Underway } from 'tradewind/internal/sagas/domain/state.ts';
-  /** An input to a saga's state machine. */
-  export type SagaInput = 
-  /** A saga that starts as `cancelled` sends nothing. */
-  {
-    type: 'start';
-    input: WireMessage;
-    plan: Plan;
-    parent?: Parent;
-    cancelled?: Cancellation;
-  }
-  /** An event has come for a saga that has not started. */
-   | {
-    type: 'early';
-    event: EarlyEvent;
-  }
-  /** A step is done. `rivals` has all steps that wait for such an event, if there may be several. */
-   | {
-    type: 'done';
-    step: string;
-    answer?: WireMessage;
-    rivals?: string[];
-  }
-  /**
-   * A step was rejected. `resumed` is how often the step had been resumed when its command was sent, if the answer
-   * shows that. An `unclear` step may have had an effect. `tolerable` is set if the step's declaration tolerates this
-   * rejection.
-   */
-   | {
-    type: 'rejected';
-    step: string;
-    detail: string;
-    resumed?: number | undefined;
-    unclear?: boolean;
-    tolerable?: Pick<DoneStep, 'answer' | 'reason'>;
-  }
-  /**
-   * The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out.
-   * An `excused` command is sent again without using up an attempt.
-   */
-   | {
-    type: 'timeout';
-    awaited: (PendingStep & {
-      expired: boolean;
-      excused?: boolean;
-    })[];
-  }
-  /** With `isDecided`, the saga's parent, its aggregate or its lost history has cancelled it already, so it cannot refuse. */
-   | ({
-    type: 'cancel';
-    isDecided?: boolean;
-  } & Cancellation)
-  /** A person resumes a saga whose compensation failed. */
-   | {
-    type: 'resume';
-    by: string;
-  }
-  /** A person ends a pending step, with or without an answer. */
-   | {
-    type: 'mend';
-    instance: string;
-    outcome: 'done' | 'tolerated' | 'rejected';
-    answer?: WireMessage;
-    byHand: ByHand;
-  };
-  /** The properties of a step that transitions depend on. */
-  export type StepRule = {
-    kind: 'command';
-    attempts: number;
-    reason: string;
-  } | {
-    kind: 'event';
-    timeoutMs?: number;
-  } | {
-    kind: 'time';
-    timeoutMs?: number;
-  } | {
-    kind: 'child';
-    reason: string;
-  } | {
-    kind: 'decision' | 'parent';
-  };
-  export interface SagaRules {
-    /**
-     * Returns a step's rule.
-     * @throws if this program does not know the step
-     */
-    ruleOf(step: string): StepRule;
-    /** The time in epoch milliseconds, by which the events that wait for a start expire. */
-    now?: number;
-    /** The steps after which only their own rejection cancels the saga. */
-    pivots?: readonly string[];
-    /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
-    decide?(saga: Underway, step: string): Decision | {
-      invalid: string;
-    };
-    /**
-     * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
-     */
-    cancelledFor?: string | undefined;
-  }
-}
-
-declare module 'tradewind/internal/sagas/domain/state.ts' {
-  import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/sagas/domain/events.ts';
-  /**
-   * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
-   * name in `runtime/sagas.ts`.
-   */
-  export type SagaState = Absent | Underway | CompensationFailed | Ended;
-  /** A saga that has not started. Its stream may have events that wait for the start. */
-  export interface Absent {
-    status: 'absent';
-    early?: EarlyEvent[];
-  }
-  /**
-   * A saga in progress. `running`: it may still be cancelled. `completing`: it is confirmed, and does the steps that
-   * follow.
-   */
-  export interface Underway {
-    status: 'running' | 'completing' | 'compensating';
-    input: WireMessage;
-    plan: Plan;
-    /** The stages that the saga works through: those of its plan as far as it is decided, or its compensations. */
-    stages: string[][];
-    /** Steps that are done, with their answers. */
-    done: DoneStep[];
-    /** The steps of the first stage that is not done. */
-    pending: PendingStep[];
-    /** The step that must be decided before that stage begins. A commit never ends with one. */
-    deciding?: string;
-    /** The decisions by step. `known` is the number of steps that were done by then. */
-    decided?: Record<string, Decision & {
-      known: number;
-    }>;
-    /** Events that came before the saga waited for them, oldest first. */
-    kept?: {
-      steps: string[];
-      answer: WireMessage;
-    }[];
-    parent?: Parent;
-    cancellation?: Cancellation;
-  }
-  export interface DoneStep {
-    step: string;
-    answer?: WireMessage;
-    /** Set if the step has failed, and the saga went on. */
-    tolerated?: true;
-    /** Why a tolerated child saga was cancelled. */
-    reason?: string;
-    byHand?: ByHand;
-  }
-  /** A saga whose compensation, or a step after its confirmation, was rejected. It waits for a person to resume it. */
-  export interface CompensationFailed {
-    status: 'compensation-failed';
-    step: string;
-    detail: string;
-    halted: Underway;
-  }
-  export interface Ended {
-    status: 'ended';
-    outcome: 'confirmed' | 'cancelled';
-    input?: WireMessage;
-    parent?: Parent;
-    cancellation?: Cancellation;
-  }
-  export interface Cancellation {
-    reason: string;
-    detail?: string;
-  }
-  export interface PendingStep {
-    step: string;
-    /** How often the step's command has been sent. Each attempt has the same command id. */
-    attempt: number;
-    /** How often a person has resumed the step. Each resumption gets a new command id. */
-    resumed: number;
-  }
-}
-
-declare module 'tradewind/internal/sagas/domain/transition.ts' {
-  import { type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
-  import type { SagaInput, SagaRules } from 'tradewind/internal/sagas/domain/inputs.ts';
-  import { type Cancellation, type PendingStep, type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  export type { SagaInput, SagaRules };
-  /** Everything that follows from one input, to be committed atomically. */
-  export interface Transition {
-    events: EngineEvent[];
-    after: SagaState;
-    /** The steps that begin, or whose commands are sent again. */
-    asked: PendingStep[];
-    /** The outcome, if this transition decides it. */
-    conclusion?: Conclusion;
-    /** The change to the saga's single timer, which either waits for its steps or reminds of a failed compensation. */
-    timer?: 'await' | 'remind' | 'clear';
-  }
-  export type Conclusion = {
-    outcome: 'confirmed';
-  } | ({
-    outcome: 'cancelled';
-  } & Cancellation);
-}
-
-declare module 'tradewind/internal/sagas/journal.ts' {
-  import type { EventType, Named } from 'tradewind/internal/messages/contract.ts';
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import { type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
-  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  /** An event in the stream of a saga: one of the engine, or one of the service's contract. */
-  export interface JournalEntry {
-    message: EventType;
-    event: Named;
-  }
-  /** Translates between the engine's events and what the stream of a saga holds. */
-  export class Journal {
-    #private;
-    readonly initial: SagaState;
-    constructor(definition: SagaDefinition);
-    write(event: EngineEvent, id: string): JournalEntry[];
-    ofContract(event: Named): JournalEntry;
-    /**
-     * Decodes a stored event of a saga.
-     * @throws CodedError as `Decoder.decode`
-     */
-    decode(envelope: Pick<Envelope, 'type' | 'data'>): JournalEntry;
-    /**
-     * Returns the engine event that a stream entry stands for; undefined for a contract event that only announces the
-     * saga's start or outcome.
-     */
-    read({ message, event }: JournalEntry): EngineEvent | undefined;
-    evolve(state: SagaState, entry: JournalEntry): SagaState;
-  }
-}
-
-declare module 'tradewind/internal/sagas/mending/answers.ts' {
-  /** The answer that an operator gives to a step. `event` may be left out if only one event means that the step is done. */
-  export interface GivenAnswer {
-    event?: string | undefined;
-    data: unknown;
-  }
-}
-
-declare module 'tradewind/internal/sagas/mending/to-input.ts' {
-  import { type GivenAnswer } from 'tradewind/internal/sagas/mending/answers.ts';
-  /** An operator's request to end a step by hand. Without `answer`, the step is skipped. */
-  export interface Mending {
-    /** The name of the instance, such as `void`, or `hold.2` for the third item of a list. */
-    step: string;
-    by: string;
-    reason: string;
-    answer?: GivenAnswer | undefined;
-  }
-}
-
-declare module 'tradewind/internal/sagas/runtime/beginnings.ts' {
-  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import type { SagaInputs } from 'tradewind/internal/sagas/runtime/inputs.ts';
-  /** Knows from which time on each `startOn` of a saga counts. The first start with a trigger notes that time. */
-  export class Beginnings {
-    #private;
-    constructor(definition: SagaDefinition, inputs: SagaInputs, context: Pick<PartContext, 'store' | 'log'>);
-    /** @throws CodedError `declaration-invalid` if a new trigger has earlier events, and does not say whether they count */
-    start(context: PartContext): Promise<void>;
-    /** Whether an event is recent enough to start a saga. It is valid after `start`. */
-    counts({ type, time }: Envelope): boolean;
-    /** Returns those of these events that may start a saga, for a process that does not run the saga. */
-    since(events: Envelope[]): Promise<Envelope[]>;
-  }
-}
-
-declare module 'tradewind/internal/sagas/runtime/changes.ts' {
-  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
-  import type { Aggregates, VersionedState } from 'tradewind/event-store/aggregates.ts';
-  import type { AppendEffects, OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { Lineage } from 'tradewind/internal/messages/envelope.ts';
-  import type { SagaDefinition, SagaSubject } from 'tradewind/internal/sagas/definition.ts';
-  import type { EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
-  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  import { type SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
-  import type { Journal, JournalEntry } from 'tradewind/internal/sagas/journal.ts';
-  import type { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
-  import type { Move } from 'tradewind/internal/sagas/runtime/course.ts';
-  import type { SagaTimers } from 'tradewind/internal/sagas/runtime/saga-timers.ts';
-  import type { TimerData } from 'tradewind/internal/sagas/runtime/timer.ts';
-  /** The message or request that led to an input, and its trace. */
-  export type Cause = Omit<Lineage, 'correlationid'>;
-  /** The writes of one saga transition, or of several in a row. They are committed atomically. */
-  export interface Change {
-    /** The write to the saga's own stream. Without events, it only checks the version that the change was decided on. */
-    write: StreamWrite;
-    /** The writes to the aggregate that is confirmed or cancelled with the saga, if the change decides the outcome. */
-    ofSubject: StreamWrite[];
-    tasks: OutgoingTask[];
-    timers: AppendEffects['timers'];
-    after: VersionedState<SagaState>;
-    /** Caches, counts and logs the change, after its commit. */
-    committed(): void;
-  }
-  export interface ChangeParts {
-    definition: SagaDefinition;
-    context: Pick<PartContext, 'contract' | 'runtime' | 'wakeup' | 'sharedProcess'>;
-    journal: Journal;
-    states: Aggregates<SagaState, JournalEntry>;
-    commands: SagaCommands;
-    timers: SagaTimers;
-    subject: SagaSubject | undefined;
-    /** Reports a transition and its events in metrics and traces, after their commit. */
-    count(events: EngineEvent[], move: Move): void;
-  }
-  interface Occasion {
-    id: string;
-    cause: Cause;
-    /** Data of the timer that is due, if that is the input. */
-    timer?: TimerData | undefined;
-    /** Whether to load the saga's aggregate (`SagaSubject`) from the store instead of the cache. */
-    fresh: boolean;
-  }
-  /** Turns the transitions of one kind of saga into what the store must write. It writes nothing itself. */
-  export class SagaChanges {
-    #private;
-    constructor(parts: ChangeParts);
-    prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/runtime/commands.ts' {
-  import { type EventWriter } from 'tradewind/internal/declaration/commands/own-events.ts';
-  import type { OutgoingTask } from 'tradewind/event-store/port.ts';
-  import { type WireMessage } from 'tradewind/messages/codec.ts';
-  import type { SagaDefinition, StepDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import type { AbandonedStep } from 'tradewind/internal/sagas/domain/abandoned-steps.ts';
-  import { type EngineEvent } from 'tradewind/internal/sagas/domain/events.ts';
-  import { type PendingStep, type SagaState, type Underway } from 'tradewind/internal/sagas/domain/state.ts';
-  import type { SagaRules } from 'tradewind/internal/sagas/domain/transition.ts';
-  /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
-  export class SagaCommands {
-    #private;
-    constructor(definition: SagaDefinition);
-    /**
-     * Looks up the definition of a step, by its name or that of an instance.
-     * @throws CodedError `saga-step-unknown`
-     */
-    stepOf(name: string): StepDefinition;
-    /** Like `stepOf`, for a step that this release may not know. */
-    findStep(name: string): StepDefinition | undefined;
-    /** Returns what a transition of the saga with this id needs to know of its declaration. */
-    rulesOf(id: string, now: number): SagaRules;
-    /** Makes the input of the child that an instance starts, from what the saga knew when it chose the child's id. */
-    childInputOf(saga: Underway, instance: string): WireMessage;
-    /** Returns a saga's input, upcast to the current version. */
-    inputOf({ input }: Pick<Underway, 'input'>): unknown;
-    /** Like `inputOf`, but in any state of the saga; undefined if there is no such saga. */
-    inputIn(saga: SagaState): unknown;
-    /** Whether this is the id of the command that a saga has sent for a step, or would send. */
-    isIdOf(commandId: string | undefined, id: string, state: SagaState, step: string): boolean;
-    /**
-     * Returns the id of a step's command. A retry has the same id, so that the other service handles the command once.
-     */
-    idOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): string;
-    /**
-     * Builds the commands for these steps.
-     * @throws CodedError `message-invalid` if the data of a step does not fit its command
-     */
-    tasksFor(id: string, saga: Underway, asked: readonly PendingStep[], writer: EventWriter): OutgoingTask[];
-    /**
-     * Builds the notices that take back the commands of steps which an operator has ended.
-     * @param saga the state before these events.
-     */
-    withdrawalsFor(id: string, saga: Underway, events: EngineEvent[], writer: EventWriter): OutgoingTask[];
-    /**
-     * Builds the notices that take back the commands of a saga which is cancelled.
-     * @param saga the state before the cancellation.
-     */
-    cancellationsFor(id: string, saga: Underway, steps: AbandonedStep[], { writer, at }: {
-      writer: EventWriter;
-      at: number;
-    }): OutgoingTask[];
-  }
-}
-
-declare module 'tradewind/internal/sagas/runtime/committer.ts' {
-  import type { StoredResponse } from 'tradewind/event-store/port.ts';
-  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  import { type Cause } from 'tradewind/internal/sagas/runtime/changes.ts';
-  export interface InputOptions {
-    cause: Cause;
-    /** Called with the saga as the store holds it now. It throws to refuse the input. */
-    check?(saga: SagaState): void;
-    /** Makes the response to store with the transition, from the version that the saga's stream gets. */
-    respond?(written: {
-      stream: string;
-      version: number;
-    }): StoredResponse | undefined;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/runtime/course.ts' {
-  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  /** A committed transition of a saga. */
-  export interface Move {
-    id: string;
-    before: SagaState;
-    after: SagaState;
-    /** The step whose answer caused the transition, if this process knows when its command was sent. */
-    answered: {
-      step: string;
-      tookMs: number;
-    } | undefined;
-    traceparent: string | undefined;
-  }
-}
-
-declare module 'tradewind/internal/sagas/runtime/family.ts' {
-  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import type { Plan } from 'tradewind/internal/sagas/domain/events.ts';
-  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
-  import type { Cause } from 'tradewind/internal/sagas/runtime/changes.ts';
-  /** The sagas of one kind, as their parents and children see them. */
-  export interface Kin {
-    definition: SagaDefinition;
-    choosePlan(): Plan;
-    load(id: string): Promise<SagaState>;
-    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
-  }
-}
-
-declare module 'tradewind/internal/sagas/runtime/inputs.ts' {
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import type { StepInput } from 'tradewind/internal/sagas/domain/choose-step.ts';
-  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
-  /**
-   * An event translated into an input for one saga. If several of its steps wait for such an event, `rivals` has the
-   * input for each, and the saga's state chooses one. A start has its parsed input, and no plan yet: that is chosen when
-   * it is handled.
-   */
-  export type Addressed = {
-    id: string;
-    input: SagaInput;
-    rivals?: StepInput[];
-  } | {
-    start: unknown;
-  };
-  /** A saga that an event concerns, with the steps that the event may end, if those are known. */
-  export interface Addressee {
-    id: string;
-    steps?: string[];
-  }
-  /** Finds out which sagas of one kind an event of the log concerns. */
-  export class SagaInputs {
-    #private;
-    constructor(definition: SagaDefinition);
-    /**
-     * Whether an event may concern these sagas, judged by its type alone, so that other events cost neither decoding nor
-     * a transaction.
-     */
-    concerns(envelope: Envelope): boolean;
-    /** Whether the user's code decides if an event starts or cancels a saga. */
-    isTrigger(envelope: Envelope): boolean;
-    /** Whether an event of the saga's own service may start it. */
-    isOwnStart({ type }: Pick<Envelope, 'type'>): boolean;
-    /**
-     * Translates an event into inputs for sagas. It is validated only if something is wrong with it, since stored events
-     * are valid.
-     * @throws CodedError `message-invalid`, and as `Decoder.decode`
-     */
-    read(envelope: Envelope): Addressed[];
-    /** Returns the sagas that an event may move on. For one that cannot be read, that is the saga of its correlation id. */
-    sagasOf(envelope: Envelope): Addressee[];
-  }
-}
-
-declare module 'tradewind/internal/sagas/runtime/saga-timers.ts' {
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
-  import type { AppendEffects, Timer } from 'tradewind/event-store/port.ts';
-  import type { Deadline } from 'tradewind/internal/sagas/deadlines/deadlines.ts';
-  import { type OwnOutage } from 'tradewind/internal/sagas/deadlines/limits.ts';
-  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import { type SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  import type { SagaInput, Transition } from 'tradewind/internal/sagas/domain/transition.ts';
-  import type { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
-  import type { Move } from 'tradewind/internal/sagas/runtime/course.ts';
-  import { type TimerData } from 'tradewind/internal/sagas/runtime/timer.ts';
-  export interface TimerSettings {
-    stepTimeoutMs: number;
-    reminderMs: number;
-    /** Default: a command without an answer never makes its saga need an operator. */
-    needsOperatorMs?: number | undefined;
-  }
-  interface TimerContext {
-    id: string;
-    traceparent: string | undefined;
-    /** Data of the timer that is being handled, if any. */
-    before: TimerData | undefined;
-  }
-  /** Sets and reads the one timer that each saga of a kind has until it ends. */
-  export class SagaTimers {
-    #private;
-    constructor(definition: SagaDefinition, commands: SagaCommands, clock: Pick<Clock, 'now'>, settings: TimerSettings);
-    /** Translates a due timer into an input for a saga in this state. */
-    toInput(id: string, saga: SagaState, data: TimerData, outage?: OwnOutage): SagaInput;
-    /** Returns the steps that would give up at a due timer, if there are any. */
-    deadlineOf({ id: timerId, dueAt, data }: Timer, outage?: OwnOutage): Deadline | undefined;
-    /** Returns the timers to commit with a transition. */
-    effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'];
-    /** Learns from a committed transition how long answers take. @returns the time of this answer */
-    learn(id: string, input: SagaInput, before: SagaState, { after, asked }: Transition): Move['answered'];
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/runtime/sagas.ts' {
-  import type { TakenAttribute } from 'tradewind/internal/declaration/commands/engine-events.ts';
-  import type { PartContext } from 'tradewind/internal/declaration/part.ts';
-  import { LeftOutEvents } from 'tradewind/internal/declaration/runtime/left-out.ts';
-  import type { Sender } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
-  import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
-  import type { Timer } from 'tradewind/event-store/port.ts';
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import { type OwnOutage } from 'tradewind/internal/sagas/deadlines/limits.ts';
-  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
-  import type { Plan } from 'tradewind/internal/sagas/domain/events.ts';
-  import type { SagaState } from 'tradewind/internal/sagas/domain/state.ts';
-  import type { SagaInput } from 'tradewind/internal/sagas/domain/transition.ts';
-  import { type Mending } from 'tradewind/internal/sagas/mending/to-input.ts';
-  import { Beginnings } from 'tradewind/internal/sagas/runtime/beginnings.ts';
-  import { SagaChanges, type Cause, type ChangeParts } from 'tradewind/internal/sagas/runtime/changes.ts';
-  import { SagaCommands } from 'tradewind/internal/sagas/runtime/commands.ts';
-  import { type InputOptions } from 'tradewind/internal/sagas/runtime/committer.ts';
-  import { type Kin } from 'tradewind/internal/sagas/runtime/family.ts';
-  import { SagaInputs } from 'tradewind/internal/sagas/runtime/inputs.ts';
-  import { type TimerSettings } from 'tradewind/internal/sagas/runtime/saga-timers.ts';
-  interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'>;
-    /**
-     * Returns the plan for a new saga.
-     * @throws CodedError `saga-not-deployed`
-     */
-    choosePlan(): Plan;
-    /** Finds the sagas of another kind in the same service. */
-    kinOf?(saga: string): Kin | undefined;
-  }
-  export type { InputOptions };
-  /**
-   * The sagas of one kind. It turns requests, events and timers into inputs, which `Committer` decides and commits. Each id
-   * here is scoped by its tenant.
-   */
-  export class Sagas implements Kin {
-    #private;
-    readonly definition: SagaDefinition;
-    readonly beginnings: Beginnings;
-    constructor(definition: SagaDefinition, options: SagasOptions);
-    /** The parts that read and prepare changes without committing them, for a recovery. */
-    get parts(): {
-      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "lot" | "personal" | "wakeup" | "sharedCommits" | "outboxOf">;
-      subject: import("tradewind/internal/sagas/definition.ts").SagaSubject | undefined;
-      settings: TimerSettings;
-      commands: SagaCommands;
-      inputs: SagaInputs;
-      changes: SagaChanges;
-      leftOut: LeftOutEvents;
-      beginnings: Beginnings;
-    };
-    /**
-     * Starts a saga, unless one with its id exists.
-     * @throws Refusal `id-invalid` · CodedError `message-invalid` · `saga-not-deployed`
-     */
-    start(input: unknown, options: InputOptions): Promise<void>;
-    /** Like `start`, for an input that the saga's schema has already parsed. */
-    startParsed(input: unknown, options: InputOptions): Promise<void>;
-    /** Cancels a saga, unless it is confirmed or cancelled already. */
-    cancel(id: string, reason: string, options: InputOptions): Promise<void>;
-    /** Tries the failed compensation of a saga again, if it has one. */
-    resume(id: string, by: string, options: InputOptions): Promise<void>;
-    /**
-     * Ends a pending step by hand, and takes back its command.
-     * @throws as `toMendInput`, and what the functions of the next steps throw
-     */
-    mend(id: string, mending: Mending, options: InputOptions): Promise<void>;
-    choosePlan(): Plan;
-    /**
-     * Finds the sagas of another kind in the same service.
-     * @throws CodedError `saga-step-unknown`
-     */
-    kinOf(saga: string): Kin;
-    /** Gives a saga an input from its parent or its child. */
-    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
-    /** Loads a saga's current state from the store. */
-    load(id: string): Promise<SagaState>;
-    loadVersioned(id: string): Promise<VersionedState<SagaState>>;
-    /** Returns a saga as this process last knew it, without a read. Its version is 0 if it is not cached. */
-    peek(id: string): VersionedState<SagaState>;
-    /** Returns the input of a saga, at its current version; undefined if there is no such saga. */
-    inputOf(saga: SagaState): unknown;
-    concerns(envelope: Envelope): boolean;
-    /** Returns the `Sender` by which these sagas take events in a shared commit, unless an event must wait. */
-    toSender(mustWait: (event: Envelope) => boolean): Sender;
-    /** Handles an event from the log. It takes effect once, however often it is delivered. */
-    handleEvent(envelope: Envelope & TakenAttribute): Promise<void>;
-    /** Whether a due timer would make a step give up while an answer that came in time may be unread. */
-    mustHoldBack(timer: Timer, outage?: OwnOutage): Promise<boolean>;
-    /**
-     * Whether a timer belongs to this kind of saga. A timer without a saga name was set by the hand-written code that a
-     * saga with a custom `format` replaces.
-     */
-    owns({ data }: Timer): boolean;
-    /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
-    handleTimer({ id: timerId, data }: Timer, outage?: OwnOutage): Promise<void>;
-  }
-}
-
-declare module 'tradewind/internal/sagas/runtime/timer.ts' {
-  /** A step that a timer waits for. */
-  export interface AwaitedStep {
-    /** The step's name, without a round or an item. */
-    step: string;
-    attempt: number;
-    /** How often the command was sent again after `attempt`, without an event. */
-    resent?: number;
-    /** The id of the step's command, which differs between resumptions. */
-    commandId: string;
-    /** When the step times out, in epoch milliseconds. Without it, the step is due with the timer. */
-    dueAt?: number;
-    /** The length of the wait that ends at `dueAt`. */
-    forMs?: number;
-  }
-  /** Stored with the timer of a saga: the steps it waits for, or the compensation that failed. Older timers have fewer fields. */
-  export interface TimerData {
-    saga?: string;
-    id?: string;
-    /** The name of the saga, the version of its input, and the steps that it may still need, separated by spaces. */
-    needs?: string;
-    awaited?: AwaitedStep[];
-    /** When the awaited steps' commands were first sent, in epoch milliseconds. */
-    since?: number;
-    /** The name of a step whose command has been sent again for so long that the saga needs an operator. */
-    overdue?: string;
-    parked?: Omit<FailedSaga, 'id'>;
-    /** The trace context of the message that set the timer, so that a timeout continues the same trace. */
-    traceparent?: string;
-    /** Marks a placeholder: a recovery has copied the saga's events from the log, but not yet computed its real timer. */
-    recovered?: true;
-    /** Marks a timer that is no saga's own, but a `Nudge`. */
-    nudge?: {
-      ids: string[];
-      about?: string[];
-    };
-  }
-  export interface FailedSaga {
-    id: string;
-    step: string;
-    detail: string;
-    /** When the compensation failed, in epoch milliseconds. */
-    since: number;
-  }
-}
-
-declare module 'tradewind/internal/sagas/saga.ts' {
-  import type { Decided, NamesIn } from 'tradewind/internal/declaration/commands/own-events.ts';
-  import type { TextField } from 'tradewind/internal/declaration/commands/stream-id.ts';
-  import type { SagaOutline } from 'tradewind/internal/declaration/outline-types.ts';
-  import type { CreatedPart, Needs, Part, PartContext } from 'tradewind/internal/declaration/part.ts';
-  import { type Beginning } from 'tradewind/internal/declaration/reactions/beginning.ts';
-  import type { Readable, RouteSpec, Writable } from 'tradewind/internal/declaration/routes/route.ts';
-  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import { type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/internal/messages/contract.ts';
-  import type { Duration } from 'tradewind/internal/messages/duration.ts';
-  import type { Versioned } from 'tradewind/internal/messages/versions.ts';
-  import type { z } from 'zod';
-  import type { SagaFormat, SagaSubject } from 'tradewind/internal/sagas/definition.ts';
-  import type { Cancellation } from 'tradewind/internal/sagas/domain/state.ts';
-  import type { Sagas } from 'tradewind/internal/sagas/runtime/sagas.ts';
-  import type { AnswerName, AnswerOf, AtLeastOne, ChildData, ChildOptions, ChildSaga, CommandOptions, Condition, DataOption, Decide, Given, ListOptions, OneOrMore, PlacementOptions, PointInTime, RepeatOptions, SagaNames, StepOptions, Steps, WaitForOptions, WhenOption, With, WithChild } from 'tradewind/internal/sagas/step-options.ts';
-  import { type Draft } from 'tradewind/internal/sagas/steps.ts';
-  export interface SagaOptions<C extends Contract, Schema extends import('tradewind/internal/schema.ts').Schema, Started, Confirmed, Cancelled> extends Renamable {
-    /** The schema of the saga's input. Sagas in flight keep their input, so a change needs `versions`. */
-    input: Schema | Versioned<Schema>;
-    /** The field of the input that holds the saga's id. */
-    id: TextField<z.output<Schema>>;
-    /** Events of the service's contract to publish when the saga starts, is confirmed, or is cancelled. */
-    started?(input: z.output<Schema>): Started;
-    confirmed?(input: z.output<Schema>): Confirmed;
-    cancelled?(input: z.output<Schema>, why: Cancellation): Cancelled;
-    /**
-     * Maps fields of the input to their names in the saga's commands and answers, where those differ. If a restore has
-     * removed a saga, the recovery reconstructs its input from these messages, to compensate its steps.
-     */
-    inputAliases?: {
-      [Field in keyof z.output<Schema>]?: string;
-    };
-    subject?: Part<SagaSubject>;
-    format?: SagaFormat<EventIn<C>>;
-    /**
-     * For a saga behind a feature flag. While this part's value is true, the saga does not read the log, unless some
-     * process has already used it.
-     */
-    dormant?: Part<boolean>;
-    /** `false` leaves out the routes under `/sagas/NAME`, for a service that has its own. */
-    operatorRoutes?: boolean;
-  }
-  export type { PlacementOptions, StepOptions } from 'tradewind/internal/sagas/step-options.ts';
-  /** The declaration of a saga. It is immutable: a method that adds a step or a trigger returns a new one. */
-  export class Saga<Input = unknown, Answers = unknown, Emits extends string = string, Names extends SagaNames = SagaNames, LastItem = unknown> implements Part<Sagas, Emits>, Readable, Writable {
-    #private;
-    readonly kind = "saga";
-    readonly name: string;
-    readonly storedAs: string;
-    readonly expires: Part['expires'];
-    readonly uses: readonly Part[];
-    readonly definition: Draft;
-    readonly emits?: Emits;
-    readonly thing?: Input;
-    /** These types exist for the saga's parent and its blocks, and have no value. */
-    readonly types?: {
-      input: Input;
-      answers: Answers;
-      names: Names;
-    };
-    constructor(definition: Draft);
-    /**
-     * Sends a command, and waits for its answer. With `each`, it does so for each item of a list. Before `confirm()`, a step
-     * needs an `undo`, `pivot` or `mayStay`.
-     */
-    step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never, Tolerated extends AnswerOf<Command> = never, Item = never, Known extends AnswerName<Answers> = never>(send: Command, options: CommandOptions<Done, Rejected> & StepOptions & WhenOption<Input, Answers, Known> & ListOptions<Input, Given<Answers, Known>, Item> & DataOption<Input, Given<Answers, Known>, NoInfer<Item>, DataOf<NoInfer<Command>>> & {
-      /** Rejections after which the saga goes on. Later steps find them among the answers, and the step is not undone. */
-      tolerated?: OneOrMore<Tolerated>;
-    }): Saga<Input, With<Answers, Done | Tolerated, Item>, Emits, Names, Item>;
-    /**
-     * Compensates the previous step if the saga is cancelled, for each item that it was sent for. The command is sent
-     * until it is done; if it is rejected, the saga waits for a person to resume it.
-     */
-    undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & Omit<PlacementOptions, 'alongside'> & DataOption<Input, Answers, LastItem, DataOf<NoInfer<Command>>>): Saga<Input, Answers, Emits, Names>;
-    /**
-     * Runs another saga of the service as a step. The child is confirmed when this saga is, and undoes its steps if this
-     * saga is cancelled. Its id is made for it, unless its input has one.
-     */
-    child<ChildInput, Child extends SagaNames, ChildEmits>(saga: ChildSaga<ChildInput, ChildEmits, Child> & DataOption<Input, Answers, never, NoInfer<ChildData<ChildInput, Child['id']>>>): Saga<Input, WithChild<Answers, Child['name'], never>, Emits | Extract<ChildEmits, string>, Names>;
-    child<ChildInput, Child extends SagaNames, ChildEmits, const Name extends string = Child['name'], Item = never, Known extends AnswerName<Answers> = never>(saga: ChildSaga<ChildInput, ChildEmits, Child>, options: ChildOptions<Name> & WhenOption<Input, Answers, Known> & ListOptions<Input, Given<Answers, Known>, Item> & DataOption<Input, Given<Answers, Known>, NoInfer<Item>, NoInfer<ChildData<ChildInput, Child['id']>>>): Saga<Input, WithChild<Answers, Name, Item>, Emits | Extract<ChildEmits, string>, Names>;
-    /** Waits for an event, or the first of several, whose field `key` has the id of the saga. */
-    waitFor<Event extends EventType, Known extends AnswerName<Answers> = never>(event: OneOrMore<Event> & AtLeastOne<NoInfer<Event>>, options: PlacementOptions & WhenOption<Input, Answers, Known> & WaitForOptions<Input, Given<Answers, Known>, Event>): Saga<Input, With<Answers, Event>, Emits, Names>;
-    /** Waits for some time. A function computes it when the saga gets here. */
-    wait<Known extends AnswerName<Answers> = never>(duration: Duration | Decide<Input, Given<Answers, NoInfer<Known>>, Duration>, options?: PlacementOptions & WhenOption<Input, Answers, Known>): Saga<Input, Answers, Emits, Names>;
-    /** Waits until a date, which is computed when the saga gets here. A date in the past ends the wait at once. */
-    waitUntil<Known extends AnswerName<Answers> = never>(date: Decide<Input, Given<Answers, NoInfer<Known>>, PointInTime>, options?: PlacementOptions & WhenOption<Input, Answers, Known>): Saga<Input, Answers, Emits, Names>;
-    /** Runs the steps of `then` if a condition holds, and else those of `otherwise`. */
-    branch<Then, ThenEmits, Otherwise = unknown, OtherEmits = never, Known extends AnswerName<Answers> = never>(name: string, options: Required<WhenOption<Input, Answers, Known>> & {
-      then(saga: Saga<Input, Given<Answers, Known>, never>): Steps<Then, ThenEmits>;
-      otherwise?(saga: Saga<Input, Answers, never>): Steps<Otherwise, OtherEmits>;
-      retired?: boolean;
-    }): Saga<Input, Answers & Partial<Then> & Partial<Otherwise>, Emits | Extract<ThenEmits | OtherEmits, string>, Names>;
-    /** Runs the steps of `round` until a condition holds after one of them, at most `atMost` times. */
-    repeat<After, RoundEmits>(name: string, round: (saga: Saga<Input, Answers, never>) => Steps<After, RoundEmits>, options: RepeatOptions<Input, NoInfer<After>>): Saga<Input, After, Emits | Extract<RoundEmits, string>, Names>;
-    /** Cancels the saga for this reason if a condition holds when the saga gets here. */
-    cancelIf(reason: string, condition: Condition<Input, Answers>, options?: {
-      retired?: boolean;
-    }): Saga<Input, Answers, Emits, Names>;
-    /** Confirms the saga here instead of at its end. Later steps cannot cancel it: they are sent until they are done. */
-    confirm(): Saga<Input, Answers, Emits, Names>;
-    /**
-     * Starts a saga, once for each id, whenever `toInput` returns an input for such an event. If the log has such
-     * events when this is first deployed, `from` must say whether they count.
-     */
-    startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>, facts: {
-      time: string;
-    }) => Input | undefined, options?: Pick<Beginning, 'from'>): this;
-    /** Cancels the saga that `which` names, unless it is confirmed already, or has sent its pivot. `early` is as for `waitFor`. */
-    cancelOn<Event extends EventType>(event: Event, which: (event: DataOf<Event>) => ({
-      id: string;
-    } & Cancellation) | undefined, options?: {
-      early?: boolean;
-    }): this;
-    /** The target for a route that cancels the saga, as in `post('/bookings/{id}/cancel', booking.cancel)`. */
-    get cancel(): Writable<Input>;
-    post(route: RouteSpec): Part<unknown, never>;
-    get(route: RouteSpec): Part<unknown, never>;
-    /** Returns the id of the timer that a saga has until it ends. */
-    timerId(id: string): string;
-    needs(contract: Contract): Needs;
-    warnings(): string[];
-    outline(): SagaOutline;
-    create(context: PartContext): CreatedPart<Sagas>;
-  }
-  /**
-   * Declares a saga of a service. Its steps follow as calls of its methods, such as `step` and `undo`.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function saga<C extends Contract, Schema extends import('tradewind/internal/schema.ts').Schema, Started extends Decided<EventIn<C>> = never, Confirmed extends Decided<EventIn<C>> = never, Cancelled extends Decided<EventIn<C>> = never, Name extends string = string, Id extends TextField<z.output<Schema>> = TextField<z.output<Schema>>>(contract: C, name: Name, options: SagaOptions<C, Schema, Started, Confirmed, Cancelled> & {
-    id: Id;
-  }): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>, {
-    name: Name;
-    id: Id;
-    sent: z.input<Schema>;
-  }>;
-}
-
-declare module 'tradewind/internal/sagas/schedules/definition.ts' {
-  /** One tick of a schedule, as the user's code gets it. */
-  export interface Tick {
-    /** The same for every attempt at this tick, and for no other tick. It fits the schema `id`. */
-    runId: string;
-    /** When the tick was due, in RFC 3339 format. */
-    at: string;
-  }
-}
-
-declare module 'tradewind/internal/sagas/schedules/events.ts' {
-  export const PERIODS: readonly ["day", "week", "month", "year"];
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/schedules/schedule.ts' {
-  import type { TextField } from 'tradewind/internal/declaration/commands/stream-id.ts';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import { type CommandType, type DataOf, type EventType } from 'tradewind/internal/messages/contract.ts';
-  import { type Saga } from 'tradewind/internal/sagas/saga.ts';
-  import type { Tick } from 'tradewind/internal/sagas/schedules/definition.ts';
-  import type { PERIODS } from 'tradewind/internal/sagas/schedules/events.ts';
-  import { type Missed } from 'tradewind/internal/sagas/schedules/ticks.ts';
-  interface ScheduleOptions<Start extends EventType, End extends EventType> {
-    /** When the schedule ticks: minute, hour, day, month and weekday, with seconds before them if there are six fields. */
-    cron?: string;
-    /** In the place of `cron`: repeats the moment at which the schedule began. A shorter month has its last day. */
-    every?: (typeof PERIODS)[number];
-    /** The IANA time zone of `cron` or `every`. Default: UTC. */
-    zone?: string;
-    /** Which of the ticks that an outage has missed are run afterwards. */
-    missed: Missed;
-    /** Makes it a schedule for each id. Such an event starts the schedule of its id, or starts it anew. */
-    startOn?: Start;
-    /** The events that end the schedule of their id. */
-    endOn?: End | readonly End[];
-    /** The field of those events that holds the id. */
-    key?: NoInfer<TextField<DataOf<Start | End>>>;
-    /** Whether the moment of `startOn` is a tick too. */
-    atStart?: boolean;
-    /** Ends the schedule for all ids, so that a later release can delete it. */
-    retired?: boolean;
-  }
-  type EventData<Start extends EventType> = [Start] extends [never] ? unknown : DataOf<Start>;
-  type RequiredKeys<Data> = {
-    [Field in keyof Data]-?: undefined extends Data[Field] ? never : Field;
-  }[keyof Data];
-  /** The option `data`. It is required unless the tick and the starting event have all that `Data` needs. */
-  type DataOption<Data, Event, Fits> = true extends Fits ? {
-    data?(tick: Tick, event: Event): Data;
-  } : {
-    data(tick: Tick, event: Event): Data;
-  };
-  type FitsCommand<Data, Event> = Tick & Event extends Data ? true : false;
-  /** One field of a saga's input may be missing, since its id is filled in. */
-  type FitsSaga<Input, Event> = {
-    [Id in TextField<Input>]: Tick & Event extends Pick<Input, Exclude<RequiredKeys<Input>, Id>> ? true : false;
-  }[TextField<Input>];
-  type Target<Input, Answers, Emits extends string, Command extends CommandType, Event> = {
-    /** The saga of this service that each tick starts. Its id is the tick's `runId`. */
-    start?: Saga<Input, Answers, Emits>;
-    /** In the place of `start`: the command that each tick sends. */
-    send?: Command;
-  } & NoInfer<[
-    Command
-  ] extends [never] ? DataOption<Input, Event, FitsSaga<Input, Event>> : DataOption<DataOf<Command>, Event, FitsCommand<DataOf<Command>, Event>>>;
-  /**
-   * Declares a schedule, which starts a saga or sends a command once for each tick.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function schedule<Input, Answers, Emits extends string = never, Command extends CommandType = never, Start extends EventType = never, End extends EventType = never>(name: string, options: ScheduleOptions<Start, End> & Target<Input, Answers, Emits, Command, EventData<Start>>): Part<undefined, NoInfer<Emits>>;
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/schedules/ticks.ts' {
-  /** What becomes of the ticks that have passed while no process ran them. */
-  export type Missed = 'all' | 'latest' | 'skip';
-}
-
-declare module 'tradewind/internal/sagas/step-options.ts' {
-  import type { TextField } from 'tradewind/internal/declaration/commands/stream-id.ts';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import type { CommandType, DataOf, EventType } from 'tradewind/internal/messages/contract.ts';
-  import type { Duration } from 'tradewind/internal/messages/duration.ts';
-  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
-  export interface PlacementOptions {
-    /**
-     * The step's name, which is unique in the saga and stored with it. Default: the name of the command or event, such as
-     * `reserve-stock`.
-     */
-    name?: string;
-    /** Runs the step in parallel with the previous one. */
-    alongside?: boolean;
-    /** Retires the step: new sagas leave it out, while those in flight still do it, and undo it. */
-    retired?: boolean;
-  }
-  export type OneOrMore<T> = T | readonly T[];
-  export type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
-  /** Refuses an empty list of events, from which no type is inferred. */
-  export type AtLeastOne<Event> = [Event] extends [never] ? 'at least one event' : unknown;
-  export interface CommandOptions<Done extends EventType, Rejected extends EventType> {
-    done: OneOrMore<Done> & AtLeastOne<NoInfer<Done>>;
-    rejected?: OneOrMore<Rejected>;
-    /**
-     * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow
-     * a provider's callback.
-     */
-    key?: TextField<DataOf<Done | Rejected>>;
-    /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
-    detail?(event: DataOf<Rejected>): string;
-    /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
-    timeout?: Duration;
-  }
-  export interface StepOptions extends PlacementOptions {
-    /**
-     * The number of unanswered attempts after which the saga is cancelled. Default: 3 with a `timeout`, and
-     * otherwise no limit.
-     */
-    attempts?: number;
-    /**
-     * In the place of an undo: once this step is sent, only its own rejection cancels the saga. It must be the last step before
-     * the confirmation, and takes no time limit.
-     */
-    pivot?: boolean;
-    /** In the place of an undo: the step has no effect, or one that may stay if the saga is cancelled. */
-    mayStay?: boolean;
-    /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
-    reason?: string;
-  }
-  /** A function that is called once, when the saga reaches its step. `now` is that time, in epoch milliseconds. */
-  export type Decide<Input, Answers, Result> = (input: Input, answers: Answers, occasion: {
-    round: number;
-    now: number;
-  }) => Result;
-  /** A date, as an object, as ISO 8601 text, or in epoch milliseconds. */
-  export type PointInTime = Date | string | number;
-  export type AnswerName<Answers> = keyof Answers & string;
-  /** A function, or an event that must be among the answers. */
-  export type Condition<Input, Answers, Name = AnswerName<Answers>> = Decide<Input, Answers, boolean> | {
-    kind: 'event';
-    type: Name;
-  };
-  export interface WhenOption<Input, Answers, Known> {
-    /** The step runs only if this holds. With an event, the step's functions can count on that answer. */
-    when?: Condition<Input, Answers, Known>;
-  }
-  /** The answers, of which those named `Known` are certain. */
-  export type Given<Answers, Known extends keyof Answers> = [Known] extends [never] ? Answers : Answers & Required<Pick<Answers, Known>>;
-  export interface ListOptions<Input, Answers, Item> {
-    /** Returns the items for which the step runs. It is called again for each item, and must return the same ones. */
-    each?(input: Input, answers: Answers, occasion: {
-      round: number;
-    }): readonly Item[];
-    /** The field that tells the items apart, and keys their answers. Default: a text or number itself, else the position. */
-    by?: NoInfer<Item> extends infer Each ? keyof Each & string : never;
-    /** The most items that run at the same time. Default 1. */
-    atOnce?: number;
-  }
-  type WithItem<Input, Item> = [Item] extends [never] ? Input : [Item] extends [object] ? Omit<Input, keyof Item> & Item : Input;
-  /** The option `data`. It is required unless the saga's input, with the fields of the item, already fits. */
-  export type DataOption<Input, Answers, Item, Data> = {
-    data?(input: Input, answers: Answers, occasion: {
-      round: number;
-      item: Item;
-    }): Data;
-  } & ([WithItem<Input, Item>] extends [Data] ? unknown : DataNeeded<Item>);
-  /** TypeScript checks a call once before it infers the item from `each`, so that check must pass without `data`. */
-  type DataNeeded<Item> = [Item] extends [never] ? {
-    each: unknown;
-  } | {
-    data: unknown;
-  } : {
-    data: unknown;
-  };
-  /**
-   * Adds a step's answers to the known ones. They are optional, since a step that is skipped, retired or had nothing to
-   * do leaves none. Those of a list are keyed by item.
-   */
-  export type With<Answers, Event extends EventType, Item = never> = Answers & ([Item] extends [never] ? {
-    [Each in Event as Each['type']]?: DataOf<Each>;
-  } : {
-    [Each in Event as Each['type']]: Record<string, DataOf<Each>>;
-  });
-  export interface WaitForOptions<Input, Answers, Event extends EventType> {
-    key: TextField<DataOf<Event>>;
-    /** How long to wait before the saga is cancelled. */
-    timeout?: Duration;
-    /** Computes the deadline, in place of `timeout`. */
-    until?: Decide<Input, Answers, PointInTime>;
-    /** Keeps an event that comes up to 7 days before the saga starts. The event of a webhook is always kept. */
-    early?: boolean;
-    /** Lets the saga go on at the deadline, without an answer. */
-    tolerated?: boolean;
-  }
-  export interface RepeatOptions<Input, Answers> {
-    /** Is asked after each round. A step that has run in several rounds gives its last answer. */
-    until: Condition<Input, Answers, unknown extends Answers ? string : AnswerName<Answers>>;
-    /** The most rounds. If `until` does not hold after the last one, the saga is cancelled for `NAME-exhausted`. */
-    atMost: number;
-    /** Lets the saga go on after the last round instead. */
-    tolerated?: boolean;
-    retired?: boolean;
-  }
-  /** The name of a saga, and the field of its input that has its id. */
-  export interface SagaNames {
-    name: string;
-    id: string;
-  }
-  /** The saga that the function of a branch or a round returns. */
-  export interface Steps<Answers, Emits> {
-    definition: SagaDefinition;
-    emits?: Emits;
-    types?: {
-      answers: Answers;
-    };
-  }
-  export type ChildSaga<Input, Emits, Names> = Part & {
-    emits?: Emits;
-    definition: SagaDefinition;
-    types?: {
-      input: Input;
-      names: Names;
-    };
-  };
-  export interface ChildOptions<Name> extends Omit<PlacementOptions, 'name'> {
-    /** The step's name, and that of its answer. Default: the child's name. */
-    name?: Name;
-    /** The reason of the cancellation if the child is cancelled. Default: `STEP-rejected`. */
-    reason?: string;
-    /** Lets the saga go on if the child is cancelled. */
-    tolerated?: boolean;
-  }
-  export type ChildData<Input, Id extends string> = Omit<Input, Id> & Partial<Input>;
-  /** The answer of a child saga. `cancelledFor` is its reason, if it was cancelled and that is tolerated. */
-  export interface ChildAnswer {
-    id: string;
-    cancelledFor?: string;
-  }
-  export type WithChild<Answers, Name extends string, Item> = Answers & ([Item] extends [never] ? {
-    [Each in Name]?: ChildAnswer;
-  } : {
-    [Each in Name]: Record<string, ChildAnswer>;
-  });
-  export {};
-}
-
-declare module 'tradewind/internal/sagas/steps.ts' {
-  import type { SagaDefinition } from 'tradewind/internal/sagas/definition.ts';
-  /** A saga while its steps are declared. */
-  export interface Draft extends SagaDefinition {
-    /** The part of the plan that the next step joins. */
-    section: 'steps' | 'afterwards';
-    /** The step that was declared last, and whether its stage is in the plan. */
-    last: {
-      name: string;
-      planned: boolean;
-    } | undefined;
-    /** The refusal that is due unless an undo follows the last step. */
-    owedUndo?: Error | undefined;
-    /** The repeat that the next step is part of. */
-    within?: string | undefined;
-    /** What is probably a mistake in the options of the saga and of its steps. */
-    warnings?: string[];
-  }
-  export {};
 }
 
 declare module 'tradewind/internal/services/notifications/sender.ts' {
@@ -8285,7 +8265,7 @@ declare module 'tradewind/internal/simulation/checks/breach.ts' {
 }
 
 declare module 'tradewind/internal/simulation/checks/limits.ts' {
-  import type { ServicePorts } from 'tradewind/internal/declaration/runtime/service-ports.ts';
+  import type { ServicePorts } from 'tradewind/internal/core/services/runtime/service-ports.ts';
   import type { Plan } from 'tradewind/internal/simulation/plan/plan.ts';
   import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
   import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
@@ -8310,7 +8290,7 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
 declare module 'tradewind/internal/simulation/checks/timeouts.ts' {
   import type { Clock } from 'tradewind/internal/chassis/clock.ts';
   import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { DeclaredService } from 'tradewind/internal/core/services/service.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { Plan } from 'tradewind/internal/simulation/plan/plan.ts';
   import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
@@ -8421,7 +8401,7 @@ declare module 'tradewind/internal/simulation/client/gateway-client.ts' {
 }
 
 declare module 'tradewind/internal/simulation/faults/active-faults.ts' {
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { DeclaredService } from 'tradewind/internal/core/services/service.ts';
   import type { OutboxLane } from 'tradewind/internal/event-store/outbox.ts';
   import type { FaultKind } from 'tradewind/internal/simulation/plan/faults.ts';
   import type { Dependency } from 'tradewind/internal/simulation/plan/targets.ts';
@@ -8498,7 +8478,7 @@ declare module 'tradewind/internal/simulation/faults/active-faults.ts' {
 }
 
 declare module 'tradewind/internal/simulation/faults/poison-records.ts' {
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { DeclaredService } from 'tradewind/internal/core/services/service.ts';
   import type { ParkRequest } from 'tradewind/internal/log/parking/port.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { PoisonRecordFault } from 'tradewind/internal/simulation/plan/faults.ts';
@@ -8558,6 +8538,129 @@ declare module 'tradewind/internal/simulation/faults/slow-server.ts' {
     end(): void;
   }
   export {};
+}
+
+declare module 'tradewind/internal/simulation/given/aggregate-scenario.ts' {
+  import type { Aggregate } from 'tradewind/internal/core/aggregates/aggregate.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
+  /** A given-when-then test of one aggregate. Scenarios are immutable, so several tests can continue from one. */
+  export class AggregateScenario<Command extends Named = Named, Event extends Named = Named, State = unknown> {
+    #private;
+    private constructor();
+    static after(aggregate: Aggregate, history: readonly Named[]): AggregateScenario;
+    /** The state after all events so far. */
+    get state(): State;
+    /**
+     * Decides a command, and applies its events.
+     * @param now the time that `decide` gets: epoch milliseconds, or RFC 3339.
+     */
+    when(given: Command, { now }?: {
+      now?: number | string;
+    }): AggregateScenario<Command, Event, State>;
+    /**
+     * Asserts that the last command produced exactly these events. Without arguments: that it succeeded with no event.
+     */
+    thenEvents(...expected: Event[]): this;
+    /** Asserts that the last command was refused, with this code if one is given. */
+    thenRefused(code?: string): this;
+    /** Asserts that the aggregate has exactly this state. */
+    thenState(expected: State): this;
+  }
+}
+
+declare module 'tradewind/internal/simulation/given/given.ts' {
+  import { type Aggregate } from 'tradewind/internal/core/aggregates/aggregate.ts';
+  import { type Saga } from 'tradewind/internal/core/sagas/saga.ts';
+  import { type View } from 'tradewind/internal/core/views/declared-view.ts';
+  import type { Contract, EventIn, Named } from 'tradewind/internal/messages/contract.ts';
+  import { AggregateScenario } from 'tradewind/internal/simulation/given/aggregate-scenario.ts';
+  import { SagaScenario } from 'tradewind/internal/simulation/given/saga-scenario.ts';
+  import { ViewScenario } from 'tradewind/internal/simulation/given/view-scenario.ts';
+  type CommandIn<C extends Contract, Name> = ReturnType<C['commands'][Name & keyof C['commands']]>;
+  /** Begins a scenario of an aggregate that has had these events. */
+  export function given<C extends Contract, State, Decides>(aggregate: Aggregate<string, C, State, Decides>, ...events: NoInfer<EventIn<C>>[]): AggregateScenario<CommandIn<C, Decides>, EventIn<C>, State>;
+  /** Begins a scenario of a saga: one that has not started, or one that has started with `input` and has got these events. */
+  export function given<Input>(saga: Saga<Input>, ...history: [] | [input: NoInfer<Input>, ...events: Named[]]): SagaScenario<Input>;
+  /** Begins a scenario of a view that has folded these events. */
+  export function given<Row, By extends string>(view: View<Row, By>, ...events: Named[]): ViewScenario<Row>;
+  export {};
+}
+
+declare module 'tradewind/internal/simulation/given/saga-scenario.ts' {
+  import type { Saga } from 'tradewind/internal/core/sagas/saga.ts';
+  import type { CommandType, Named } from 'tradewind/internal/messages/contract.ts';
+  import { type Duration } from 'tradewind/internal/messages/duration.ts';
+  /** A saga's status, as its `GET` route reports it. */
+  export type SagaStatus = 'absent' | 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
+  /** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
+  interface WhichStep {
+    step?: string;
+    /** The key of a list's item. Default: the waiting item whose command has the same values as the answer. */
+    item?: string;
+  }
+  /** A given-when-then test of one saga. Scenarios are immutable, so several tests can continue from one. */
+  export class SagaScenario<Input = unknown> {
+    #private;
+    private constructor();
+    static of({ name, definition }: Saga): SagaScenario;
+    /** @deprecated This method has no effect. Remove the call. */
+    withDefaults(defaults: '0.8'): this;
+    /** Starts the saga, as a request to its route would. */
+    whenStarted(input: Input): SagaScenario<Input>;
+    /** Delivers an event to the saga: the answer to a command, or an event for `waitFor`, `startOn` or `cancelOn`. */
+    when(event: Named, which?: WhichStep): SagaScenario<Input>;
+    /** Tells the saga that the handler of a command threw a `Refusal`. */
+    whenRefused(command: CommandType, { detail, ...which }?: WhichStep & {
+      detail?: string;
+    }): SagaScenario<Input>;
+    /** Tells the saga that the handler of a command produced no event, or that a compensation found nothing to undo. */
+    whenNothingToDo(command: CommandType, which?: WhichStep): SagaScenario<Input>;
+    /** Tells the saga that a child has done its steps, or was cancelled for a reason and has undone them. */
+    whenChildEnds(step: string, { cancelledFor: reason, item }?: {
+      cancelledFor?: string;
+      item?: string;
+    }): SagaScenario<Input>;
+    /** Advances the time without delivering any answer to the saga. */
+    whenTimePasses(duration: Duration): SagaScenario<Input>;
+    /** Cancels the saga, as a request to its `cancel` route would. */
+    whenCancelled(): SagaScenario<Input>;
+    /** Retries a failed compensation, as a person would by the saga's resume route. */
+    whenResumed(): SagaScenario<Input>;
+    /** Asserts that the last `when` made the saga send exactly these commands. Without arguments: none. */
+    thenSent(...expected: Named[]): this;
+    /**
+     * Asserts that the last `when` made the saga publish exactly these events, by `started`, `confirmed` or `cancelled`.
+     */
+    thenPublished(...expected: Named[]): this;
+    /** Asserts that the saga is confirmed. Steps after `confirm()` may still run. */
+    thenConfirmed(): this;
+    /** Asserts that the saga is cancelled, for this reason if one is given. Compensations may still run. */
+    thenCancelled(reason?: string): this;
+    thenStatus(status: SagaStatus): this;
+    /** Asserts that the saga waits for exactly the steps with these names, in any order. */
+    thenWaitsFor(...steps: string[]): this;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/simulation/given/view-scenario.ts' {
+  import type { View } from 'tradewind/internal/core/views/declared-view.ts';
+  import type { Contract, Named } from 'tradewind/internal/messages/contract.ts';
+  /** A given-when-then test of one view. Scenarios are immutable, so several tests can continue from one. */
+  export class ViewScenario<Row = unknown> {
+    #private;
+    private constructor();
+    static of(view: View): ViewScenario;
+    /**
+     * Applies an event to the view, or skips it as the view would.
+     * @param from the event's contract, if two have an event of that name.
+     */
+    when(event: Named, { from }?: {
+      from?: Contract;
+    }): ViewScenario<Row>;
+    /** Asserts that the row with this key equals `expected`. `undefined` asserts that there is no such row. */
+    thenRow(key: string | number, expected: Row | undefined): this;
+  }
 }
 
 declare module 'tradewind/internal/simulation/plan/faults.ts' {
@@ -8871,7 +8974,7 @@ declare module 'tradewind/internal/simulation/plan/targets.ts' {
 declare module 'tradewind/internal/simulation/restores/restore-record.ts' {
   import { MemoryIdentity } from 'tradewind/internal/event-store/memory/continuity.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { SystemReport } from 'tradewind/internal/recovery/system/report.ts';
+  import type { SystemReport } from 'tradewind/internal/upkeep/recovery/system/report.ts';
   import type { Disaster } from 'tradewind/internal/simulation/plan/faults.ts';
   /** A commit that stored the response to a request under its idempotency key. */
   export interface KeyedCommit {
@@ -8931,7 +9034,7 @@ declare module 'tradewind/internal/simulation/restores/restore-record.ts' {
 
 declare module 'tradewind/internal/simulation/runtime/driver-run.ts' {
   import type { HttpClient } from 'tradewind/chassis/http/client.ts';
-  import type { Port } from 'tradewind/internal/declaration/part.ts';
+  import type { Port } from 'tradewind/internal/core/parts/part.ts';
   import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
   import type { Step } from 'tradewind/internal/simulation/plan/plan.ts';
   import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
@@ -8974,7 +9077,7 @@ declare module 'tradewind/internal/simulation/runtime/driver-run.ts' {
 }
 
 declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
-  import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
+  import type { SharedCommits } from 'tradewind/internal/core/commands/runtime/shared-commits/shared-commits.ts';
   import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
   import type { Replica } from 'tradewind/internal/simulation/runtime/replica.ts';
   /**
@@ -9135,15 +9238,15 @@ declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
 declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
   import type { RouteMatch } from 'tradewind/internal/chassis/http/router.ts';
   import type { Logger } from 'tradewind/internal/chassis/logger.ts';
-  import type { DeliverWebhook } from 'tradewind/internal/declaration/part.ts';
+  import type { DeliverWebhook } from 'tradewind/internal/core/parts/part.ts';
   import { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
-  import type { SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
-  import type { System } from 'tradewind/internal/declaration/system.ts';
-  import type { Manifest, PublicRoute } from 'tradewind/internal/engine/manifest.ts';
+  import type { SettingValues } from 'tradewind/internal/core/services/runtime/service-ports.ts';
+  import type { DeclaredService } from 'tradewind/internal/core/services/service.ts';
+  import type { Manifest, PublicRoute } from 'tradewind/internal/core/systems/runtime/manifest.ts';
+  import type { System } from 'tradewind/internal/core/systems/system.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
-  import type { Task } from 'tradewind/tasks/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
+  import type { Task } from 'tradewind/tasks/port.ts';
   import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
   import { LimitWatch } from 'tradewind/internal/simulation/checks/limits.ts';
   import { TimeoutWatch } from 'tradewind/internal/simulation/checks/timeouts.ts';
@@ -9378,220 +9481,6 @@ declare module 'tradewind/internal/simulation/time/scheduler.ts' {
   }
 }
 
-declare module 'tradewind/internal/tables/definition.ts' {
-  import type { Port } from 'tradewind/internal/declaration/part.ts';
-  import type { Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
-  import type pg from 'pg';
-  export interface TablesDefinition<Db = unknown, StandIn = unknown> {
-    /** A folder of `.sql` files, or their texts by name. Each runs once, in the order of the names. */
-    migrations?: URL | Readonly<Record<string, string>>;
-    /**
-     * Makes the object that your code gets as `db`, such as `({ pool }) => drizzle(pool)`. All that goes through `pool` is
-     * part of the transaction that your code was called in. Default: the pool itself.
-     */
-    orm?(context: {
-      pool: pg.Pool;
-      schema: string;
-    }): Db;
-    /** The schema of tables that an application has already, such as `public`. Default: one of the service's own. */
-    schema?: string;
-    /**
-     * With `false`, an object that could mix tenants, or a migration that could run twice, gets a warning and is not refused.
-     * Default: true.
-     */
-    strict?: boolean;
-    /** Makes the plain data that stands in for one tenant's tables in a simulation. Default: `{}`. */
-    simulate?(): StandIn;
-  }
-  /** A service's own tables. In the checks of a workload, `use(it).standIn(tenant)` gives what the steps have committed. */
-  export interface Tables<Db = unknown, StandIn = unknown> extends Port<{
-    standIn(tenant?: string): StandIn;
-  }>, Pick<Transactional<Db, StandIn>, 'begin'> {
-    readonly definition: TablesDefinition<Db, StandIn>;
-  }
-}
-
-declare module 'tradewind/internal/tables/orm-statements.ts' {
-  /** A connection or a transaction of pg, Drizzle, Kysely or Prisma. Each is known by a method, so none is imported. */
-  export type OrmConnection = {
-    query(text: string, values: string[]): PromiseLike<{
-      rows: unknown[];
-    } | unknown[]>;
-  } | {
-    $queryRawUnsafe(text: string, ...values: string[]): PromiseLike<unknown>;
-  } | {
-    executeQuery(compiled: never): PromiseLike<{
-      rows: unknown[];
-    }>;
-  } | {
-    execute(text: string): PromiseLike<unknown>;
-  };
-}
-
-declare module 'tradewind/internal/tables/projection/definition.ts' {
-  import type { DataNamed } from 'tradewind/internal/declaration/handled-events.ts';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import type { Contract, EventType } from 'tradewind/internal/messages/contract.ts';
-  import type { ReadOptions } from 'tradewind/internal/views/declared-view.ts';
-  import type { ViewedEvent } from 'tradewind/internal/views/definition.ts';
-  import type { Tables } from 'tradewind/internal/tables/definition.ts';
-  /** The metadata of an event that a projection's handler gets besides its data. */
-  export interface ProjectedEvent extends ViewedEvent {
-    tenant: string | undefined;
-  }
-  export type Handler<Db, Data> = (db: Db, data: Data, event: ProjectedEvent) => PromiseLike<unknown> | undefined;
-  /** A projection's definition without its events. */
-  interface Filling<Db> {
-    /** The service's tables. */
-    into: Tables<Db>;
-    /** The names of the tables that the handlers write. They belong to the projection: a rebuild empties them. */
-    fills: readonly string[];
-    /** Raise it when a handler changes: the tables are then emptied, and filled again from the log. Default 1. */
-    version?: number;
-    /** Raise it in the place of `version` to say that a change of the code leaves the stored rows right. Default 0. */
-    revision?: number;
-    /**
-     * Removes a person's data from the tables, possibly more than once. Only with this function may the handlers read
-     * personal fields, which are then in clear in the tables and in their backups.
-     */
-    erase?(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
-    /**
-     * With `retention`: how the rows of a saga or an aggregate go, by its `SERVICE.NAME`. `key` is the field with its id. A rebuild
-     * calls `remove` after each event that has outlived it. With `never`, rows outlive their events.
-     */
-    expiresWith?: Record<`${string}.${string}`, {
-      key: string;
-      remove(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
-    }> | 'never';
-  }
-  export interface ProjectionDefinition<Db, C extends Contract, Name extends string> extends Filling<Db> {
-    /** The contracts whose events the projection reads. */
-    from: readonly C[];
-    /** A function for each event that changes the tables. Other events are skipped. */
-    on: {
-      [N in Name]: Handler<NoInfer<Db>, DataNamed<C, N>>;
-    };
-  }
-  export interface AnyDefinition<Db = unknown> extends Filling<Db> {
-    from: readonly Contract[];
-    on: Record<string, Handler<never, never>>;
-  }
-  /** What a query needs of a running projection. */
-  export interface Freshness {
-    /** Waits until the tables show the writes of `after`. @throws CodedError `view-behind` */
-    awaitWrites(options: ReadOptions): Promise<void>;
-    /** Returns a number that changes whenever the tables are emptied. @throws CodedError `view-rebuilding` unless they are whole */
-    currentBuild(): Promise<number>;
-  }
-  /** A declared projection. It is a part of a service, and a source for `query`. */
-  export interface Projection<Db = unknown> extends Part<Freshness, never> {
-    readonly kind: 'projection';
-    readonly name: string;
-    readonly version: number;
-    readonly revision: number;
-    /** Its stack has the line that declares the projection. */
-    readonly declaredAt: Error;
-    readonly definition: AnyDefinition<Db>;
-    readonly handlers: readonly {
-      event: EventType;
-      handle: Handler<never, never>;
-    }[];
-    readonly topics: readonly string[];
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/tables/projection/projection.ts' {
-  import { type EventName } from 'tradewind/internal/declaration/handled-events.ts';
-  import { type Contract } from 'tradewind/internal/messages/contract.ts';
-  import type { Projection, ProjectionDefinition } from 'tradewind/internal/tables/projection/definition.ts';
-  /**
-   * Declares a projection: handlers that write events into the service's own tables, each event once.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function projection<Db, C extends Contract, Name extends EventName<C>>(name: string, definition: ProjectionDefinition<Db, C, Name>): Projection<Db>;
-}
-
-declare module 'tradewind/internal/tables/query/definition.ts' {
-  import type { Readable } from 'tradewind/internal/declaration/routes/route.ts';
-  import type { RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
-  import type { z } from 'zod';
-  import type { Tables } from 'tradewind/internal/tables/definition.ts';
-  import type { Projection } from 'tradewind/internal/tables/projection/definition.ts';
-  export interface QueryContext {
-    caller: RuleCaller;
-    /** For a list: pass both to your statement. If `run` reads neither, it returns all rows, and the page is cut from them. */
-    limit: number;
-    offset: number;
-  }
-  /** A value as a driver may give it for a schema: a time as a `Date`, a number as a bigint or a text, and nothing as null. */
-  type FromSql<Value> = Value extends undefined ? null | undefined : Value extends number ? Value | bigint | string : Value extends string ? string | Date | bigint : Value extends object ? {
-    [Field in keyof Value]: FromSql<Value[Field]>;
-  } : Value;
-  type Found<Schema> = FromSql<z.input<Schema>>;
-  type Rows<Schema> = readonly Found<Schema>[] | {
-    rows: readonly Found<Schema>[];
-  };
-  export interface QueryDefinition<Db, Input, Row, Single> {
-    /** The projections whose tables the query reads. If it reads none, the service's tables. */
-    from: Projection<Db> | readonly Projection<Db>[] | Tables<Db>;
-    /** The parameters of the path and of the query string. */
-    input?: Input;
-    /** The schema of a row. The answer leaves out the fields that it lacks. */
-    row: Row;
-    /** With `true`, the answer is one row, or 404. Default: it is a page of rows. */
-    single?: Single;
-    /** Reads the rows, in a read-only transaction of the request's tenant. A list needs an order in which no rows tie. */
-    run(db: NoInfer<Db>, input: NoInfer<z.output<Input>>, context: QueryContext): NoInfer<PromiseLike<Single extends true ? Rows<Row> | Found<Row> | null | undefined : Rows<Row>>>;
-  }
-  /** A declared query. It is a target for `get`. */
-  export interface Query<Input = unknown, Row = unknown, Single extends boolean = boolean> extends Readable<Row> {
-    readonly kind: 'query';
-    readonly name: string;
-    readonly tables: Tables;
-    readonly projections: readonly Projection[];
-    readonly input: z.ZodObject;
-    readonly row: z.ZodObject;
-    readonly single: Single;
-    run(db: unknown, input: unknown, context: QueryContext): PromiseLike<unknown>;
-    /** A phantom field that is never set. The typed client reads the types from it. */
-    readonly types?: {
-      input: Input;
-      row: Row;
-    };
-  }
-  /** The parameters that the route of a query has besides its input. */
-  export type QueryOptions<Single> = {
-    after?: string | undefined;
-  } & (Single extends true ? unknown : {
-    cursor?: string | undefined;
-    limit?: number | undefined;
-  });
-  export {};
-}
-
-declare module 'tradewind/internal/tables/query/query.ts' {
-  import { z } from 'zod';
-  import type { Query, QueryDefinition } from 'tradewind/internal/tables/query/definition.ts';
-  type InputOf<Input extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Input['shape'] extends never ? unknown : z.input<Input>;
-  /**
-   * Declares a query over a service's own tables, which `get` serves as JSON or CSV.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function query<Db, Row extends import('tradewind/internal/schema.ts').ObjectSchema, Input extends import('tradewind/internal/schema.ts').ObjectSchema = z.ZodObject<Record<never, never>>, Single extends boolean = false>(name: string, definition: QueryDefinition<Db, Input, Row, Single>): Query<InputOf<Input>, z.output<Row>, NoInfer<Single>>;
-  export {};
-}
-
-declare module 'tradewind/internal/tables/tables.ts' {
-  import type pg from 'pg';
-  import { type Tables, type TablesDefinition } from 'tradewind/internal/tables/definition.ts';
-  /**
-   * Declares a service's own tables, which projections and workers write, and which queries read.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function tables<Db = Pick<pg.Pool, 'query'>, StandIn = Record<string, unknown>>(definition: TablesDefinition<Db, StandIn>): Tables<Db, StandIn>;
-}
-
 declare module 'tradewind/internal/tasks/memory/durable.ts' {
   import { type Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
   import type { Topology } from 'tradewind/tasks/port.ts';
@@ -9736,491 +9625,602 @@ declare module 'tradewind/internal/tasks/topology.ts' {
   }
 }
 
-declare module 'tradewind/internal/testing/aggregate-scenario.ts' {
-  import type { Aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
-  import type { Named } from 'tradewind/internal/messages/contract.ts';
-  /** A given-when-then test of one aggregate. Scenarios are immutable, so several tests can continue from one. */
-  export class AggregateScenario<Command extends Named = Named, Event extends Named = Named, State = unknown> {
-    #private;
-    private constructor();
-    static after(aggregate: Aggregate, history: readonly Named[]): AggregateScenario;
-    /** The state after all events so far. */
-    get state(): State;
-    /**
-     * Decides a command, and applies its events.
-     * @param now the time that `decide` gets: epoch milliseconds, or RFC 3339.
-     */
-    when(given: Command, { now }?: {
-      now?: number | string;
-    }): AggregateScenario<Command, Event, State>;
-    /**
-     * Asserts that the last command produced exactly these events. Without arguments: that it succeeded with no event.
-     */
-    thenEvents(...expected: Event[]): this;
-    /** Asserts that the last command was refused, with this code if one is given. */
-    thenRefused(code?: string): this;
-    /** Asserts that the aggregate has exactly this state. */
-    thenState(expected: State): this;
-  }
-}
-
-declare module 'tradewind/internal/testing/given.ts' {
-  import { type Aggregate } from 'tradewind/internal/declaration/parts/aggregate.ts';
+declare module 'tradewind/internal/upkeep/ledger/audit.ts' {
+  import type { System, SystemInvariant } from 'tradewind/internal/core/systems/system.ts';
+  import type { LogRecord } from 'tradewind/log/port.ts';
   import type { Contract, EventIn, Named } from 'tradewind/internal/messages/contract.ts';
-  import { type Saga } from 'tradewind/internal/sagas/saga.ts';
-  import { type View } from 'tradewind/internal/views/declared-view.ts';
-  import { AggregateScenario } from 'tradewind/internal/testing/aggregate-scenario.ts';
-  import { SagaScenario } from 'tradewind/internal/testing/saga-scenario.ts';
-  import { ViewScenario } from 'tradewind/internal/testing/view-scenario.ts';
-  type CommandIn<C extends Contract, Name> = ReturnType<C['commands'][Name & keyof C['commands']]>;
-  /** Begins a scenario of an aggregate that has had these events. */
-  export function given<C extends Contract, State, Decides>(aggregate: Aggregate<string, C, State, Decides>, ...events: NoInfer<EventIn<C>>[]): AggregateScenario<CommandIn<C, Decides>, EventIn<C>, State>;
-  /** Begins a scenario of a saga: one that has not started, or one that has started with `input` and has got these events. */
-  export function given<Input>(saga: Saga<Input>, ...history: [] | [input: NoInfer<Input>, ...events: Named[]]): SagaScenario<Input>;
-  /** Begins a scenario of a view that has folded these events. */
-  export function given<Row, By extends string>(view: View<Row, By>, ...events: Named[]): ViewScenario<Row>;
+  import type { Breaches } from 'tradewind/internal/upkeep/ledger/breaches.ts';
+  import type { CheckResult, InvariantResult } from 'tradewind/internal/upkeep/ledger/check-result.ts';
+  import type { LedgerExpiry } from 'tradewind/internal/upkeep/ledger/expiry.ts';
+  import type { SagaProgress } from 'tradewind/internal/upkeep/ledger/saga-progress.ts';
+  import type { LedgerSources, StoreRow } from 'tradewind/internal/upkeep/ledger/sources.ts';
+  import type { KeptTable, StateTable } from 'tradewind/internal/upkeep/ledger/tables.ts';
+  /** One or more hand-written invariants, for checks that the per-key fold of `invariant()` cannot express. */
+  export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
+    readonly kind: 'audit';
+    /**
+     * Source text that identifies this version of the audit. If it changes, the next check ignores its saved state and
+     * reads everything. Default: the source text of the function `begin`.
+     */
+    readonly text?: string;
+  }
+  interface AuditDefinition<From extends readonly Contract[], Event> {
+    /** The services whose stores and topics the audit reads. An external service shows only events and records. */
+    readonly from: From;
+    /** A service of `from` whose store must be read before the others. */
+    readonly first?: From[number];
+    /** The name prefixes of the levels that the audit reads. */
+    readonly levels?: readonly string[];
+    /**
+     * Whether the audit can continue from an earlier check. It is then shown each event and record only once, and must
+     * store whatever it needs later in `context.keep`. If any audit is not resumable, every check reads all data.
+     */
+    readonly resumable?: boolean;
+    /** Creates the audit's state, once for each check. */
+    begin(context: AuditContext): AuditRun<Event>;
+  }
+  export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
+    readonly system: System;
+    /** Set if the system has `retention`. An audit must not judge what has expired. */
+    readonly expiry?: LedgerExpiry | undefined;
+    /** Creates a table for states. Only states in tables can be spilled to disk. */
+    table<State>(): StateTable<State>;
+    /** Opens a table that is saved for the next check to continue from. Its name must be unique in the audit. */
+    keep<State>(name: string): KeptTable<State>;
+    /** Creates a list of breaches that can be spilled to disk. */
+    breaches(): Breaches;
+    /**
+     * If this check continues an earlier one: a time in epoch milliseconds, such that the earlier check could read all
+     * data with an earlier timestamp. Undefined in a full check.
+     */
+    readonly continuedSince: number | undefined;
+    /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
+    predatesCheck(at: number): boolean;
+    /**
+     * Returns the progress of the sagas with this id; undefined if there are none. `ended` means that they had ended
+     * before any store was read, so that every store shows all their effects. Call it only in `findings`.
+     */
+    sagaProgress(id: string): SagaProgress | undefined;
+    /**
+     * Whether the external ones among these services have published all that follows from an event of this time (epoch
+     * ms). Call it only in `findings`, for something that looks like a breach: the report gives the reason for each `false`.
+     */
+    haveCaughtUp(services: readonly string[], at: number): boolean;
+    /** Lists the ids whose sagas have not ended, or whose reactions are under way. Call it only in `findings`. */
+    unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
+  }
+  export interface AuditRun<Event = Named> {
+    /**
+     * Handlers for the data, called in this order: the ids that clients were told are accepted, a snapshot of each store,
+     * the log.
+     */
+    on?: Handlers<Event>;
+    /**
+     * Returns the audit's findings, once, after the log was read. Data further downstream, such as a read model, is read
+     * here.
+     */
+    findings(): Finding[] | Promise<Finding[]>;
+    /** Called after `findings`. `lines` replace the summary of the report, and `fields` are added to its JSON. */
+    summarize?(result: CheckResult): {
+      lines: string[];
+      fields?: object;
+    };
+  }
+  /** One item that the ledger has read. `event` is absent if the service's contract does not list its type. */
+  export type Observation<Event = Named> = {
+    service: string;
+  } & (Exclude<StoreRow, {
+    type: 'event';
+  }> | (Extract<StoreRow, {
+    type: 'event';
+  }> & {
+    event: Event | undefined;
+  }) | {
+    type: 'record';
+    record: LogRecord;
+    event: Event | undefined;
+  });
+  export type Handlers<Event = Named> = {
+    [Type in Observation['type']]?: (seen: Extract<Observation<Event>, {
+      type: Type;
+    }>) => void;
+  } & {
+    /**
+     * Called with each id that a client was told is accepted. If an audit has this handler, the ledger leaves the
+     * checking of these ids to that audit.
+     */
+    acknowledged?: (id: string) => void;
+  };
+  /** The result of checking one invariant in an audit. */
+  export interface Finding extends Omit<InvariantResult, 'holds' | 'breaches'> {
+    breaches: Breaches;
+  }
+  /** The union of all events of the given contracts. */
+  export type EventFrom<C extends Contract> = C extends Contract ? EventIn<C> : never;
+  /** Declares invariants that are written by hand. @throws CodedError `declaration-invalid` */
+  export function audit<const From extends readonly Contract[]>(definition: AuditDefinition<From, EventFrom<From[number]>>): Audit;
   export {};
 }
 
-declare module 'tradewind/internal/testing/saga-scenario.ts' {
-  import type { CommandType, Named } from 'tradewind/internal/messages/contract.ts';
-  import { type Duration } from 'tradewind/internal/messages/duration.ts';
-  import type { Saga } from 'tradewind/internal/sagas/saga.ts';
-  /** A saga's status, as its `GET` route reports it. */
-  export type SagaStatus = 'absent' | 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
-  /** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
-  interface WhichStep {
-    step?: string;
-    /** The key of a list's item. Default: the waiting item whose command has the same values as the answer. */
-    item?: string;
+declare module 'tradewind/internal/upkeep/ledger/breaches.ts' {
+  import type { StateTable } from 'tradewind/internal/upkeep/ledger/tables.ts';
+  export interface Breach {
+    subject: string;
+    detail: string;
+    /** What distinguishes this breach from others with the same subject, for acknowledgements. Default: `detail`. */
+    identity?: string;
   }
-  /** A given-when-then test of one saga. Scenarios are immutable, so several tests can continue from one. */
-  export class SagaScenario<Input = unknown> {
+  /** Counts breaches, and lists as many as may be needed to find the first few that are not acknowledged. */
+  export class Breaches {
     #private;
-    private constructor();
-    static of({ name, definition }: Saga): SagaScenario;
-    /** @deprecated This method has no effect. Remove the call. */
-    withDefaults(defaults: '0.8'): this;
-    /** Starts the saga, as a request to its route would. */
-    whenStarted(input: Input): SagaScenario<Input>;
-    /** Delivers an event to the saga: the answer to a command, or an event for `waitFor`, `startOn` or `cancelOn`. */
-    when(event: Named, which?: WhichStep): SagaScenario<Input>;
-    /** Tells the saga that the handler of a command threw a `Refusal`. */
-    whenRefused(command: CommandType, { detail, ...which }?: WhichStep & {
-      detail?: string;
-    }): SagaScenario<Input>;
-    /** Tells the saga that the handler of a command produced no event, or that a compensation found nothing to undo. */
-    whenNothingToDo(command: CommandType, which?: WhichStep): SagaScenario<Input>;
-    /** Tells the saga that a child has done its steps, or was cancelled for a reason and has undone them. */
-    whenChildEnds(step: string, { cancelledFor: reason, item }?: {
-      cancelledFor?: string;
-      item?: string;
-    }): SagaScenario<Input>;
-    /** Advances the time without delivering any answer to the saga. */
-    whenTimePasses(duration: Duration): SagaScenario<Input>;
-    /** Cancels the saga, as a request to its `cancel` route would. */
-    whenCancelled(): SagaScenario<Input>;
-    /** Retries a failed compensation, as a person would by the saga's resume route. */
-    whenResumed(): SagaScenario<Input>;
-    /** Asserts that the last `when` made the saga send exactly these commands. Without arguments: none. */
-    thenSent(...expected: Named[]): this;
-    /**
-     * Asserts that the last `when` made the saga publish exactly these events, by `started`, `confirmed` or `cancelled`.
-     */
-    thenPublished(...expected: Named[]): this;
-    /** Asserts that the saga is confirmed. Steps after `confirm()` may still run. */
-    thenConfirmed(): this;
-    /** Asserts that the saga is cancelled, for this reason if one is given. Compensations may still run. */
-    thenCancelled(reason?: string): this;
-    thenStatus(status: SagaStatus): this;
-    /** Asserts that the saga waits for exactly the steps with these names, in any order. */
-    thenWaitsFor(...steps: string[]): this;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/testing/view-scenario.ts' {
-  import type { Contract, Named } from 'tradewind/internal/messages/contract.ts';
-  import type { View } from 'tradewind/internal/views/declared-view.ts';
-  /** A given-when-then test of one view. Scenarios are immutable, so several tests can continue from one. */
-  export class ViewScenario<Row = unknown> {
-    #private;
-    private constructor();
-    static of(view: View): ViewScenario;
-    /**
-     * Applies an event to the view, or skips it as the view would.
-     * @param from the event's contract, if two have an event of that name.
-     */
-    when(event: Named, { from }?: {
-      from?: Contract;
-    }): ViewScenario<Row>;
-    /** Asserts that the row with this key equals `expected`. `undefined` asserts that there is no such row. */
-    thenRow(key: string | number, expected: Row | undefined): this;
-  }
-}
-
-declare module 'tradewind/internal/views/declared-view.ts' {
-  import type { ReadWait } from 'tradewind/internal/declaration/routes/pending-read.ts';
-  import type { Part } from 'tradewind/internal/declaration/part.ts';
-  import type { Readable } from 'tradewind/internal/declaration/routes/route.ts';
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { z } from 'zod';
-  import type { DurationDefinition, FieldValue, Replaced, TotalsDefinition } from 'tradewind/internal/views/definition.ts';
-  import type { Fold } from 'tradewind/internal/views/fold/fold.ts';
-  import type { Indexes } from 'tradewind/internal/views/indexes/indexes.ts';
-  import type { Column } from 'tradewind/internal/views/indexes/kinds.ts';
-  export type AnyRow = Record<string, unknown>;
-  /** The types of what a view declares in `sort`, `search` and `totals`. */
-  export interface Queries {
-    sort: string;
-    search: string;
-    totals: Record<string, TotalsDefinition>;
-  }
-  /** A declared view. It is a part of a service, and a target for `get`. */
-  export interface View<Row = AnyRow, By extends string = string, Q extends Queries = Queries> extends Part<ViewReader<Row, By, Q>, never>, Readable<Row> {
-    readonly kind: 'view';
-    readonly name: string;
-    readonly storedAs: string;
-    readonly version: number;
-    readonly revision: number;
-    /** Its stack has the line that declares the view. */
-    readonly declaredAt: Error;
-    readonly row: z.ZodObject;
-    /** The name of the field that is the key, unless a function makes the key. */
-    readonly keyField: string | undefined;
-    readonly by: readonly string[];
-    readonly indexes: Indexes;
-    /** The columns that SQL can read, if the view has the option `sql`. */
-    readonly columns: Column[] | undefined;
-    /** The view's totals by their names. Each is a target for `get`. */
-    readonly totals: {
-      readonly [Name in keyof Q['totals']]: ViewTotals<Total<Row, Q['totals'][Name]>, GroupField<Q['totals'][Name]>>;
-    };
-    readonly durations: Record<string, DurationDefinition>;
-    readonly replaces: Replaced | undefined;
-    readonly fold: Fold;
-    /**
-     * Returns what an event would make of a row, and stores nothing. An event without a handler leaves the row as it is.
-     * @throws CodedError `view-fold-failed` · `view-row-invalid` · `view-key-invalid` · `message-from-the-future`
-     */
-    evolve(row: Row | undefined, event: Envelope): Row | undefined;
-  }
-  /** A phantom field that is never set. The typed client tells by it whether a path names one row or a list. */
-  export interface ViewTypes<Row, By, Key> {
-    readonly types?: {
-      row: Row;
-      by: By;
-      key: Key;
-    };
-  }
-  /** One of the `totals` of a view, as a target for `get`. */
-  export interface ViewTotals<Item = unknown, By extends string = string> extends Readable {
-    readonly kind: 'totals';
-    readonly name: string;
-    /** The fields that form a group. */
-    readonly by: readonly By[];
-    /** The schema of one group. */
-    readonly item: z.ZodType<Item>;
-  }
-  type GroupField<Totals extends TotalsDefinition> = Totals['by'][number];
-  /** One group: the values that form it, with null for a missing one, the number of its rows, and their sums. */
-  export type Total<Row, Totals extends TotalsDefinition> = GroupValues<Row, GroupField<Totals>> & {
     count: number;
-    sum: Record<Totals extends {
-      sum: readonly (infer Field extends string)[];
-    } ? Field : never, number>;
-  };
-  type GroupValues<Row, Fields> = string extends Fields ? unknown : {
-    [Field in Fields & keyof Row]: Exclude<Row[Field], undefined> | (undefined extends Row[Field] ? null : never);
-  };
-  /**
-   * Reads a view's rows; other parts get it from `context.use(view)`. Its methods throw CodedError `view-behind`,
-   * `view-rebuilding` and `view-unavailable` (all canRetry).
-   */
-  export interface ViewReader<Row = AnyRow, By extends string = string, Q extends Queries = Queries> {
-    get(key: string | number, options?: ReadOptions<By> & Until<Row | undefined>): Promise<Row | undefined>;
-    /** Lists rows, by default in the order of their keys. @throws RangeError if no declared index serves the query */
-    list(options?: ListOptions<By, Row, Q> & Until<Page<Row>>): Promise<Page<Row>>;
+    /** @param table where the breaches are listed. Default: in memory. */
+    constructor(table?: StateTable<Breach>);
     /**
-     * Lists the groups of one of the view's `totals`.
-     * @throws RangeError if `where` skips one of their first fields · CodedError `sum-too-large` beyond 2^53
+     * Records a breach.
+     * @param subject the stream, key or id that is wrong.
+     * @param identity the text that identifies the breach for an acknowledgement, instead of `detail`. Give it if the
+     * detail has figures that change in ordinary use, or if the detail stays the same when the breach gets worse.
      */
-    totals<Name extends keyof Q['totals'] & string>(name: Name, options?: PageOptions<GroupField<Q['totals'][Name]>>): Promise<Page<Total<Row, Q['totals'][Name]>>>;
+    add(subject: string, detail: string, identity?: string): void;
+    listed(): Iterable<Breach>;
   }
-  export interface ReadOptions<By extends string = string> {
-    /** Returns only rows that have these field values. */
-    where?: {
-      [Field in By]?: FieldValue | undefined;
-    };
-    /** The token of a write that the result must include, for read-your-writes. */
-    after?: string | undefined;
-    /** Epoch milliseconds at which to stop waiting for `after` or `until`, if that is before the usual limit. */
-    deadline?: number;
-    /** Set if the gateway does the waiting for `after`. */
-    wait?: ReadWait | undefined;
-  }
-  export interface Until<Result> {
-    /** Waits until the result passes this test, for as long as `after` would wait. */
-    until?(this: void, result: Result): boolean;
-  }
-  export interface PageOptions<By extends string = string> extends ReadOptions<By> {
-    /** The `nextCursor` of the previous page. */
-    cursor?: string | undefined;
-    /** The most rows to return. Default 50. */
-    limit?: number;
-  }
-  export interface ListOptions<By extends string = string, Row = AnyRow, Q extends Queries = Queries> extends PageOptions<By> {
-    /** A field of the view's `sort`, with `-` before it for descending order. */
-    sort?: Q['sort'] | `-${Q['sort']}` | undefined;
-    /** Bounds for one field of the view's `sort`. The list is then sorted by that field. */
-    range?: {
-      [Field in Q['sort']]?: Bounds<BoundOf<Row, Field>> | undefined;
-    };
-    /** Returns only rows in which each of these words begins a word of a field of the view's `search`. */
-    search?: TextFor<Q['search']> | undefined;
-  }
-  /** Above, at or above, below, and at or below. */
-  export type Bounds<Value = string | number> = {
-    [Bound in 'gt' | 'gte' | 'lt' | 'lte']?: Value | undefined;
-  };
-  type BoundOf<Row, Field> = string extends Field ? string | number : NonNullable<Row[Field & keyof Row]> extends number ? number : string;
-  /** Any text if the view has a searched field, and otherwise nothing. */
-  type TextFor<Searched> = Searched extends string ? string : never;
-  /** The query parameters of the route that lists a view, or one of its totals. */
-  export type QueryOf<Target> = Target extends ViewTotals<unknown, infer By> ? Filters<By> : Target extends Part<ViewReader<infer Row, infer By, infer Q>, never> ? Filters<By> & Pick<ListOptions<By, Row, Q>, 'sort' | 'search'> & {
-    [Field in Q['sort'] as `${Field}.${keyof Bounds}`]?: BoundOf<Row, Field> | undefined;
-  } : never;
-  type Filters<By extends string> = NonNullable<ReadOptions<By>['where']> & Pick<PageOptions, 'after' | 'cursor' | 'limit'>;
-  export interface Page<Row> {
-    items: Row[];
-    /** The cursor of the next page; absent on the last page. */
-    nextCursor?: string;
-  }
-  export {};
 }
 
-declare module 'tradewind/internal/views/definition.ts' {
-  import type { DataNamed, EventFacts, FieldsOf } from 'tradewind/internal/declaration/handled-events.ts';
-  import type { ExpiresWith } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import type { Contract } from 'tradewind/internal/messages/contract.ts';
-  import type { z } from 'zod';
-  /** The metadata of an event that the functions of a view get besides its data. */
-  export interface ViewedEvent extends EventFacts {
-    /**
-     * The principal that caused the event: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or
-     * `unknown`.
-     */
-    by: string;
-    /** The event's number in its stream, from 1. */
-    version: number;
-    id: string;
-    /** The id of the message or request that caused the event. */
-    causationId: string;
-    /** The type with which the event was stored, such as `tradewind.rooms.held.v1`. */
-    wireType: string;
-  }
-  /** Gives the row after an event. `undefined` means that there is no such row, as an argument and as the result. */
-  export type RowHandler<Row, Data> = (row: Row | undefined, data: Data, event: ViewedEvent) => Row | undefined;
-  /** A value by which rows can be looked up. */
-  export type FieldValue = string | number | boolean;
-  /** The fields of a row that can be listed in `by`. */
-  export type LookupField<Row> = FieldsOf<Row, FieldValue | null | undefined>;
-  /** The fields of a row that can be listed in `sort`. */
-  export type SortField<Row> = FieldsOf<Row, string | number | null | undefined>;
-  /** The fields of a row that can be listed in `search`. */
-  export type TextField<Row> = FieldsOf<Row, string | readonly string[] | null | undefined>;
-  /** Counts rows, and sums fields of them, in groups. */
-  export interface TotalsDefinition<By = string, Sum = string> {
-    /** The fields whose values form a group. The first ones can filter. With none, all rows are one group. */
-    by: readonly By[];
-    /** Fields with whole numbers to sum in each group. */
-    sum?: readonly Sum[];
-  }
-  /** The `totals` that a view with this row can declare. */
-  export type TotalsOf<Row> = Record<string, TotalsDefinition<LookupField<Row>, FieldsOf<Row, number | null | undefined>>>;
-  /** A histogram of the seconds between two times of a row. Each row counts when it first has both. */
-  export interface DurationDefinition<Field = string> {
-    from: Field;
-    to: Field;
-    /** A field that is a `z.enum`, which becomes a label. */
-    by?: Field;
-    help?: string;
-    /** The upper bounds of the buckets, in seconds. Default: from 0.1 s to a day. */
-    buckets?: readonly number[];
-  }
-  /** A hand-written read model in the service's database. The three queries are SQL, and read one snapshot. */
-  export interface Replaced {
-    /** One of its tables. In a database without that table, the view is built from the log. */
-    table: string;
-    /** Its consumer group, whose parked records the view takes over. */
-    group: string;
-    /** Selects the view's rows: `key`, and `row` as JSON. */
-    rows: string;
-    /** Selects the last event that those rows have of each stream: `service`, `stream` and `version`. */
-    streams: string;
-    /** Selects the next offset to read in each partition: `topic`, `partition` and `next`. */
-    positions: string;
-  }
+declare module 'tradewind/internal/upkeep/ledger/check-result.ts' {
   /**
-   * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
-   * event is skipped.
+   * The result of a ledger check. `tradewind ledger check --json` prints it, with the fields that the system's audits
+   * add.
    */
-  type KeyOf<Data> = FieldsOf<Data, string | number | undefined> | ((data: Data, event: ViewedEvent) => string | number | undefined);
-  /**
-   * The type of a view's handler. The conditional type is resolved before the handler's body is checked, which keeps a
-   * literal such as 'pending' from widening to string.
-   */
-  type HandlerOf<Schema, Data> = [Schema] extends [import('tradewind/internal/schema.ts').Schema] ? RowHandler<z.output<Schema>, Data> : never;
-  export interface ViewDefinition<C extends Contract, Schema extends import('tradewind/internal/schema.ts').ObjectSchema, Name extends string, By, Sort = never, Search = never, Totals = Record<never, never>> extends Renamable {
-    /** The contracts whose events the view folds. */
-    from: readonly C[];
-    /** The schema of a row. Rows are stored as JSON. */
-    row: Schema;
-    /** Chooses the row that an event changes. */
-    key: NoInfer<KeyOf<DataNamed<C, Name>>>;
-    /** Fields of the row that lists can be filtered by. Each has an index. */
-    by?: readonly By[];
-    /** Fields that lists can be sorted by, in both directions, and limited to a range of. */
-    sort?: readonly Sort[];
-    /** Fields whose words lists can be searched for. */
-    search?: readonly Search[];
-    /** Counts and sums by group, each under a name. They are kept up to date with the rows. */
-    totals?: Totals;
-    /** Histograms for Prometheus, each under the name of its metric. */
-    durations?: NoInfer<Record<string, DurationDefinition<FieldsOf<z.output<Schema>, string | null | undefined>>>>;
-    /** The hand-written read model whose rows the view begins with, in the place of reading the log from its start. */
-    replaces?: Replaced;
-    /** Whether SQL can read the rows, as `readable.NAME` with a column for each field that is not personal. */
-    sql?: boolean;
-    /**
-     * The view's version. Raise it when a handler, `key`, `row` or an index changes: the view is then built again from the
-     * log. Default 1.
-     */
-    version?: number;
-    /** Raise it in the place of `version` to say that a change of the code leaves the stored rows right. Default 0. */
-    revision?: number;
-    /** With `retention`: the saga or aggregate whose id is the key, and with which a row goes. With `never`, rows outlive their events. */
-    expiresWith?: ExpiresWith | 'never';
-    /** A pure function for each event that changes a row. Other events are skipped. */
-    on: {
-      [N in Name]: HandlerOf<Schema, DataNamed<C, N>>;
-    };
-  }
-  /** A view's definition without its type parameters. */
-  export interface AnyDefinition extends Renamable {
-    from: readonly Contract[];
-    row: z.ZodObject;
-    key: string | ((data: never, event: ViewedEvent) => unknown);
-    by?: readonly string[];
-    sort?: readonly string[];
-    search?: readonly string[];
-    totals?: Record<string, TotalsDefinition>;
-    durations?: Record<string, DurationDefinition>;
-    replaces?: Replaced;
-    sql?: boolean;
-    version?: number;
-    revision?: number;
-    expiresWith?: ExpiresWith | 'never';
-    on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/views/fold/fold.ts' {
-  import type { Fold } from 'tradewind/internal/views/fold/step.ts';
-  export type { Fold };
-}
-
-declare module 'tradewind/internal/views/fold/step.ts' {
-  import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
-  import type { EventType } from 'tradewind/internal/messages/contract.ts';
-  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
-  import type { PersonalField } from 'tradewind/internal/messages/personal.ts';
-  import type { AnyDefinition } from 'tradewind/internal/views/definition.ts';
-  /** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
-  export interface Fold {
-    /** The events that have a handler. */
-    readonly events: readonly EventType[];
-    readonly handlers: readonly {
-      event: EventType;
-      handle: AnyDefinition['on'][string];
+  export interface CheckResult {
+    /** Whether no invariant is broken. Work in flight was not checked. */
+    holds: boolean;
+    /** The largest number of items that any one invariant could not check yet; 0 when everything has settled. */
+    inFlight: number;
+    /** The result of each invariant: first those that always hold, then those that hold once work has settled. */
+    invariants: InvariantResult[];
+    /** The parked records of each consumer group. Their keys count as in flight until a person redrives the records. */
+    parkedRecords: {
+      group: string;
+      keys: number;
+      records: number;
     }[];
-    readonly key: AnyDefinition['key'];
-    readonly folds?: Folds;
-    /** The topics that carry the view's events, and the notices with which its rows expire. */
-    readonly topics: readonly string[];
-    /**
-     * Returns an event's effect on the view, after upcasting.
-     * @returns undefined if the view skips the event
-     * @throws CodedError `view-key-invalid` · `view-fold-failed` · `message-from-the-future`
-     */
-    stepOf(envelope: Envelope): Step | undefined;
-    /** The personal fields of a row. */
-    readonly personal: readonly PersonalField[];
-    /** Returns a row with each personal value, encrypted or not, replaced by the placeholder. */
-    blank(row: string): string;
-    /**
-     * The same fold with placeholders for all personal values. It takes events as stored, and needs no decryption key.
-     */
-    readonly blind: Fold;
+    /** The number of log records that repeat an event. */
+    duplicatesDelivered: number;
+    /** The lines of the report between the invariants and the conclusion. */
+    summary: string[];
+    /** The number of breaches that a person has acknowledged, if there are any. They break no invariant. */
+    acknowledgedBreaches?: number;
+    /** The steps that operators have ended by hand, and the dead letters that they have archived, if there are any. */
+    byHand?: {
+      count: number;
+      latest: HandAction[];
+    };
+    /** The external services, whose stores are not read, and how many invariants over them were left out, and why. */
+    unchecked?: {
+      services: string[];
+      invariants: number;
+      reasons: string[];
+    };
+    /** Why keys that do not hold count as in flight: an external service may still publish what they lack. */
+    notCaughtUp?: string[];
+    /** The services that run without being in the checked system, and the other system files that processes run. */
+    alsoRunning?: {
+      services: string[];
+      files: string[];
+    };
+    /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
+    reading?: Reading;
   }
-  /** The effect of one event on one row. */
-  export interface Step {
-    /** The row's key. For an event that has a tenant, it also names that tenant. */
-    key: string;
-    /**
-     * Returns the row after the event. Rows are JSON text, so that a handler cannot change one in place. `undefined`
-     * stands for no row.
-     * @throws CodedError `view-fold-failed` · `view-row-invalid`
-     */
-    apply(row: string | undefined): string | undefined;
+  export interface HandAction {
+    /** The id of the saga, or the correlation id of the dead letter. */
+    subject: string;
+    /** Completes "The operator has …", such as `skipped void`. */
+    what: string;
+    by: string;
+    reason: string;
+    /** The time in RFC 3339 format. */
+    at: string;
   }
-}
-
-declare module 'tradewind/internal/views/indexes/indexes.ts' {
-  import { type Column } from 'tradewind/internal/views/indexes/kinds.ts';
-  /** The indexes that a view declares besides `by`. */
-  export interface Indexes {
-    sort: Column[];
-    search: string[];
-    totals: Grouping[];
+  export type Reading = {
+    kind: 'full';
+    why: string;
   }
-  /** One entry of a view's `totals`. */
-  export interface Grouping {
+  /** `since` is when the check before began, and `lastFull` when the last full one did, in RFC 3339 format. */
+   | {
+    kind: 'continued';
+    since: string;
+    lastFull: string;
+  };
+  export interface InvariantResult {
     name: string;
-    by: Column[];
-    sum: readonly string[];
+    /** The invariant, as a sentence. */
+    says: string;
+    /**
+     * When the invariant must hold. `always`: at any time. `settled`: once the work on an item has ended; until then it
+     * is in flight.
+     */
+    kind: 'always' | 'settled';
+    holds: boolean;
+    /** The number of items checked, which `of` names, as in `500 customers`. */
+    judged: number;
+    of: string;
+    inFlight: number;
+    /**
+     * The number of items that were not checked because their saga waits for a time or an external event. They are not in
+     * flight.
+     */
+    waiting?: number;
+    /** Why the verdict does not rest on all events. */
+    caveat?: string;
+    /**
+     * The number of breaches, and the first ten with their stream, key or id. Those that are acknowledged are counted
+     * apart.
+     */
+    breaches: {
+      count: number;
+      first: {
+        subject: string;
+        detail: string;
+      }[];
+      acknowledged?: number;
+    };
   }
 }
 
-declare module 'tradewind/internal/views/indexes/kinds.ts' {
-  /** What a field of a row holds besides null. `texts` is a list of texts, and `json` is anything else. */
-  export type Kind = 'integer' | 'number' | 'text' | 'instant' | 'date' | 'boolean' | 'texts' | 'json';
-  /** A field of a row, with its kind. */
-  export interface Column {
-    field: string;
-    kind: Kind;
+declare module 'tradewind/internal/upkeep/ledger/expiry.ts' {
+  import type { FindTombstones } from 'tradewind/internal/core/retention/expires-with.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  /** Lets a check tell expired data from lost data, also while the job of retention runs. */
+  export interface LedgerExpiry {
+    /** Whether anything may have expired by the end of this check. */
+    hasBegun: boolean;
+    /** Whether the log may have dropped this event, and the store its stream. */
+    mayBeGone(event: Envelope): boolean;
+    /** A tombstone is stored before anything of its id goes, so ask after reading. */
+    findTombstones: FindTombstones;
+    /** Reads `HISTORY_PARTITION`. */
+    history: Pick<Log, 'read'>;
   }
 }
 
-declare module 'tradewind/internal/views/view.ts' {
-  import type { EventName } from 'tradewind/internal/declaration/handled-events.ts';
+declare module 'tradewind/internal/upkeep/ledger/invariant.ts' {
+  import { type DataNamed, type EventFacts, type EventName, type FieldsOf } from 'tradewind/internal/core/parts/handled-events.ts';
+  import { type ExpiresWith } from 'tradewind/internal/core/retention/expires-with.ts';
   import type { Contract } from 'tradewind/internal/messages/contract.ts';
-  import type { z } from 'zod';
-  import { type View, type ViewTypes } from 'tradewind/internal/views/declared-view.ts';
-  import type { LookupField, SortField, TextField, TotalsOf, ViewDefinition } from 'tradewind/internal/views/definition.ts';
+  import type { Audit } from 'tradewind/internal/upkeep/ledger/audit.ts';
+  type Key = string | number;
   /**
-   * Declares a view: rows that are folded from events, and that `get` shows by key or as a list.
+   * The type of an invariant's handler. It is conditional so that a literal such as 'open' does not widen to string in
+   * the handler's body.
+   */
+  type Step<State, Data> = [State] extends [unknown] ? (state: State, data: Data, event: EventFacts & {
+    key: string;
+  }) => State : never;
+  export interface InvariantDefinition<C extends Contract, State, Name extends string> {
+    /**
+     * The contracts whose stored events the invariant folds. Those of one service come in order; services come in no set
+     * order.
+     */
+    from: readonly C[];
+    /** A field that all handled events have, or a function that gives an event's key, its keys, or none. */
+    key: NoInfer<FieldsOf<DataNamed<C, Name>, Key | undefined> | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)>;
+    /** The initial state, as a JSON value. Each key gets its own copy. */
+    initial: State;
+    /** Gives the state of a key after an event. Other events are skipped. */
+    on: {
+      [N in Name]: Step<NoInfer<State>, DataNamed<C, N>>;
+    };
+    /** Checks a key's state. It returns true, or else false or a sentence that says what is wrong. */
+    holds(state: NoInfer<State>): boolean | string;
+    /**
+     * An extra condition for checking a key. A key is checked once the sagas that its events correlate with have ended,
+     * and this is true.
+     */
+    settled?(state: NoInfer<State>): boolean;
+    /** Checks each key after each of its events, instead of once it has settled. All events must be of one service. */
+    always?: boolean;
+    /** With `retention`: the saga or aggregate whose id is the key. Once it has expired, its key is not checked. With `never`, each is. */
+    expiresWith?: ExpiresWith | 'never';
+    /** The invariant's name in reports and scripts. Default: the sentence, with hyphens. */
+    name?: string;
+    /** What the keys name, in the plural. Default `keys`. */
+    of?: string;
+  }
+  /**
+   * Declares something that must be true of each key, as a fold over events.
+   * @param says what must be true, in a sentence.
    * @throws CodedError `declaration-invalid`
    */
-  export function view<C extends Contract, Schema extends import('tradewind/internal/schema.ts').ObjectSchema, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never, Sort extends SortField<z.output<Schema>> = never, Search extends TextField<z.output<Schema>> = never, const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>, Key extends string = never>(name: string, definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals> & {
-    key: Key | object;
-  }): View<z.output<Schema>, By, {
-    sort: Sort;
-    search: Search;
-    totals: Totals;
-  }> & ViewTypes<z.output<Schema>, By, Key>;
+  export function invariant<C extends Contract, State, Name extends EventName<C>>(says: string, definition: InvariantDefinition<C, State, Name>): Audit;
+  export {};
+}
+
+declare module 'tradewind/internal/upkeep/ledger/saga-progress.ts' {
+  /**
+   * A saga's progress. `waiting` means that it waits for a time or an external event, so that nothing of it is in flight.
+   */
+  export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
+}
+
+declare module 'tradewind/internal/upkeep/ledger/sources.ts' {
+  import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
+  import type { Horizon } from 'tradewind/internal/event-store/horizon.ts';
+  import type { Level, StoredResponse, Removing, EventStore } from 'tradewind/event-store/port.ts';
+  import type { ExcludedRecord } from 'tradewind/internal/log/parking/port.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { Tasks } from 'tradewind/tasks/port.ts';
+  /** The data that the ledger reads. It is all stored data, never a response of a service. */
+  export interface LedgerSources {
+    store(service: string): StoreSource;
+    log: Pick<Log, 'read' | 'ends' | 'lag'> & Partial<Pick<Log, 'groups'>>;
+    tasks: Pick<Tasks, 'depths' | 'deadLetters'> & Partial<Pick<Tasks, 'features'>>;
+    /** Lists the records that the consumer groups of all services have parked or dropped. */
+    setAside(): AsyncIterable<ExcludedRecord & {
+      group: string;
+      eventId?: string | undefined;
+    }>;
+    open<Reader>(source: OwnSource<Reader>): Reader;
+    /** Returns a fingerprint of each database, which changes whenever the database may have been restored. */
+    stamps?(): Promise<Record<string, string>>;
+  }
+  /** The event store of one service. */
+  export interface StoreSource {
+    /**
+     * Reads the whole store as of one instant. Events come in the order of their commits.
+     * @param levels the name prefixes of the levels to read.
+     * @param progress for a check with a state file: which events and responses to leave out.
+     */
+    read(levels?: readonly string[], progress?: StoreProgress): AsyncIterable<StoreRow>;
+    /**
+     * The streams whose names start with `prefix`, as of one instant.
+     * @param after leaves out the streams that have no event above this cursor's mark.
+     */
+    streams(prefix: string, after?: StoreCursor): AsyncIterable<{
+      stream: string;
+      version: number;
+    }>;
+    /** What retention has left. */
+    expiry?: Pick<Removing, 'findTombstones'> & {
+      readHorizon(): Promise<Horizon | undefined>;
+      /** Reads the events after a position that the log has dropped. */
+      readHistory(after: number, limit: number): ReturnType<EventStore['readAll']>;
+    };
+    /** Whether the store still has this event at this position. */
+    has?(event: NonNullable<StoreCursor['last']>): Promise<boolean>;
+  }
+  /** Which events of a store were read. */
+  export interface StoreCursor {
+    /** The high-water mark: all events up to this position were read, and none will be committed below it. */
+    mark: number;
+    /** The positions of the events above the mark that were read too. */
+    ahead: number[];
+    /** The event with the highest position. The next check looks it up, to verify that the store was not restored. */
+    last?: {
+      position: number;
+      id: string;
+    } | undefined;
+  }
+  export interface StoreProgress {
+    /** The cursor of the last check; absent in a full one. */
+    from?: StoreCursor | undefined;
+    /** Responses from before this time, in epoch milliseconds, are left out. */
+    responsesSince?: number | undefined;
+    /** Called with the cursor after this reading, unless the store cannot give one. */
+    reached(cursor: StoreCursor): void;
+  }
+  export type StoreRow = {
+    type: 'event';
+    envelope: Envelope;
+  }
+  /** An event that waits in the outbox, so the log may not have it yet. */
+   | {
+    type: 'unpublished';
+    stream: string;
+    version: number;
+  }
+  /** A command that waits in the outbox. */
+   | {
+    type: 'unsent';
+    message: Envelope;
+  } | {
+    type: 'level';
+    level: Level;
+  } | {
+    type: 'timer';
+    id: string;
+  }
+  /** A 2xx response that is stored under an idempotency key. `after` is the token of its write, if a header has that. */
+   | ({
+    type: 'response';
+    after?: string | null | undefined;
+  } & Pick<StoredResponse, 'status' | 'body' | 'at'>);
+  /** Data outside of the event stores and the log, such as tables of your own, with a way to read it in each topology. */
+  export interface OwnSource<Reader> {
+    /**
+     * Opens the reader on PostgreSQL.
+     * @param url gives a database's URL by its name. Its user may be read-only.
+     */
+    postgres(url: (database: string) => string): Reader;
+    /** Opens the reader on memory ports. `memory.keptBy` gives the state of a port's simulated adapter. */
+    memory(memory: SystemMemory): Reader;
+  }
+}
+
+declare module 'tradewind/internal/upkeep/ledger/tables.ts' {
+  /** States by key. A state is JSON, since it may leave memory at any time and come back as a copy. */
+  export interface StateTable<State> {
+    /** Returns a key's state. A change to it counts only once it is `set`. */
+    get(key: string): State | undefined;
+    set(key: string, state: State): void;
+    /** Lists the entries in the order in which the keys were first set. Do not `set` in this table meanwhile. */
+    entries(): Iterable<[key: string, state: State]>;
+  }
+  /**
+   * A table that is saved for the next check to continue from. A key is "due", and so must be judged, if this check has
+   * set it, or if the last check's verdict on it was `open`. In a full check every key is due.
+   */
+  export interface KeptTable<State> extends StateTable<State> {
+    /** Lists the entries that are due. Meanwhile you may `set` the keys that were listed already. */
+    due(): AsyncIterable<[key: string, state: State]>;
+    /**
+     * Judges each key that is due. Call it once in a check.
+     * @returns the sums of the latest counts of all keys, also of those that were not due.
+     */
+    review(judge: (state: State, key: string) => Verdict): Promise<Counts>;
+    clear(): void;
+  }
+  export type Counts = Partial<Record<string, number>>;
+  export interface Verdict {
+    /** What the key adds to the sums of its table, such as `{ judged: 1 }`. */
+    counts: Counts;
+    /** Whether the next check must judge the key again, even if it has not changed: it is in flight, or a breach. */
+    open: boolean;
+  }
+}
+
+declare module 'tradewind/internal/upkeep/recovery/report.ts' {
+  /** What a recovery did, or would do in a dry run. It has names, ids and counts, and no data of any event. */
+  export interface RecoveryReport {
+    dryRun: boolean;
+    /** Whether there was something to repair. Losses alone do not count: no recovery brings them back. */
+    needed: boolean;
+    /** False if a dry run found more missing events than it can hold in memory. Its figures are then lower bounds. */
+    complete: boolean;
+    /** One entry for each service that has an event store. */
+    databases: DatabaseReport[];
+    /** Sagas that were repaired: the first 1,000. `counts` has the number of all. */
+    sagas: SagaRepair[];
+    /** The data that parts of services have rebuilt from the events of other services. */
+    rebuilt: Rebuilt[];
+    /** Data that is lost for good, and effects that a person must settle: the first 1,000, new ones first. */
+    losses: Loss[];
+    /**
+     * The totals, beyond the limits of the lists. `reportedBefore` counts the losses that an earlier recovery reported.
+     */
+    counts: Record<SagaRepair['action'] | 'losses' | 'reportedBefore', number>;
+  }
+  export interface DatabaseReport {
+    service: string;
+    /**
+     * `current`: the database lacked none of the log's events. `behind`: it lacks some, and this is a dry run. `held`: it
+     * cannot get all events that it has published, and its service takes no write until a person accepts that.
+     */
+    state: 'current' | 'behind' | 'recovered' | 'held';
+    /** The time of the newest event that the database had before the recovery began; absent if it had none. */
+    since?: string;
+    /** The time of the newest event that the log has of this service. A later commit that was lost has left no trace. */
+    knownUntil?: string;
+    /**
+     * The time up to which no commit can be lost without a trace; absent if there is none. It can lie before `knownUntil`:
+     * a batch may reach only some partitions.
+     */
+    completeUntil?: string;
+    /** What this run has recovered from the log into the database. */
+    recovered: {
+      events: number;
+      levels: number;
+      inbox: number;
+      answers: number;
+      tasks: number;
+    };
+    /** The number of streams of which only the log has some events, since they follow a gap or their versions are taken. */
+    leftOut?: Partial<Record<'gap' | 'diverged', number>>;
+    /** Commands that were taken out of the outbox, since they had been answered. */
+    droppedCommands: number;
+  }
+  export interface SagaRepair {
+    service: string;
+    saga: string;
+    id: string;
+    /**
+     * `compensated`: the saga itself was lost, and its effects are undone. `continued`: it got the answers that it had
+     * missed, or the rest of a commit. `asked-again`: a command that had left no trace was sent again.
+     */
+    action: 'compensated' | 'continued' | 'asked-again';
+    steps: string[];
+  }
+  export interface Rebuilt {
+    service: string;
+    /** A plural noun, such as `notifications`. */
+    what: string;
+    count: number;
+  }
+  export interface Loss {
+    /**
+     * - `log-begins-later`: retention has dropped records that are newer than the database.
+     * - `gap`: a stream's later events are in the log, and those before them are nowhere.
+     * - `diverged`: the stream's versions were used twice. If a person accepts that, the store's events stay, and the log's others are left out.
+     * - `overdrawn`: the events take more from a level than it had.
+     * - `saga`: a saga is lost with its input. Whoever started it may have had an answer.
+     * - `not-undone`: a step of a lost saga was done, and cannot be compensated.
+     * - `effect`: a saga has an answer whose event the participant no longer has.
+     * - `outside`: a system outside, or a table of the user, disagrees with the events, or could not be asked.
+     */
+    kind: 'log-begins-later' | 'gap' | 'diverged' | 'overdrawn' | 'saga' | 'not-undone' | 'effect' | 'outside';
+    service: string;
+    /** The stream, level, partition or key. */
+    subject: string;
+    /** A sentence for a person. */
+    detail: string;
+    /** Set if an earlier recovery that finished has reported this loss. */
+    reportedBefore?: true;
+  }
+}
+
+declare module 'tradewind/internal/upkeep/recovery/system/report.ts' {
+  import type { RecoveryReport } from 'tradewind/internal/upkeep/recovery/report.ts';
+  /** What the recovery of a whole system (databases, log and consumers) did, or would do in a dry run. */
+  export interface SystemReport extends RecoveryReport {
+    /** `short`: the log was read from the bookmarks of restored services on. `full`: everything was compared. */
+    extent?: 'short' | 'full';
+    /** Set if the recovery must be run again. A note says why. */
+    unfinished?: true;
+    /** The topics that lacked events, did not exist, or get more partitions. */
+    topics: TopicReport[];
+    consumers: ConsumerReport[];
+    /** The services that had stopped taking writes. */
+    held: string[];
+    /**
+     * The services that found their database restored or replaced, and kept serving since it had all that the log has.
+     * `at` is when they found that.
+     */
+    replaced: {
+      service: string;
+      at: string;
+    }[];
+    /** What a person should know besides, in sentences. */
+    notes: string[];
+  }
+  export interface TopicReport {
+    topic: string;
+    /** The number of published events that the topic lacked. */
+    missing: number;
+    /** The number of records that this run published. */
+    published: number;
+    /**
+     * The partitions that got new events after older ones were lost. They are emptied, and all their events are
+     * republished.
+     */
+    replaced: number[];
+    /** Set if the partitions are raised. `events` is an upper bound of the stored events that are published again. */
+    raised?: {
+      from: number;
+      to: number;
+      events: number;
+    };
+  }
+  export interface ConsumerReport {
+    group: string;
+    /**
+     * `rebuilt`: the view's rows are dropped, and it reads the whole log again. `rewound`: the consumer reads the log
+     * again from `since`.
+     */
+    action: 'rewound' | 'rebuilt';
+    since?: string;
+  }
 }
 
 declare module 'tradewind/ledger/postgres/snapshot.ts' {
@@ -10652,19 +10652,19 @@ declare module 'tradewind/messages/errors.ts' {
 }
 
 declare module 'tradewind/process/migrate.ts' {
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { DeclaredService } from 'tradewind/internal/core/services/service.ts';
   /** Migrates the databases of one service, which `env` names. A failure ends the process with one line and an exit code. */
   export function migrateService(service: DeclaredService, env: Record<string, string | undefined>): Promise<void>;
 }
 
 declare module 'tradewind/process/run.ts' {
-  import type { DeclaredService } from 'tradewind/internal/declaration/service.ts';
+  import type { DeclaredService } from 'tradewind/internal/core/services/service.ts';
   /** Runs one service as this process, on the servers that `env` names, until a signal stops it. */
   export function runService(service: DeclaredService, env: Record<string, string | undefined>): Promise<void>;
 }
 
 declare module 'tradewind/shop' {
-  import type { SystemDefinition } from 'tradewind/internal/declaration/system.ts';
+  import type { SystemDefinition } from 'tradewind/internal/core/systems/system.ts';
   export type { Sender } from 'tradewind/internal/services/notifications/sender.ts';
   export { notificationsThrough } from 'tradewind/internal/services/notifications/service.ts';
   export { providerErrors, type ProviderAdapter } from 'tradewind/internal/services/payments/provider/port.ts';

@@ -11,7 +11,7 @@ import { isUsersFile } from '../loader/user-modules.ts';
 const RELATIVE_PATH = /['"](\.\.?\/[^'"\n]+\.m?[jt]s)['"]/g;
 
 /** Matches the module that imports a system's file: in a clone, and in an installed package. */
-const LOADER = /\/(declaration\/system\/load\.ts|platform\/node\/locations\.js)$/;
+const LOADER = /\/(core\/systems\/load\.ts|platform\/node\/locations\.js)$/;
 
 /** The last load of each file, with the times at which it and its imports had been written by then. */
 const loads = new Map<string, { written: string; system: Promise<System> }>();

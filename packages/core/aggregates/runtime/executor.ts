@@ -8,12 +8,7 @@ import type { CommandType, Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { scopedId, scopedText, unscopedId } from '@tradewind/messages/tenant.ts';
-import type {
-  Execution,
-  ExecutionContext,
-  AggregateExecution,
-  RunningAggregate,
-} from '../../commands/execution.ts';
+import type { Execution, ExecutionContext, AggregateExecution, RunningAggregate } from '../../commands/execution.ts';
 import type { Delivered } from '../../commands/runtime/delivered.ts';
 import type { Executor } from '../../commands/runtime/executor.ts';
 import { BatchingQueue, type Ways } from '../../commands/runtime/shared-commits/batching-queue.ts';

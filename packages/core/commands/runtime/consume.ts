@@ -5,13 +5,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
 import type { PartContext } from '../../parts/part.ts';
-import {
-  commandSettings,
-  commandDecoder,
-  lineageOf,
-  type CommandContext,
-  type Handle,
-} from '../handler.ts';
+import { commandSettings, commandDecoder, lineageOf, type CommandContext, type Handle } from '../handler.ts';
 import { CommandWithdrawn, type Withdrawal } from '../withdrawal.ts';
 import { HandlerReceipts } from './handler-receipts.ts';
 import { LeftEffects } from './left-effects.ts';

@@ -1,8 +1,8 @@
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Delivery } from '@tradewind/tasks/port.ts';
+import { hasOwnQueue } from '../queues.ts';
 import type { PartContext } from '../../parts/part.ts';
-import { hasOwnQueue } from '../../services/service.ts';
 import { Gate } from '../../workers/runtime/gate.ts';
 import { KnownStates } from '../../workers/runtime/known-states.ts';
 import { withPatience } from '../../workers/runtime/retries.ts';

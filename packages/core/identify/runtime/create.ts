@@ -9,13 +9,7 @@ import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { createLookups } from '../../routes/runtime/lookups.ts';
 import { toStoredTenant } from '../../tenants/tenants.ts';
 import type { Credentials, Identify } from '../identify.ts';
-import {
-  credentialsSchema,
-  IDENTIFY_PATH,
-  userSchema,
-  verdictSchema,
-  type Verdict,
-} from '../protocol.ts';
+import { credentialsSchema, IDENTIFY_PATH, userSchema, verdictSchema, type Verdict } from '../protocol.ts';
 
 /** Creates the internal route at which the gateway asks who calls. */
 export function createIdentify(definition: Identify['definition'], context: PartContext): CreatedPart<undefined> {

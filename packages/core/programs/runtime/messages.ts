@@ -11,13 +11,7 @@ import { checkEvents } from '../../parts/own-events.ts';
 import { readStreamId } from '../../parts/stream-id.ts';
 import { RetryAfter } from '../../workers/retries.ts';
 import { RetryAfterOutage } from '../../workers/runtime/errors.ts';
-import {
-  eventAttributes,
-  isSignature,
-  refusal,
-  sign,
-  SIGNATURE_HEADER,
-} from '../protocol.ts';
+import { eventAttributes, isSignature, refusal, sign, SIGNATURE_HEADER } from '../protocol.ts';
 import { fitTo, fromDialect } from './dialects.ts';
 import { programErrors } from './errors.ts';
 import { reasonIn } from './reason.ts';

@@ -18,13 +18,7 @@ import { snapshotFor } from '../../tables/query/snapshot.ts';
 import { isView, type ReadOptions, type ViewReader } from '../../views/declared-view.ts';
 import { DEFAULT_PAGE_SIZE } from '../../views/reading/paging.ts';
 import { refuseQuery, restrict } from '../../views/reading/routes.ts';
-import type {
-  AggregateReader,
-  Lookups,
-  OwnRoute,
-  QueryReader,
-  Usable,
-} from '../own-route-types.ts';
+import type { AggregateReader, Lookups, OwnRoute, QueryReader, Usable } from '../own-route-types.ts';
 import { isSharedIn } from '../own-route.ts';
 
 interface Timing {

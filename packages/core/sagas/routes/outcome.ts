@@ -1,12 +1,7 @@
 import type { RouteResponse, RouteRequest } from '@tradewind/chassis/http/route.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
-import {
-  MAX_WAIT_SECONDS,
-  outcomeChannel,
-  OUTCOME_PENDING,
-  ACCEPTED_AS,
-} from '../../http/prefer-wait.ts';
+import { MAX_WAIT_SECONDS, outcomeChannel, OUTCOME_PENDING, ACCEPTED_AS } from '../../http/prefer-wait.ts';
 import { writtenSchema } from '../../http/write-request.ts';
 import { encodeWrite } from '../../http/write-token.ts';
 import { cancellationOf, outcomeOf } from '../domain/state.ts';

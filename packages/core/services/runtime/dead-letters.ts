@@ -3,15 +3,21 @@ import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { isStorableText } from '@tradewind/messages/storable-text.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
+import { hasOwnQueue } from '../../commands/queues.ts';
 import { Archive, type Archiving } from '../../commands/dead-letters/archive.ts';
 import { SUPERSEDED } from '../../commands/dead-letters/describe.ts';
 import { giveUp } from '../../commands/dead-letters/give-up.ts';
 import { reportOn } from '../../commands/dead-letters/reports.ts';
-import { deadLetterProblems, deadLetterRoutes, MAX_READ, type DeadLetterPorts } from '../../commands/dead-letters/routes.ts';
+import {
+  deadLetterProblems,
+  deadLetterRoutes,
+  MAX_READ,
+  type DeadLetterPorts,
+} from '../../commands/dead-letters/routes.ts';
 import { forgetSetAside } from '../../commands/dead-letters/set-aside.ts';
 import type { CreatedPart } from '../../parts/part.ts';
 import { taskTopologyOf } from '../access.ts';
-import { hasOwnQueue, type DeclaredService } from '../service.ts';
+import type { DeclaredService } from '../service.ts';
 import type { ServicePorts } from './service-ports.ts';
 
 const SWEEP_INTERVAL_MS = 30_000;

@@ -1,5 +1,6 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import { hasOwnQueue } from '../../commands/queues.ts';
 import { keepFailures } from '../../commands/dead-letters/failures.ts';
 import { dropCopies } from '../../commands/runtime/copies.ts';
 import { attributePorts } from '../../http/runtime/attribution.ts';
@@ -10,7 +11,7 @@ import { withHistory } from '../../retention/runtime/history-client.ts';
 import { openGate, stopDeleted } from '../../tenants/runtime/gated-ports.ts';
 import { keepOwnCommands } from '../../workers/runtime/own-commands.ts';
 import { takesOwnSteps } from '../access.ts';
-import { hasOwnQueue, type DeclaredService } from '../service.ts';
+import type { DeclaredService } from '../service.ts';
 import { makePausable } from './pausable-service.ts';
 import type { ServicePorts, SettingValues } from './service-ports.ts';
 

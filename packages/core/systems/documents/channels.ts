@@ -1,6 +1,7 @@
 import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
 import { PARTITIONS, topicOf, type Exchange } from '@tradewind/messages/names.ts';
-import { hasOwnQueue, type DeclaredService } from '../../services/service.ts';
+import { hasOwnQueue } from '../../commands/queues.ts';
+import type { DeclaredService } from '../../services/service.ts';
 import type { System } from '../system.ts';
 import type { Message } from './message-schemas.ts';
 

@@ -1,7 +1,7 @@
 import { nameOf, type CommandType, type EventType } from '@tradewind/messages/contract.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { queuesOf } from '../../commands/queues.ts';
 import type { Link, MessageOutline, Outline, ServiceOutline } from '../../parts/outline-types.ts';
-import { queuesOf } from '../../services/access.ts';
 import type { DeclaredService } from '../../services/service.ts';
 import { firstOf } from '../../tenants/tenants.ts';
 import type { System } from '../system.ts';

@@ -3,14 +3,7 @@ import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { LevelChange } from '@tradewind/event-store/port.ts';
 import type { PartContext } from '../../parts/part.ts';
 import type { Review } from '../../parts/recovery.ts';
-import {
-  computableValuesOf,
-  toText,
-  valuesOf,
-  ValueTaken,
-  type ByField,
-  type UniqueRules,
-} from '../rule.ts';
+import { computableValuesOf, toText, valuesOf, ValueTaken, type ByField, type UniqueRules } from '../rule.ts';
 import { Follower } from './follower.ts';
 import { digestsIn, holdingLevels } from './levels.ts';
 import { Reservations } from './reservations.ts';

@@ -2,12 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import {
-  decodeWrite,
-  isOfAnotherTenant,
-  MAX_AWAITED_WRITES,
-  type Write,
-} from '../../http/write-token.ts';
+import { decodeWrite, isOfAnotherTenant, MAX_AWAITED_WRITES, type Write } from '../../http/write-token.ts';
 import type { ReadOptions, Until } from '../declared-view.ts';
 import { viewErrors } from '../errors.ts';
 import { streamOf } from '../fold/changes.ts';

@@ -1,11 +1,5 @@
 import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
-import {
-  READ_PATIENCE,
-  READ_PENDING,
-  READ_WAIT,
-  READ_WAITS,
-  type ReadWait,
-} from '../../http/pending-read.ts';
+import { READ_PATIENCE, READ_PENDING, READ_WAIT, READ_WAITS, type ReadWait } from '../../http/pending-read.ts';
 
 /** A read stops waiting this long before its deadline, so that the response still reaches the caller. */
 const DEADLINE_MARGIN_MS = 50;

@@ -58,7 +58,8 @@ export function acknowledge(parent: Command, context: CommandContext): void {
       if (!breaches) return;
       if (dryRun || reason === undefined) return context.out(json ? toJsonLines(breaches) : formatList(breaches));
       if (breaches.length === 0) throw new UserError('there is no breach to acknowledge');
-      const { acknowledge: add, findAcknowledgement } = await import('@tradewind/upkeep/ledger/acknowledgements/list.ts');
+      const { acknowledge: add, findAcknowledgement } =
+        await import('@tradewind/upkeep/ledger/acknowledgements/list.ts');
       const store = await acknowledgementsOf(place, context);
       const changed = await store.change((list) => add(list, breaches, sign({ reason, by }, context)));
       const made = toListed(findAcknowledgement(changed));

@@ -40,7 +40,8 @@ export function withdraw(parent: Command, context: CommandContext): void {
     .addOption(byOption())
     .action(async (id: number, options: SignatureOptions & { json?: true }, command: Command) => {
       const store = await acknowledgementsOf(resolveTarget(command, context), context);
-      const { withdraw: remove, findAcknowledgement } = await import('@tradewind/upkeep/ledger/acknowledgements/list.ts');
+      const { withdraw: remove, findAcknowledgement } =
+        await import('@tradewind/upkeep/ledger/acknowledgements/list.ts');
       const list = await store.change((before) => remove(before, id, sign(options, context)));
       const withdrawn = toListed(findAcknowledgement(list, id));
       writeResult(context, options.json, withdrawn, () => `Acknowledgement ${id} is withdrawn.`);

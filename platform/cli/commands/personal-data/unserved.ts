@@ -43,7 +43,8 @@ async function open(command: Command, context: CommandContext, person: Person, c
   closing.push(site.close);
   // These modules are slow to load, so they are imported lazily to keep `--help` fast.
   const { findUndeclared } = await import('@tradewind/run/running-system/undeclared/find.ts');
-  const { describeUnreached, listOutOfReach } = await import('@tradewind/run/running-system/undeclared/out-of-reach.ts');
+  const { describeUnreached, listOutOfReach } =
+    await import('@tradewind/run/running-system/undeclared/out-of-reach.ts');
   const { UnservedSearch } = await import('@tradewind/run/running-system/undeclared/person.ts');
   const { openKeyStore } = await import('@tradewind/core/privacy/keys/open.ts');
   const found = await findUndeclared(site.system, site.access);

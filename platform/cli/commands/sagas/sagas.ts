@@ -5,7 +5,12 @@ import {
   interveneAll,
   type InterventionAction,
 } from '@tradewind/core/sagas/inspection/intervene-all.ts';
-import type { InterventionResult, SagaFilter, SagaList, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
+import type {
+  InterventionResult,
+  SagaFilter,
+  SagaList,
+  SagaSummary,
+} from '@tradewind/core/sagas/inspection/schemas.ts';
 import { sagaStates } from '@tradewind/core/sagas/inspection/states.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { Option, type Command } from 'commander';

@@ -1,9 +1,10 @@
-import { accessOf, queuesOf, taskTopologyOf } from '@tradewind/core/services/access.ts';
-import { hasOwnQueue, type DeclaredService } from '@tradewind/core/services/service.ts';
+import { accessOf, taskTopologyOf } from '@tradewind/core/services/access.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import type { Exchange } from '@tradewind/messages/names.ts';
 import { DEFAULT_RETRY } from '@tradewind/tasks/port.ts';
 import { deadQueue, deadQueueOptions, exchangeOptions, queueOptions } from '@tradewind/tasks/rabbitmq/layout.ts';
+import { hasOwnQueue, queuesOf } from '@tradewind/core/commands/queues.ts';
 import { hashRabbitPassword, type Passwords } from './accounts.ts';
 
 export const VHOST = 'tradewind';

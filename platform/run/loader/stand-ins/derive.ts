@@ -5,7 +5,7 @@ import { baseOf } from '@tradewind/core/sagas/domain/instance.ts';
 import { answersTo, qualifiedName } from '@tradewind/core/sagas/needs.ts';
 import { parseCommandId } from '@tradewind/core/sagas/runtime/commands.ts';
 import { isSaga } from '@tradewind/core/sagas/saga.ts';
-import { hasOwnQueue, service, type DeclaredService } from '@tradewind/core/services/service.ts';
+import { service, type DeclaredService } from '@tradewind/core/services/service.ts';
 import type { StandIn } from '@tradewind/core/systems/stand-in.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { worker } from '@tradewind/core/workers/worker.ts';
@@ -14,6 +14,7 @@ import { nameOf, type Contract, type EventType } from '@tradewind/messages/contr
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { shapeOf } from '@tradewind/messages/shape.ts';
 import { z } from 'zod';
+import { hasOwnQueue } from '@tradewind/core/commands/queues.ts';
 import { behaviourOf, type Choices } from './behaviour.ts';
 
 const PLAIN_TYPES = ['string', 'number', 'boolean', 'array', 'object'];

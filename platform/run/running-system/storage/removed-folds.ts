@@ -3,7 +3,12 @@ import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { progressSchemaOf } from '@tradewind/core/tables/postgres/progress.ts';
 import { Catalogues } from '@tradewind/core/views/rebuild/catalogues.ts';
-import { dropIfUnusedSince, isEmpty, UNUSED_AFTER_MS, type Generations } from '@tradewind/core/views/rebuild/generations.ts';
+import {
+  dropIfUnusedSince,
+  isEmpty,
+  UNUSED_AFTER_MS,
+  type Generations,
+} from '@tradewind/core/views/rebuild/generations.ts';
 import { hasViews, listViewOwners } from '@tradewind/core/views/store/postgres/owners.ts';
 import { openPostgresViewStore } from '@tradewind/core/views/store/postgres/store.ts';
 import { withConnection } from '@tradewind/host/postgres/with-connection.ts';
