@@ -7,7 +7,7 @@ const SHORT = [
   'rabbitmq/tasks',
   'shop/rabbitmq',
   'servers/apply-acls',
-  'test/log/listeners',
+  'test/shop/listeners',
 ];
 const files = process.env.BROKERS_SHORT === '1' ? SHORT : ['*'];
 

@@ -39,7 +39,7 @@ test("a delay longer than Node's timers can count does not fire at once", async 
 
 test('a timer that was due while the machine slept fires at once, without a warning', async () => {
   const code =
-    "import { systemClock } from './clock.ts'; systemClock.after(-5_000, () => process.stdout.write('done'));";
+    "import { systemClock } from '@tradewind/chassis/system/clock.ts'; systemClock.after(-5_000, () => process.stdout.write('done'));";
   const { stdout, stderr } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', code], {
     cwd: import.meta.dirname,
   });

@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 import { systemLogger } from './logger.ts';
 
 const logging = (level: string) => `
-  import { systemLogger } from './logger.ts';
+  import { systemLogger } from '@tradewind/chassis/system/logger.ts';
   const logger = systemLogger({ level: '${level}', service: 'orders' });
   logger.info({ order: 'o-1' }, 'placed');
   process.kill(process.pid, 'SIGKILL');
@@ -38,7 +38,7 @@ test('lines are JSON on standard error, and none is lost after kill -9', async (
 test('a process continues if its log cannot be written, as on a full disk', async () => {
   const file = path.join(mkdtempSync(path.join(tmpdir(), 'logger-')), 'log');
   const code = `
-    import { systemLogger } from './logger.ts';
+    import { systemLogger } from '@tradewind/chassis/system/logger.ts';
     const logger = systemLogger({ file: ${JSON.stringify(file)} });
     for (let n = 0; n < 3; n += 1) logger.error('lost');
     setTimeout(() => process.stdout.write('went on'), 50);

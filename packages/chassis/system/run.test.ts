@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 
 const program = (stop: string, start: string) => `
-  import { runUntilSignal } from './run.ts';
-  import { systemLogger } from './logger.ts';
+  import { runUntilSignal } from '@tradewind/chassis/system/run.ts';
+  import { systemLogger } from '@tradewind/chassis/system/logger.ts';
   const alive = setInterval(() => undefined, 1000);
   const part = {
     name: 'part', start: async () => { console.log('started'); ${start} },
