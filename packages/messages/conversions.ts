@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { compiledIfHot } from './compiled-schemas.ts';
 import { refuseDeclaration } from './declaration-error.ts';
 import { behaviourOf, type Convert } from './behaviour.ts';
 
@@ -129,7 +130,7 @@ function without(schema: z.ZodType, isDone: IsDone): z.ZodType {
  * @param passed gives the schemas of the messages that the code got. Their conversions have run already.
  */
 export function safeParseOnce(schema: z.ZodType, value: unknown, passed: () => readonly z.ZodType[]) {
-  if (conversionsIn(schema).length === 0) return schema.safeParse(value);
+  if (conversionsIn(schema).length === 0) return compiledIfHot(schema).safeParse(value);
   const sources = passed();
   const settled = withoutConversions(schema, sources);
   // A conversion such as rounding runs again, since the code may have made a new value, and an old one stays as it is.

@@ -3,6 +3,7 @@ import { z } from 'zod';
 /** A URL has only texts, so a parameter becomes the first of its readings that fits. A form's empty field is no value. */
 export function fromText(schema: z.ZodType): z.ZodType {
   return z.preprocess((given) => {
+    if (given === undefined) return given;
     const texts = [given].flat();
     const readings = [...(given === '' ? [undefined] : []), given, toLiteral(given), texts, texts.map(toLiteral)];
     // `z.coerce.boolean()` takes the text "false" for true.

@@ -2,6 +2,7 @@ import { types } from 'node:util';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { encode, parseMadeData, type EnvelopeAttributes, type KnownMessage } from '@tradewind/messages/codec.ts';
 import type { Contract, EventType, Named } from '@tradewind/messages/contract.ts';
+import { copyJson } from '@tradewind/messages/copy-json.ts';
 import type { Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
@@ -51,13 +52,10 @@ export function checkMadeData(
  * @throws CodedError `message-invalid` for a Set or a Map, whose items JSON would drop
  */
 export function asStored(message: string, data: unknown): unknown {
-  const json = JSON.stringify(data) as string | undefined;
-  if (json?.includes('{}'))
-    JSON.stringify(data, (field, value: unknown) => {
-      if (!types.isSet(value) && !types.isMap(value)) return value;
-      throw messageErrors.error('message-invalid', `${message} has a Set or a Map in ${field}: JSON needs a list`);
-    });
-  return json === undefined ? undefined : JSON.parse(json);
+  return copyJson(data, (field, value) => {
+    if (!types.isSet(value) && !types.isMap(value)) return value;
+    throw messageErrors.error('message-invalid', `${message} has a Set or a Map in ${field}: JSON needs a list`);
+  });
 }
 
 export function eventTypeOf({ service, events }: Contract, event: Named): EventType {

@@ -1,5 +1,6 @@
 import { COOKIE_BREAK, type ResponseSpec, type RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { compiledIfHot } from '@tradewind/messages/compiled-schemas.ts';
 import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import { z } from 'zod';
 import { isPlainJson } from '../../http/json-schemas.ts';
@@ -60,7 +61,7 @@ function toContent(
     return { headers: { 'content-type': `${text}; charset=utf-8`, ...headers }, body: given };
   if (!schema) return { headers };
   // The values come from states and rows, where the conversions of a shared schema have run already.
-  const { data: body, error } = withoutConversions(schema).safeParse(given);
+  const { data: body, error } = compiledIfHot(withoutConversions(schema)).safeParse(given);
   if (error)
     return refuse(
       `a body that does not fit: ${error.issues.map((each) => `${each.path.join('.')}: ${each.message}`).join('; ')}`,

@@ -1,5 +1,6 @@
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
+import { copyJson } from '@tradewind/messages/copy-json.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { id } from '@tradewind/messages/id.ts';
 import { topicsOfEvents } from '@tradewind/messages/names.ts';
@@ -106,7 +107,7 @@ function toJson(result: unknown): unknown {
     result.catch(() => undefined);
     throw new TypeError('a handler must return its row, not a promise');
   }
-  return result === undefined ? undefined : JSON.parse(JSON.stringify(result));
+  return result === undefined ? undefined : (copyJson(result) ?? null);
 }
 
 function toRow(subject: string, parse: () => z.ZodSafeParseResult<unknown>): string {
