@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -111,7 +112,10 @@ class LineFiles<Line> {
 
   /** Reads a file's lines. It skips one that a crash has cut off, whose write was never confirmed. */
   async read(name: string): Promise<Line[]> {
-    const text = await readFile(path.join(this.#folder, name), 'utf8').catch(ifAbsent(''));
+    const file = path.join(this.#folder, name);
+    // Most files that are asked for do not exist, and a failed read costs many times as much as this question.
+    if (!statSync(file, { throwIfNoEntry: false })) return [];
+    const text = await readFile(file, 'utf8').catch(ifAbsent(''));
     return text.split('\n').flatMap((line) => {
       try {
         return line === '' ? [] : [JSON.parse(line) as Line];
