@@ -100,6 +100,7 @@ function commits(setUp: SetUp): void {
     ['a position that was never reached', { positions: [move(4, 9, 1)] }, 'overtaken'],
     ['a stream that exists by now', { streams: [{ key: 's', before: 0, after: 9 }] }, 'conflict'],
     ['a stream that has moved', { streams: [{ key: 's', before: 1, after: 9 }] }, 'conflict'],
+    ['a stream that is gone', { streams: [{ key: 'gone', before: 1, after: 9 }] }, 'conflict'],
     ['a row that exists by now', { rows: [insert('0'), insert('a')] }, 'conflict'],
     ['a row that has changed', { rows: [{ ...insert('a'), before: '{"n":0}' }] }, 'conflict'],
     ['a row that is gone', { rows: [{ ...insert('b'), before: '{"n":1}', after: undefined }] }, 'conflict'],

@@ -10,9 +10,7 @@ export function termOf(field: string, value: FieldValue): string {
 }
 
 /** Returns a row's index terms. A field that is absent or null has none. */
-export function termsOf(row: string, by: readonly string[]): string[] {
-  if (by.length === 0) return [];
-  const fields = JSON.parse(row) as Record<string, unknown>;
+export function termsOf(fields: Record<string, unknown>, by: readonly string[]): string[] {
   return by.flatMap((field) => {
     const value = fields[field];
     return isFieldValue(value) ? [termOf(field, value)] : [];

@@ -22,8 +22,10 @@ export type SortableBounds = Partial<Record<'gt' | 'gte' | 'lt' | 'lte', string>
 
 /** Returns all index terms of a row. */
 export function allTermsOf(row: string, { by, indexes }: { by: readonly string[]; indexes: Indexes }): string[] {
-  const filters = termsOf(row, by);
-  return [...filters, ...entriesOf(row, indexes, filters)];
+  if (by.length + indexes.sort.length + indexes.search.length === 0) return [];
+  const fields = JSON.parse(row) as Record<string, unknown>;
+  const filters = termsOf(fields, by);
+  return [...filters, ...entriesOf(fields, indexes, filters)];
 }
 
 /**
@@ -31,9 +33,7 @@ export function allTermsOf(row: string, { by, indexes }: { by: readonly string[]
  * rows of each of `filters`, so that a filtered list is sorted by an index too.
  * @param filters the row's terms of `by`.
  */
-export function entriesOf(row: string, { sort, search }: Indexes, filters: string[]): string[] {
-  if (sort.length === 0 && search.length === 0) return [];
-  const fields = JSON.parse(row) as Record<string, unknown>;
+function entriesOf(fields: Record<string, unknown>, { sort, search }: Indexes, filters: string[]): string[] {
   const sorted = sort.flatMap(({ field, kind }) => {
     const value = toSortable(kind, fields[field]);
     return ['', ...filters].map(

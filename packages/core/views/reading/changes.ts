@@ -75,7 +75,7 @@ export function changesOf({ view, store, catalogues }: RunningView, commits: str
       const { rows } = await store.load(generation, { keys, streams: [] });
       return keys.flatMap((scoped) => {
         const { tenant, key } = splitKey(scoped);
-        const terms = termsOf(rows.get(scoped) ?? '{}', view.by);
+        const terms = termsOf(JSON.parse(rows.get(scoped) ?? '{}') as Record<string, unknown>, view.by);
         return [ANY_ROW, rowName(key), ...terms.map(termName)].map((name) => scopedKey(tenant, name));
       });
     },

@@ -88,6 +88,7 @@ test('a database without the table has nothing to copy', async () => {
 
 test.each([
   ['a row that does not fit', { rows: `select id as key, '{}'::json as row from takings` }, 'view-row-invalid'],
+  ['a stream twice', { streams: `${replaces.streams} union all ${replaces.streams}` }, 'view-key-invalid'],
   ['a key twice', { rows: `${replaces.rows} union all ${replaces.rows}` }, 'view-key-invalid'],
   ['a wrong query', { positions: 'select from nowhere' }, '42P01'],
 ])('%s leaves no live rows, and the next attempt begins again', async (_, changes, code) => {

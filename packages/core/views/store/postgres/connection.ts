@@ -6,9 +6,15 @@ export const QUERY_TIMEOUT_MS = 30_000;
 /**
  * The session settings of the store's connections. Plans are prepared while the tables may be empty, and must still use
  * the indexes. With sequential scans off, some plans look expensive enough to be compiled each time, so `jit` is off
- * too.
+ * too. Each plan is made once: PostgreSQL would plan a statement whose limit is a parameter at each call.
  */
-export const SETTINGS = { synchronous_commit: 'on', enable_seqscan: 'off', enable_bitmapscan: 'off', jit: 'off' };
+export const SETTINGS = {
+  synchronous_commit: 'on',
+  enable_seqscan: 'off',
+  enable_bitmapscan: 'off',
+  jit: 'off',
+  plan_cache_mode: 'force_generic_plan',
+};
 
 const toViewError = mapTransientErrors(viewErrors, 'view-unavailable');
 

@@ -16,10 +16,12 @@ import * as sql from './statements.ts';
 const CONNECTIONS = 4;
 const PURGE_BATCH_SIZE = 10_000;
 
-/** Maps the SQLSTATEs that `views.commit_batch` raises to commit results. */
+/** Maps the SQLSTATEs that `views.commit_scoped` raises to commit results. */
 const REFUSALS: Record<string, CommitResult> = {
   TW001: 'closed',
   TW002: 'overtaken',
+  // A batch names a stream or a position twice.
+  '21000': 'conflict',
   '40001': 'conflict',
   '40P01': 'conflict',
 };
