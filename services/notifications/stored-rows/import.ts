@@ -1,5 +1,6 @@
 import { toRefundId } from '@tradewind/contracts/ids.ts';
 import { part, type PartContext } from 'tradewind';
+import { CodedError } from 'tradewind/messages/errors.ts';
 import type { Notification } from '../domain/notification.ts';
 import { toUnsentWrites } from '../unsent-writes.ts';
 import { storedRows } from './port.ts';
@@ -28,7 +29,9 @@ async function importAll(context: PartContext, signal: AbortSignal): Promise<voi
     try {
       if ((await importPage(context)) === 0) return;
     } catch (err) {
-      logger.info({ err }, 'the import of stored notifications goes on later');
+      // A conflict only means that another process is importing too.
+      const level = err instanceof CodedError && err.code === 'stream-conflict' ? 'info' : 'warn';
+      logger[level]({ err }, 'the import of stored notifications goes on later');
       await clock.sleep(RETRY_AFTER_MS, signal);
     }
 }

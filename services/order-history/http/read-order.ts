@@ -37,16 +37,12 @@ interface PlainRead {
  */
 export async function readOrder(request: OrderRequest, context: Context): Promise<ShownOrder> {
   const [{ orderId }, { minVersion }] = [request.params, request.query];
-  const read: Partial<PlainRead> =
-    minVersion === undefined
-      ? await readCurrent(request, context)
-      : {
-          order:
-            (await unlessBehind(context.use(orderView).get(orderId, { until: isAt(minVersion) }))) ??
-            refuseBehind(minVersion),
-        };
-  const { outcome, order, ahead = [] } = read;
-  if (outcome) context.use(plainReads)(outcome);
+  if (minVersion !== undefined) {
+    const order = await unlessBehind(context.use(orderView).get(orderId, { until: isAt(minVersion) }));
+    return isPlaced(order) ? { order, ahead: [] } : refuseBehind(minVersion);
+  }
+  const { outcome, order, ahead = [] } = await readCurrent(request, context);
+  context.use(plainReads)(outcome);
   if (!isPlaced(order)) throw new Problem('order-unknown', `There is no order ${orderId}.`);
   return { order, ahead };
 }
