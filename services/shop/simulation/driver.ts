@@ -9,6 +9,7 @@ import type { DriverRun } from '@tradewind/simulation/runtime/driver-run.ts';
 import type { Simulation } from '@tradewind/simulation/runtime/simulation.ts';
 import { checkOrderHistory } from './checks/order-history.ts';
 import { checkRejections } from './checks/rejections.ts';
+import { watchSagaCommands } from './checks/saga-commands.ts';
 import { checkStockChanges } from './checks/stock-changes.ts';
 import { noteUncheckedReads } from './checks/unchecked-reads.ts';
 import { faultyProvider } from './ports/provider.ts';
@@ -38,6 +39,7 @@ function begin(simulation: Simulation, clients: Clients): DriverRun<WorkloadStep
   const book = durable.keptBy('payments', providerPort, createMemoryChargeStore);
   // All processes call one provider, whose work goes on when its caller crashes.
   const provider = createSimulatedProvider({ book, clock, random: seededRandom(`${seed}:provider`) });
+  watchSagaCommands(simulation);
   return {
     acknowledged: users.acknowledged,
     setUp: () => users.setUp(catalogueOf(plan.seed)),
