@@ -12,6 +12,7 @@ import { databasesConfigOf } from './declared-config.ts';
 import { exitWithError } from './exit-with-error.ts';
 import { admit } from './postgres/admission.ts';
 import { checkFormat } from './postgres/pass-fence.ts';
+import { createPortSchema } from './postgres/port-schema.ts';
 import type { RunOptions } from './run.ts';
 import { retryUntilOpen, createRetryWindow, type StartupRetryWindow } from './startup-retry.ts';
 import { hasClosures, migrateClosures } from './tenants/closures.ts';
@@ -76,7 +77,9 @@ export function migrationsOf(
     ...(hasClosures(declared) ? [{ variable, migrate: migrateClosures }] : []),
     ...ports.flatMap((port) => {
       const migrate = port.migrationFor?.(tenants, retryWindow) ?? port.migrate;
-      return port.database && migrate ? [{ variable: databaseVariable(port), migrate }] : [];
+      if (!port.database || !migrate) return [];
+      const inSchema = (url: string) => createPortSchema(declared, port, url).then(() => migrate(url));
+      return [{ variable: databaseVariable(port), migrate: inSchema }];
     }),
   ];
 }

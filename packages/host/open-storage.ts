@@ -16,6 +16,7 @@ import { topicOf } from '@tradewind/messages/names.ts';
 import { admit } from './postgres/admission.ts';
 import { checkKeyStore } from './postgres/check-key-store.ts';
 import { placeLog, type LogLayout } from './postgres/place-log.ts';
+import { createPortSchema } from './postgres/port-schema.ts';
 import type { ServiceResources } from './resources.ts';
 import { hasClosures, openClosures } from './tenants/closures.ts';
 
@@ -98,6 +99,7 @@ async function openAdapters(
   const openPort = async (port: Port, use: OpenContext['use']) => {
     if (given?.has(port)) return given.get(port);
     const open = async (own: string) => {
+      await createPortSchema(declared, port, own);
       const adapter = await port.open({
         runtime,
         url: own,

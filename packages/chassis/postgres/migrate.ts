@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import pg from 'pg';
 import type { PostgresClient } from './client.ts';
 import type { Connection } from './connection.ts';
+import { createSchema } from './create-schema.ts';
 import { awaitOpenTransactions, guardTables, installFence, listUnguarded, readFormat } from './fence.ts';
 import { StandardPool } from './pool.ts';
 import { renameSchemas, schemaOf } from './schema.ts';
@@ -120,15 +121,6 @@ async function findSchemaOfTable(
   // Migrations that name their schemas make the same tables for every `search_path`.
   if (schemas) return 'public';
   return (await client.query<{ schema: string }>(SCHEMA_OF_TABLE, [table])).rows[0]?.schema ?? 'public';
-}
-
-/** A role that may not create schemas would be refused even with `if not exists`, so this asks first. */
-async function createSchema(client: PostgresClient, schema: string): Promise<void> {
-  if ((await client.query('select where current_schema() is null')).rowCount === 0) return;
-  const name = pg.escapeIdentifier(schema);
-  await client.query(
-    `select pg_advisory_xact_lock(hashtext(${pg.escapeLiteral(name)})); create schema if not exists ${name}`,
-  );
 }
 
 /** Asks the process's shared pool, if it has one: opening a connection costs more than all the rest of the check. */
