@@ -24,6 +24,11 @@ beforeAll(() => {
 
 test('tradewind-runtime serves and embeds a new project, and its ledger holds', () => expectRuntimeToServe(project));
 
+test("it embeds beside an application's tracer, although it lacks OpenTelemetry's packages", () => {
+  project.write('traced.cjs', "globalThis[Symbol.for('opentelemetry.js.api.1')] = { trace: {} };");
+  expect(project.runSync(process.execPath, '--require', './traced.cjs', 'app.cjs')).toBe('[]\n');
+});
+
 test('it says in one line what it leaves out', () => {
   const tradewind = 'node_modules/.bin/tradewind';
   expect(project.spawn(tradewind, ['simulate'])).toMatchObject({

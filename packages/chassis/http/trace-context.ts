@@ -45,6 +45,11 @@ export function parseTraceparent(header = ''): string | undefined {
   return `00-${ids}-0${parseInt(flags, 16) & known}`;
 }
 
+/** Writes a `traceparent` of version 00. */
+export function formatTraceparent(span: { traceId: string; spanId: string; traceFlags: number }): string {
+  return `00-${span.traceId}-${span.spanId}-0${span.traceFlags & (SAMPLED | RANDOM_TRACE_ID)}`;
+}
+
 /** Reads the sampled flag of a `traceparent`, whatever other flags are set; undefined if the text has no flags. */
 export function isSampled(traceparent = ''): boolean | undefined {
   if (traceparent === '') return undefined;
@@ -72,6 +77,6 @@ function parseTracestate(header: string): string | undefined {
  * Creates an unsampled `traceparent` for a request that has none while tracing is off. It still correlates log lines.
  */
 export function newTraceparent(random: Random): string {
-  const trace = random.id().replaceAll('-', '');
-  return `00-${trace}-${trace.slice(16)}-00`;
+  const traceId = random.id().replaceAll('-', '');
+  return formatTraceparent({ traceId, spanId: traceId.slice(16), traceFlags: 0 });
 }

@@ -1,4 +1,5 @@
 import type { ContextManager, Span } from '@opentelemetry/api';
+import { formatTraceparent } from '@tradewind/chassis/http/trace-context.ts';
 import { globalRegistry } from './application.ts';
 
 /** The key under which OpenTelemetry's API keeps the active span. The package for production does not have that API. */
@@ -8,5 +9,5 @@ const SPAN = Symbol.for('OpenTelemetry Context Key SPAN');
 export function activeTraceparent(): string | undefined {
   const context = (globalRegistry().context as ContextManager | undefined)?.active();
   const active = (context?.getValue(SPAN) as Span | undefined)?.spanContext();
-  return active && `00-${active.traceId}-${active.spanId}-${active.traceFlags.toString(16).padStart(2, '0')}`;
+  return active && formatTraceparent(active);
 }

@@ -12,7 +12,12 @@ import {
 } from '@opentelemetry/api';
 import { TraceState } from '@opentelemetry/core';
 import type { ReadableSpan } from '@opentelemetry/sdk-trace';
-import { isSampled, parseTraceparent, RANDOM_TRACE_ID } from '@tradewind/chassis/http/trace-context.ts';
+import {
+  formatTraceparent,
+  isSampled,
+  parseTraceparent,
+  RANDOM_TRACE_ID,
+} from '@tradewind/chassis/http/trace-context.ts';
 import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
 import { UnrecordedSpan, type Span, type SpanEnd, type SpanStart, type Tracer } from '@tradewind/chassis/tracer.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
@@ -67,7 +72,7 @@ export class OpenTelemetryTracer implements Tracer {
       },
       above ? trace.setSpanContext(ROOT_CONTEXT, above) : ROOT_CONTEXT,
     );
-    const traceparent = formatTraceparent(span.spanContext(), above);
+    const traceparent = toTraceparent(span.spanContext(), above);
     return span.isRecording()
       ? { traceparent, end: (end = {}) => this.#end(span, kind, end) }
       : new UnrecordedSpan(traceparent);
@@ -97,8 +102,9 @@ function toSpanContext(traceparent: string | undefined, tracestate?: string): Sp
   return { traceId, spanId, traceFlags: parseInt(flags, 16), isRemote: true, ...state };
 }
 
-function formatTraceparent({ traceId, spanId, traceFlags }: SpanContext, parent: SpanContext | undefined): string {
-  return `00-${traceId}-${spanId}-0${(traceFlags & TraceFlags.SAMPLED) | ((parent?.traceFlags ?? 0) & RANDOM_TRACE_ID)}`;
+function toTraceparent({ traceId, spanId, traceFlags }: SpanContext, parent: SpanContext | undefined): string {
+  const inherited = (parent?.traceFlags ?? 0) & RANDOM_TRACE_ID;
+  return formatTraceparent({ traceId, spanId, traceFlags: (traceFlags & TraceFlags.SAMPLED) | inherited });
 }
 
 function describeError(error: unknown): { type: string; message?: string } {

@@ -1,6 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { noTracer, type Tracer } from '@tradewind/chassis/tracer.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Registry } from 'prom-client';
 import { globalRegistry } from './application.ts';
 import type { FinishedSpan } from './finished-span.ts';
@@ -59,5 +60,8 @@ export async function openTracer({
 /** Whether the application has started an SDK. The package for production lacks what our adapter imports, and then leaves it alone. */
 async function canBorrow(): Promise<boolean> {
   if (globalRegistry().trace === undefined) return false;
-  return import('./open-telemetry.ts').then(Boolean, () => false);
+  return import('./open-telemetry.ts').then(Boolean, (error: unknown) => {
+    if (asRecord(error).code === 'ERR_MODULE_NOT_FOUND') return false;
+    throw error;
+  });
 }

@@ -7,6 +7,8 @@ import {
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import type { Handler, RawRequest, RawResponse } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
+import { parseTraceparent } from '@tradewind/chassis/http/trace-context.ts';
+import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import { activeTraceparent } from '@tradewind/host/tracing/active-span.ts';
 import { embedErrors } from './errors.ts';
 import type { AppCaller } from './types.ts';
@@ -25,12 +27,18 @@ export const trustingTokens: TokenVerifier = {
  */
 export function askAs(gateway: Handler): Ask {
   return (caller, request) => {
-    const traceparent = activeTraceparent();
+    const traceparent = chooseParent(request.headers['traceparent']);
     const headers: RawRequest['headers'] = { ...request.headers, ...(traceparent && { traceparent }) };
     if (caller.role === 'anonymous') delete headers['authorization'];
     else headers['authorization'] = `Bearer ${Buffer.from(JSON.stringify(caller)).toString('base64url')}`;
     return gateway({ ...request, headers });
   };
+}
+
+/** The application's active span is the nearer parent, unless the request names another trace. */
+function chooseParent(header: string | undefined): string | undefined {
+  const [given, active] = [parseTraceparent(header), activeTraceparent()];
+  return given && traceFields(given).trace_id !== traceFields(active).trace_id ? given : active;
 }
 
 /**

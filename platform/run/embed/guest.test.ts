@@ -67,6 +67,25 @@ test("the handle, the saga and the worker's own span and log line are in the app
   expect(lines.find((line) => line.includes('the archive is down'))).toContain(traceId);
 });
 
+test("a request's header goes before an active span of another trace, but not before its own child", async () => {
+  const api = office.fetchHandler({ caller: () => ({ operator: 'app' }) });
+  const send = (letterId: string, named: (active: string) => string) =>
+    trace.getTracer('app').startActiveSpan('serve', async (span) => {
+      const { traceId: active, spanId } = span.spanContext();
+      const traceparent = `00-${named(active)}-${'1'.repeat(16)}-01`;
+      const headers = { traceparent, 'idempotency-key': letterId, 'content-type': 'application/json' };
+      await api(
+        new Request('http://office.test/mailings', { method: 'POST', headers, body: JSON.stringify({ letterId }) }),
+      );
+      span.end();
+      const outermost = spans.findLast(({ name }) => name === 'POST /mailings');
+      return { parent: outermost?.parentSpanContext?.spanId, spanId };
+    });
+  expect((await send('b', () => 'a'.repeat(32))).parent).toBe('1'.repeat(16));
+  const { parent, spanId } = await send('c', (active) => active);
+  expect(parent).toBe(spanId);
+});
+
 test("the application's logger gets no password", () => {
   expect(lines.join()).toContain('cannot reach postgres://');
   expect(lines.join()).not.toContain('hunter2');
