@@ -1,5 +1,6 @@
 import { registerKeyMetrics } from '@tradewind/chassis/auth/metrics.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { createBaseHandler } from '@tradewind/chassis/http/base-handler.ts';
 import { DEFAULT_BODY_LIMIT, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
 import { authorize } from '@tradewind/chassis/http/caller.ts';
@@ -19,7 +20,7 @@ import type { Manifest, PublicRoute, ServiceManifest } from '@tradewind/core/sys
 import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import type { CallerOptions } from './callers/find-caller.ts';
-import { limitGuesses } from './callers/guesses.ts';
+import { limitGuesses, type Sender } from './callers/guesses.ts';
 import { Sessions } from './callers/sessions.ts';
 import type { Directory, FoundRoute } from './directory/route-directory.ts';
 import { createAdmission } from './http/admission.ts';
@@ -37,7 +38,7 @@ import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-pref
 import { ReadWaits } from './http/read-waits.ts';
 import { createReadinessCheck } from './http/readiness.ts';
 import { RequestsInFlight } from './http/requests-in-flight.ts';
-import { createChangingRouter, hasOwnShape, isServiceRoute, mayWaitAt } from './http/routing.ts';
+import { createChangingRouter, hasOwnShape, isServiceRoute, mayWaitAt, mayWaitFor } from './http/routing.ts';
 import { partyOf, type Party } from './http/shares.ts';
 import { createStartLines, type StartLimits } from './http/starts.ts';
 import { WebhookRefusals } from './http/webhook-refusals.ts';
@@ -102,6 +103,8 @@ export type Gateway = Service & {
   prefix: PathPrefix;
   /** Whether a caller may be named by a cookie. */
   takesCookies: boolean;
+  /** Whether the system answers `GET /` itself. */
+  hasHomePage(): boolean;
   /** Whether a request may be held while a database is away, and sent again. */
   mayWait(raw: RawRequest): boolean;
 };
@@ -144,28 +147,26 @@ export function gateway(
   const correlators = new Map(manifest.services.map(({ name, correlatedBy }) => [name, correlatedBy]));
   const { clock } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
-  const own = openSessions(manifest, { http, limiter, timeoutMs }, runtime);
+  const sending = createSending(http, runtime, chosen);
+  const own = openSessions(manifest, { ask: sending.ask, limiter, clock, timeoutMs });
   const admit = createAdmission({ tokens, own, origins: settings.origins ?? [], limiter, rate, bodyLimit });
   const requests = new RequestsInFlight(maxInFlight);
-  const prepare = createPrepare(admit, createClientAddress(proxies, clientHeader));
+  const prepare = createPrepare(admit, createClientAddress(proxies, clientHeader), sending.databases);
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
   const readiness = createReadinessCheck([...correlators.keys()], http, clock);
   const routes = () => directory?.routes ?? manifest.routes;
   const router = createChangingRouter(routes, bodyLimit, manifest.upstreams);
   const prefix = createPathPrefix({ configured: settings.pathPrefix ?? '', proxies, routes, logger: runtime.logger });
   registerKeyMetrics(tokens, runtime.metrics);
-  const { forward, interruptWaits, stop } = createForwarding(
-    { http, directory, upstreams, wakeup, requests },
-    runtime,
-    chosen,
-  );
+  const ports = { http, directory, upstreams, wakeup, requests, ...sending };
+  const { forward, interruptWaits, stop } = createForwarding(ports, runtime, chosen);
   const find = ({ method, path }: RawRequest) => router().find(method, splitTarget(path).path);
   let id: string | undefined;
 
   const serve = async (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
     const asked = await requests.identify(() => prepare(entry, entry.upstream ? withBearer(raw) : raw, arrival));
     const refusal = isErasure(entry)
-      ? await checkErasure(asked.request, routes(), (each) => http.send(each))
+      ? await checkErasure(asked.request, routes(), (each) => sending.ask(each, asked.caller))
       : undefined;
     const answer = refusal ?? (await forward(entry, asked));
     if (answer.cookies) asked.session?.forget(); // This may be a logout, which should count at once.
@@ -215,6 +216,7 @@ export function gateway(
     },
     prefix,
     takesCookies: Boolean(manifest.identify?.cookies.length),
+    hasHomePage: () => router().find('GET', '/').type === 'found',
     mayWait: (raw) => mayWaitAt(find(raw), raw),
     start: () => Promise.resolve(),
     stop,
@@ -228,35 +230,42 @@ export function gateway(
   };
 }
 
+/** Creates what all requests to services share: the log of their failures, and the waits for their databases. */
+function createSending(http: HttpClient, runtime: ServiceRuntime, settings: GatewaySettings) {
+  const { timeoutMs, maxWaiting: limit, databaseWaitMs: withinMs = 0 } = settings;
+  const sendLogged = createLoggedSend(runtime);
+  return {
+    sendLogged,
+    ask: (request: HttpRequest, caller: Caller) => sendLogged(http, request, caller),
+    databases: new DatabaseWaits({ http, clock: runtime.clock, withinMs, timeoutMs, limit }),
+  };
+}
+
+type Sending = ReturnType<typeof createSending>;
+
 function openSessions(
   manifest: GatewayManifest,
-  { http, limiter, timeoutMs }: { http: HttpClient; limiter: RateLimiter; timeoutMs: number },
-  runtime: ServiceRuntime,
+  { limiter, ...options }: Pick<Sending, 'ask'> & { limiter: RateLimiter; clock: Clock; timeoutMs: number },
 ): CallerOptions['own'] {
   const { identify: named } = manifest;
   if (!named) return undefined;
-  const { clock } = runtime;
-  const sendLogged = createLoggedSend(runtime);
-  const ask = (request: HttpRequest, caller: Caller) => sendLogged(http, request, caller);
-  const sessions = new Sessions({ service: named.service, declared: manifest, ask, clock, timeoutMs });
-  return { named, sessions, findSession: limitGuesses(sessions, limiter, clock) };
+  const sessions = new Sessions({ service: named.service, declared: manifest, ...options });
+  return { named, sessions, findSession: limitGuesses(sessions, limiter, options.clock) };
 }
 
 /** Creates the function that gets the answer to an admitted request. Whatever waits, waits here without a slot. */
 function createForwarding(
-  { http, directory, upstreams, wakeup, requests }: Omit<GatewayPorts, 'tokens'> & { requests: RequestsInFlight },
+  ports: Omit<GatewayPorts, 'tokens'> & Sending & { requests: RequestsInFlight },
   runtime: ServiceRuntime,
-  { timeoutMs, maxWaiting: limit, databaseWaitMs = 0, streams, starts, proxies, clientHeader }: GatewaySettings,
+  { timeoutMs, maxWaiting: limit, streams, starts, proxies, clientHeader }: GatewaySettings,
 ) {
   const { clock } = runtime;
-  const sendLogged = createLoggedSend(runtime);
-  const ask = (request: HttpRequest, caller: Caller) => sendLogged(http, request, caller);
+  const { http, directory, upstreams, wakeup, requests, sendLogged, ask, databases } = ports;
   const tunnels = new Tunnels(clock, streams);
   const toUpstream = createUpstreamForwarding(upstreams, { clock, tunnels, timeoutMs, proxies, clientHeader });
   const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
   const reads = new ReadWaits({ clock, wakeup, limit });
   const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, wakeup, limit });
-  const databases = new DatabaseWaits({ http, clock, withinMs: databaseWaitMs, timeoutMs, limit });
   const live = new LiveStreams({ http, ask, runtime, timeoutMs, reads, wakeup, limits: streams });
   const lineOf = createStartLines(starts, clock);
   /** A listener or an upstream checks no token, so its 401 is no sign of distrust. */
@@ -296,11 +305,27 @@ function createForwarding(
 function createPrepare(
   admit: ReturnType<typeof createAdmission>,
   clientAddress: ReturnType<typeof createClientAddress>,
+  databases: DatabaseWaits,
 ) {
   return async (entry: FoundRoute, given: RawRequest, { trace, deadline, limits }: Arrival): Promise<Admitted> => {
     const address = clientAddress(given);
     const client = clientNetwork(address);
-    const { raw, caller, session } = await admit(entry, given, { client, limits, traceparent: trace.traceparent });
+    const hold: Sender['hold'] = (service, lookUp) =>
+      mayWaitFor(entry, given)
+        ? databases.hold(
+            { service, party: partyOf({ role: 'anonymous' }, client), signal: given.signal },
+            (renewed) => {
+              deadline = renewed ?? deadline;
+              return lookUp();
+            },
+          )
+        : lookUp();
+    const { raw, caller, session } = await admit(entry, given, {
+      client,
+      limits,
+      traceparent: trace.traceparent,
+      hold,
+    });
     const headers = toServiceHeaders(raw.headers, caller, trace, entry.headers);
     if (address && entry.headers?.includes(CLIENT_ADDRESS)) headers[CLIENT_ADDRESS] = address;
     return { raw, caller, session, request: toServiceRequest(entry, raw, { headers, deadline, client }) };

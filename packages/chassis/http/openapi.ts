@@ -53,6 +53,7 @@ export function generateOpenApi(service: DescribedService, info: OpenApiInfo): O
 
 function describeOperation(route: Route, { problems, keysKept }: DescribedService, components: Components): Operation {
   const { operationId, summary, tag, audience, body, rawBody } = route;
+  const responses = mergeResponses(describeResponses(route, components), problemResponses(route, problems));
   return {
     operationId,
     summary,
@@ -73,8 +74,16 @@ function describeOperation(route: Route, { problems, keysKept }: DescribedServic
         }
       : {}),
     ...(rawBody && { requestBody: { description: rawBody, required: true, content: { '*/*': { schema: {} } } } }),
-    responses: mergeResponses(describeResponses(route, components), problemResponses(route, problems)),
+    responses: route.answersFreely ? allowAnyAnswer(responses) : responses,
   };
+}
+
+function allowAnyAnswer(responses: Record<string, ResponseObject>): Record<string, ResponseObject> {
+  const widened = Object.entries(responses).map(([status, response]): [string, ResponseObject] => [
+    status,
+    response.content ? { ...response, content: { ...response.content, '*/*': { schema: {} } } } : response,
+  ]);
+  return { ...Object.fromEntries(widened), default: { description: 'Any other answer.' } };
 }
 
 function describeSecurity({ roles, takesToken }: Route): Operation['security'] {

@@ -132,6 +132,8 @@ export interface Route<
   conditional?: boolean;
   /** Whether the route reads the request's bytes itself, and handles entity tags and preconditions itself. */
   raw?: boolean;
+  /** Tells OpenAPI that the route may answer with any status and any media type, as a router may. */
+  answersFreely?: boolean;
   /** For a route with `raw`: describes its body, of any media type, for OpenAPI. */
   rawBody?: string;
   /** Headers that a request must have, and that the gateway forwards besides its usual ones. `handle` checks them. */

@@ -1,6 +1,12 @@
 /** The most tokens that the `after` of one read may list, separated by commas. */
 export const MAX_AWAITED_WRITES = 20;
 
+const TOKEN = '([a-z0-9-]{1,30})\\.([0-9]{1,9})\\.([A-Za-z0-9_-]{1,1400})';
+const ONE_TOKEN = new RegExp(`^${TOKEN}$`);
+
+/** The pattern of the parameter `after`. */
+export const AFTER_PATTERN = `^${TOKEN}(,${TOKEN}){0,${MAX_AWAITED_WRITES - 1}}$`;
+
 /** The response header in which a route of `route(…)` gives the token of its write. */
 export const AFTER_HEADER = 'tradewind-after';
 
@@ -21,7 +27,7 @@ export function encodeWrite({ service, stream, version }: Write): string {
  * @returns undefined if the text is not a valid token
  */
 export function decodeWrite(text: string): Write | undefined {
-  const [, service, version, stream] = /^([a-z0-9-]{1,30})\.(\d{1,9})\.([\w-]{1,1400})$/.exec(text) ?? [];
+  const [, service, version, stream] = ONE_TOKEN.exec(text) ?? [];
   if (!service || !stream) return undefined;
   return { service, stream: Buffer.from(stream, 'base64url').toString(), version: Number(version) };
 }

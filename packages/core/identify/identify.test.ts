@@ -1,8 +1,10 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { storeErrors } from '@tradewind/event-store/port.ts';
 import express from 'express';
 import * as t from 'tradewind';
 import { router, z } from 'tradewind';
 import { given } from 'tradewind/testing';
+import { assembleSystem } from '../systems/system.ts';
 import { RoutesBed } from '../routes/conformance/bed.ts';
 
 const key = z.object({ id: t.id });
@@ -171,12 +173,45 @@ describe('identify', () => {
     expect(await scenario.caller({ cookies: { session: 's2' } })).toBeUndefined();
   });
 
+  test("is refused in a system that shares another's gateway, unless a stand-in brings it", () => {
+    const services = [t.service(people, parts)];
+    const annex = t.system('annex', { services, partOf: 'club' });
+    expect(() => assembleSystem(annex, services)).toThrow('annex uses the gateway of club, which would never ask');
+    expect(assembleSystem({ ...annex, stoodInFor: ['people'] }, services).services).toEqual(services);
+  });
+
   test('is refused twice in a system, and for a header that a client could not send', async () => {
     const caller = () => undefined;
     await expect(open([t.identify({ cookies: ['other'], caller })])).rejects.toThrow(/one identify|twice/);
     expect(() => t.identify({ headers: ['x-caller'], caller })).toThrow('does not take from a client');
     expect(() => t.identify({ caller })).toThrow('needs a list');
   });
+});
+
+test.each([
+  [20, 'GET /me', {}, { status: 200, seconds: 20 }],
+  [0.1, 'GET /me', {}, { status: 200, seconds: 0 }],
+  [60, 'GET /me', {}, { status: 503, seconds: 35 }],
+  [20, 'GET /me', { prefer: 'wait=0' }, { status: 503, seconds: 0 }],
+  [20, 'POST /me', {}, { status: 503, seconds: 0 }],
+])('if the database of the sessions is away for %d s, %s with %j gets %j', async (seconds, line, headers, expected) => {
+  let backAt = 0;
+  const unlessAway = <Result>(call: () => Promise<Result>) =>
+    bed.clock.now() < backAt ? Promise.reject(storeErrors.error('store-unavailable')) : call();
+  bed = new RoutesBed();
+  bed.settings = { databaseWaitMs: 35_000 };
+  await bed.open(t.system('club', { services: [t.service(people, parts)], roles: ['staff'] }), ({ store }) => ({
+    store: store && {
+      ...store,
+      load: (...all) => unlessAway(() => store.load(...all)),
+      ping: () => unlessAway(() => store.ping()),
+    },
+  }));
+  await logIn({ id: 's1', userId: 'ada' });
+  const begun = bed.clock.now();
+  backAt = begun + 1_000 * seconds;
+  const { status } = await ask(line, { cookie, ...headers });
+  expect({ status, seconds: Math.floor((bed.clock.now() - begun) / 1_000) }).toEqual(expected);
 });
 
 describe('a write with a cookie', () => {
@@ -214,6 +249,12 @@ test('a router reads cookies if it names the header, and sets several', async ()
   const { body, cookies } = await raw('GET /named', { cookie });
   expect([JSON.parse(body.toString()), cookies]).toEqual([{ cookie }, ['a=1; Path=/', 'b=2; Path=/']]);
   expect((await ask('GET /plain', { cookie })).body).toEqual({});
+});
+
+test('OpenAPI lets a router answer with any status and any media type', async () => {
+  await open([router('/auth', () => express.Router())]);
+  const { responses } = (await ask('GET /openapi.json')).body.paths['/auth'].post;
+  expect(responses).toMatchObject({ default: {}, 429: { content: { 'application/problem+json': {}, '*/*': {} } } });
 });
 
 test("a route that names x-forwarded-for gets the client's address, and not what the client claims", async () => {

@@ -166,6 +166,33 @@ describe('a request', () => {
   });
 });
 
+test('a null in a merge patch arrives if its field is nullable, and is refused if not', async () => {
+  const body = z.object({ note: z.string().nullable(), title: z.string() }).partial();
+  const at = await open([
+    ...parts,
+    t.route('PATCH', '/patch', {
+      body,
+      answers: { 200: body },
+      read: (request) => ({ status: 200, body: request.body }),
+    }),
+  ]);
+  const patch = (sent: object) =>
+    at.send('PATCH /patch', { body: sent, headers: { 'content-type': 'application/merge-patch+json' } });
+  expect([(await patch({ note: null })).body, (await patch({ title: null })).status]).toEqual([{ note: null }, 422]);
+});
+
+test('OpenAPI allows just those values of after that a read takes', async () => {
+  const at = await open();
+  const token = (await save(at)).headers['tradewind-after']!;
+  const { parameters } = (await at.send('GET /openapi.json')).body.paths['/pages'].get;
+  const pattern = new RegExp(parameters.find(({ name }: { name: string }) => name === 'after').schema.pattern);
+  for (const after of ['', 'x', token, `${token},`, Array(20).fill(token).join(), Array(21).fill(token).join()])
+    expect([after, (await at.send(`GET /pages?after=${after}`)).status]).toEqual([
+      after,
+      pattern.test(after) ? 200 : 422,
+    ]);
+});
+
 test('read gets the state and the events of its write, also in a repeat, and a logger', async () => {
   const at = await open();
   const note = () => at.send('POST /pages/a/notes', { body: { text: 'x' }, headers: keyed('k') });

@@ -193,6 +193,7 @@ export function assembleSystem(
   checkRetention(declaration, services);
   for (const each of services) checkPartners(each, byName, external);
   checkUpstreams(declaration, [...RESERVED, ...names, ...external.keys()]);
+  checkIdentify(declaration, services);
   return { ...withFoldWarnings(declaration, services), services: inStartOrder(byName) };
 }
 
@@ -264,6 +265,20 @@ function checkUpstreams({ name, partOf, upstreams = [] }: SystemDeclaration, tak
     ...upstreams.flatMap(({ program, path }: Upstream) => [program.name, path]),
   ]);
   if (repeated) refuseDeclaration(`an upstream of ${name} has the name or path ${repeated}, which is taken`);
+}
+
+/** The gateway knows only the `identify` of its own release. A stand-in may bring that one. */
+function checkIdentify(
+  { name, partOf, stoodInFor }: Omit<System, 'services'>,
+  services: readonly DeclaredService[],
+): void {
+  const own = services.find(
+    (each) => each.parts.some(({ kind }) => kind === 'identify') && !stoodInFor?.includes(each.name),
+  );
+  if (partOf !== undefined && own)
+    refuseDeclaration(
+      `${name} uses the gateway of ${partOf}, which would never ask the identify of ${own.name}: declare it in that system`,
+    );
 }
 
 function checkInvariants({ name, invariants = [] }: SystemDeclaration, known: string[]): void {

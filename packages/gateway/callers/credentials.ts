@@ -23,13 +23,14 @@ function pick(values: Record<string, string | undefined>, names: readonly string
   return names.flatMap((name) => (Object.hasOwn(values, name) && values[name] ? [[name, values[name]]] : []));
 }
 
-/** Returns a request without what would let its receiver act as the caller. */
+/** Returns a request without the headers and cookies by which its receiver could act as the caller. `toUpstreamRequest` withholds `Authorization`. */
 export function withoutCredentials(named: Identification, raw: RawRequest): RawRequest {
-  const kept = Object.entries(raw.headers).filter(([name]) => name !== 'cookie' && !named.headers.includes(name));
+  const isKept = (name: string) => name === 'authorization' || (name !== 'cookie' && !named.headers.includes(name));
+  const kept = Object.entries(raw.headers).filter(([name]) => isKept(name));
   const cookie = withoutCookies(raw.headers['cookie'] ?? '', named.cookies);
   return { ...raw, headers: { ...Object.fromEntries(kept), ...(cookie && { cookie }) } };
 }
 
-export function withoutCookieHeader({ cookie: _, ...others }: RawRequest['headers']): RawRequest['headers'] {
-  return others;
+export function withoutCookieHeader({ headers: { cookie: _, ...headers }, ...raw }: RawRequest): RawRequest {
+  return { ...raw, headers };
 }

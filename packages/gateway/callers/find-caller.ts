@@ -40,51 +40,60 @@ export function findCaller(
   sender: Sender,
 ): Promise<Identified> {
   const isCrossSite = given.headers['cookie'] !== undefined && isForged(given, options.origins);
-  // An upstream has cookies of its own, and guards them itself.
-  const raw = isCrossSite && !entry.upstream ? { ...given, headers: withoutCookieHeader(given.headers) } : given;
-  const finding = find(options, { entry, raw, given, isCrossSite }, sender);
+  const believed = isCrossSite ? withoutCookieHeader(given) : given;
+  const finding = find(options, { entry, given, believed }, sender);
   // An upstream that is open to all may have a login of its own, so a credential that is not ours counts as none.
   if (entry.upstream?.roles.length !== 0) return finding;
-  return finding.catch((error: unknown) => (isInvalid(error) ? { caller: NOBODY, raw } : Promise.reject(error)));
+  return finding.catch((error: unknown) => (isInvalid(error) ? { caller: NOBODY, raw: given } : Promise.reject(error)));
 }
+
+type Own = NonNullable<CallerOptions['own']>;
 
 interface Asked {
   entry: FoundRoute;
-  raw: RawRequest;
   given: RawRequest;
-  isCrossSite: boolean;
+  /** The request without its cookies, if a page of another origin has caused it. */
+  believed: RawRequest;
 }
 
 async function find({ tokens, own }: CallerOptions, asked: Asked, sender: Sender): Promise<Identified> {
-  const { entry, raw, given, isCrossSite } = asked;
-  const caller = await authenticate(raw.headers['authorization'], tokens).catch((error: unknown) =>
+  const { entry, given, believed } = asked;
+  const caller = await authenticate(given.headers['authorization'], tokens).catch((error: unknown) =>
     isInvalid(error) && own?.named.headers.includes('authorization') ? NOBODY : Promise.reject(error),
   );
-  if (!own || caller.role !== 'anonymous') return { caller, raw };
-  const credentials = readCredentials(own.named, isCrossSite ? withoutCookieHeader(given.headers) : given.headers);
-  if (credentials) return toIdentified(await own.findSession(credentials, sender), credentials, asked, own);
-  if (!entry.tokenOptional && readCredentials(own.named, given.headers))
-    throw new Problem('forbidden', 'A page of another origin may not write with a cookie, unless CORS_ORIGINS has it.');
-  return { caller, raw };
+  if (own && caller.role === 'anonymous') {
+    const credentials = readCredentials(own.named, believed.headers);
+    if (credentials) return toIdentified(await own.findSession(credentials, sender), credentials, asked, own);
+    if (!entry.tokenOptional && readCredentials(own.named, given.headers))
+      throw new Problem(
+        'forbidden',
+        'A page of another origin may not write with a cookie, unless CORS_ORIGINS has it.',
+      );
+  }
+  return { caller, raw: toPassed(asked, own?.named) };
 }
 
-function toIdentified(
-  found: Session,
-  credentials: Credentials,
-  { entry, raw }: Asked,
-  { named, sessions }: NonNullable<CallerOptions['own']>,
-): Identified {
+function toIdentified(found: Session, credentials: Credentials, asked: Asked, { named, sessions }: Own): Identified {
   const { caller } = found;
   if (!caller) {
     // An outdated cookie must not keep its browser from logging in again.
-    if (entry.tokenOptional && !credentials.hasHeader) return { caller: NOBODY, raw };
+    if (asked.entry.tokenOptional && !credentials.hasHeader) return { caller: NOBODY, raw: toPassed(asked) };
     throw new Problem('token-invalid', found.reason);
   }
   return {
     caller,
-    raw: entry.upstream && !entry.upstream.passToken ? withoutCredentials(named, raw) : raw,
+    raw: toPassed(asked, named),
     session: { forget: () => sessions.forget(credentials), watch: (end) => sessions.watch(credentials, caller, end) },
   };
+}
+
+/**
+ * Returns the request as its receiver may see it. An upstream has cookies of its own, and guards them itself.
+ * @param named the credentials that may name one of our users, also if nobody has asked `identify` about them
+ */
+function toPassed({ entry: { upstream }, given, believed }: Asked, named?: Identification): RawRequest {
+  if (!upstream) return believed;
+  return named && !upstream.passToken ? withoutCredentials(named, given) : given;
 }
 
 function isInvalid(error: unknown): boolean {

@@ -10,6 +10,8 @@ export interface Sender {
   /** The client's address. */
   client: string;
   traceparent: string | undefined;
+  /** Runs a lookup in a service. If the request may wait, it repeats the lookup after an outage of that service's database. */
+  hold(service: string, lookUp: () => Promise<Session>): Promise<Session>;
 }
 
 /**
@@ -19,10 +21,10 @@ export interface Sender {
  */
 export function limitGuesses(sessions: Sessions, limiter: RateLimiter, clock: Clock) {
   const barredUntil = new Map<string, number>();
-  return async (credentials: Credentials, { client, traceparent }: Sender): Promise<Session> => {
+  return async (credentials: Credentials, { client, traceparent, hold }: Sender): Promise<Session> => {
     const waitMs = (barredUntil.get(client) ?? 0) - clock.elapsed();
     if (waitMs > 0) return sessions.recall(credentials) ?? refuseRate(waitMs);
-    const session = await sessions.find(credentials, traceparent);
+    const session = await hold(sessions.service, () => sessions.find(credentials, traceparent));
     if (session.caller) return session;
     const state = await limiter.take(`guess:${client}`);
     if (barredUntil.size >= MOST_BARRED) barredUntil.clear();

@@ -9,6 +9,7 @@ import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.t
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import { IDENTIFY_PATH, verdictSchema, type Verdict } from '@tradewind/core/identify/protocol.ts';
+import { saysDatabaseIsAway } from '../http/database-waits.ts';
 import type { Credentials } from './credentials.ts';
 
 /** A revoked session counts for this long at most. */
@@ -38,6 +39,11 @@ export class Sessions {
     this.#options = options;
   }
 
+  /** The service that has the `identify`. */
+  get service(): string {
+    return this.#options.service;
+  }
+
   /** Returns what is known of these credentials without a further question. */
   recall({ json }: Credentials): Promise<Session> | undefined {
     const now = this.#options.clock.elapsed();
@@ -48,7 +54,7 @@ export class Sessions {
     return this.#known.get(json)?.session;
   }
 
-  /** @throws Problem `service-unavailable` · `internal`, or as `ask` */
+  /** @throws Problem `store-unavailable` · `service-unavailable` · `internal`, or as `ask` */
   find(credentials: Credentials, traceparent?: string): Promise<Session> {
     const known = this.recall(credentials);
     if (known) return known;
@@ -93,12 +99,14 @@ export class Sessions {
       ...(traceparent && { traceparent }),
     };
     const question = { service, method: 'POST', path: IDENTIFY_PATH, headers, body: json, repeatable: true };
-    const { status, body } = await ask({ ...question, deadline: clock.now() + timeoutMs }, GATEWAY);
+    const answer = await ask({ ...question, deadline: clock.now() + timeoutMs }, GATEWAY);
+    const { status, body } = answer;
     if (status === 200) return this.#toSession(verdictSchema.parse(JSON.parse(body.toString())));
     // Such as a cookie with a character that cannot be stored.
     if (status === 400 || status === 422) return { reason: 'The credentials are malformed.' };
     if (status === 500) throw new Problem('internal', `The identify of ${service} has failed. Its log says why.`);
-    throw new Problem('service-unavailable', `${service} cannot say who calls at the moment.`);
+    const code = saysDatabaseIsAway(answer) ? 'store-unavailable' : 'service-unavailable';
+    throw new Problem(code, `${service} cannot say who calls at the moment.`);
   }
 
   #toSession({ user, reason = 'The credentials name nobody.' }: Verdict): Session {

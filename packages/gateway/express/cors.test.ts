@@ -6,7 +6,7 @@ import { createCors } from './cors.ts';
 const SHOP = 'https://shop.example';
 const open: ListeningServer[] = [];
 
-async function serving(origins: string[]): Promise<string> {
+async function serving(origins: string[], takesCookies = false): Promise<string> {
   const headers = { location: '/orders/o-1', vary: 'accept', 'x-total-count': '7' };
   const api = () => Promise.resolve({ status: 202, headers, body: '{}' });
   const server = await listen(api, {
@@ -17,7 +17,7 @@ async function serving(origins: string[]): Promise<string> {
         response.json({ token: 'of an operator' }),
       );
     },
-    middleware: createCors(origins),
+    middleware: createCors(origins, takesCookies),
   });
   open.push(server);
   return server.url;
@@ -75,4 +75,23 @@ test("* allows every origin, but never access to the console's tokens", async ()
   expect((await place(everyone, SHOP)).headers.get('access-control-allow-origin')).toBe('*');
   const session = await fetch(`${everyone}/console/api/session`, { headers: { origin: SHOP } });
   expect([session.status, session.headers.get('access-control-allow-origin')]).toEqual([200, null]);
+});
+
+test('where a cookie names the caller, a listed origin may send it, but no other, and none under *', async () => {
+  const [listed, everyone] = [await serving([SHOP], true), await serving([SHOP, '*'], true)];
+  const answers = [
+    preflight(listed, SHOP),
+    place(listed, SHOP),
+    place(listed, 'https://evil.example'),
+    place(everyone, SHOP),
+  ];
+  const allowed = (await Promise.all(answers)).map(({ headers }) =>
+    ['origin', 'credentials'].map((name) => headers.get(`access-control-allow-${name}`)),
+  );
+  expect(allowed).toEqual([
+    [SHOP, 'true'],
+    [SHOP, 'true'],
+    [null, expect.anything()],
+    ['*', null],
+  ]);
 });

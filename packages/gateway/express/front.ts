@@ -10,11 +10,13 @@ import { findSwagger, mountDocs } from './docs.ts';
  * @param mountPages adds the further pages of this kind of process
  */
 export function frontOf(
-  { bodies, prefix, takesCookies }: Pick<Gateway, 'bodies' | 'prefix' | 'takesCookies'>,
+  { bodies, prefix, takesCookies, hasHomePage }: Pick<Gateway, 'bodies' | 'prefix' | 'takesCookies' | 'hasHomePage'>,
   { CORS_ORIGINS = [], KEEP_ALIVE_TIMEOUT_MS }: AdmissionConfig,
   mountPages?: ListenOptions['mounts'],
 ): Partial<ListenOptions> {
   const mounts: ListenOptions['mounts'] = (app) => {
+    // The console's redirect from `/` gives way to a page of the system.
+    app.get(/^\/$/, (_request, _response, next) => (hasHomePage() ? next('router') : next()));
     mountDocs(app, prefix);
     mountPages?.(app);
   };

@@ -18,7 +18,18 @@ export interface DatabaseWaitsOptions {
 }
 
 type Send = (request: HttpRequest) => Promise<HttpResponse>;
-type Result = { answer: HttpResponse } | { error: unknown };
+type Result<Answer> = { answer: Answer } | { error: unknown };
+
+/** Makes one attempt. A repetition gets a new deadline, in epoch milliseconds. */
+type Attempt<Answer> = (deadline?: number) => Promise<Answer>;
+
+/** Who waits for the database of which service. */
+interface Waiter {
+  service: string;
+  party: Party;
+  /** Aborts when the client has gone. */
+  signal: AbortSignal | undefined;
+}
 
 /**
  * What a failure says of the database. `certain`: it is away. `suspected`: its service must be asked. `aftermath`: nothing, but
@@ -65,9 +76,21 @@ export class DatabaseWaits {
    * @throws Problem `store-unavailable`, or as `send`
    */
   send(party: Party, request: HttpRequest, signal: AbortSignal | undefined, send: Send): Promise<HttpResponse> {
-    return this.#options.withinMs > 0 && mayWait(request)
-      ? this.#sendOrWait(party, request, signal, send)
-      : send(request);
+    if (!mayWait(request)) return send(request);
+    const attempt = (deadline?: number) => send(deadline === undefined ? request : { ...request, deadline });
+    return this.hold({ service: request.service, party, signal }, attempt, outageOfAnswer);
+  }
+
+  /**
+   * Makes an attempt, and again after an outage of the service's database.
+   * @param judge tells an answer that may come from an outage. By default only errors may.
+   * @throws Problem `store-unavailable`, or as `attempt`
+   */
+  hold<Answer>(waiter: Waiter, attempt: Attempt<Answer>, judge?: (answer: Answer) => Outage): Promise<Answer> {
+    if (this.#options.withinMs <= 0) return attempt();
+    return this.#attemptOrWait(waiter, attempt, (result) =>
+      'error' in result ? outageOfCode(asRecord(result.error).code) : (judge?.(result.answer) ?? 'none'),
+    );
   }
 
   /** Ends every wait at its next look. */
@@ -75,21 +98,25 @@ export class DatabaseWaits {
     this.#isStopped = true;
   }
 
-  async #sendOrWait(party: Party, request: HttpRequest, signal: AbortSignal | undefined, send: Send) {
+  async #attemptOrWait<Answer>(
+    { service, party, signal }: Waiter,
+    attempt: Attempt<Answer>,
+    outageOf: (result: Result<Answer>) => Outage,
+  ): Promise<Answer> {
     const { clock, withinMs, timeoutMs } = this.#options;
-    const { watch, shares } = this.#of(request.service);
+    const { watch, shares } = this.#of(service);
     const end = clock.elapsed() + withinMs;
     // By this request's deadline, a new primary may look healthy while its commits still wait for a standby.
     const cancelLook = clock.after(SLOW_MS, () => void watch.look());
-    let result = watch.isAway ? undefined : await settle(send(request));
+    let result = watch.isAway ? undefined : await settle(attempt());
     cancelLook();
-    if (result && !this.#isWorthWaiting(result, watch)) return unwrap(result);
+    if (result && !this.#isWorthWaiting(outageOf(result), watch)) return unwrap(result);
     const leave = shares.enter(party);
-    if (!leave) return result ? unwrap(result) : send(request);
+    if (!leave) return result ? unwrap(result) : attempt();
     try {
       for (let failures = 1; await this.#untilBack(watch, end, signal); failures += 1) {
-        result = await settle(send({ ...request, deadline: clock.now() + timeoutMs }));
-        if (!this.#isWorthWaiting(result, watch)) break;
+        result = await settle(attempt(clock.now() + timeoutMs));
+        if (!this.#isWorthWaiting(outageOf(result), watch)) break;
         await clock.sleep(Math.min(failures * PAUSE.stepMs, PAUSE.maxMs), signal);
       }
     } finally {
@@ -98,8 +125,7 @@ export class DatabaseWaits {
     return unwrap(result ?? neverSent(signal));
   }
 
-  #isWorthWaiting(result: Result, watch: DatabaseWatch): boolean {
-    const outage = outageOf(result);
+  #isWorthWaiting(outage: Outage, watch: DatabaseWatch): boolean {
     if (outage === 'certain') watch.noteAway();
     return outage === 'aftermath' ? watch.msSinceAway < this.#options.withinMs : outage !== 'none';
   }
@@ -132,26 +158,29 @@ export function mayWait({
   return (repeatable === true || method === 'GET' || method === 'HEAD') && !declinesToWait(headers);
 }
 
-function settle(sent: Promise<HttpResponse>): Promise<Result> {
+function settle<Answer>(sent: Promise<Answer>): Promise<Result<Answer>> {
   return sent.then(
     (answer) => ({ answer }),
     (error: unknown) => ({ error }),
   );
 }
 
-function neverSent(signal: AbortSignal | undefined): Result {
+function neverSent(signal: AbortSignal | undefined): Result<never> {
   const late = new Problem('store-unavailable', 'The database did not come back in time.');
   return { error: signal?.aborted ? httpErrors.error('http-aborted') : late };
 }
 
-function unwrap(result: Result): HttpResponse {
+function unwrap<Answer>(result: Result<Answer>): Answer {
   if ('error' in result) throw result.error;
   return result.answer;
 }
 
-function outageOf(result: Result): Outage {
-  if ('error' in result) return outageOfCode(asRecord(result.error).code);
-  const { status, body, rest } = result.answer;
+/** Whether an answer says that the database of its service is away. */
+export function saysDatabaseIsAway(answer: HttpResponse): boolean {
+  return outageOfAnswer(answer) === 'certain';
+}
+
+function outageOfAnswer({ status, body, rest }: HttpResponse): Outage {
   if ((status !== 503 && status !== 504) || rest) return 'none';
   // An answer to HEAD has no body.
   return body.length === 0 ? 'suspected' : outageOfCode(/"code":"([\w-]+)"/.exec(body.toString())?.[1]);

@@ -51,6 +51,10 @@ export function hasOwnShape(match: RouteMatch<RoutedOperation>): boolean {
 
 /** Whether a request is for a service of ours, and may be held while a database is away. */
 export function mayWaitAt(match: RouteMatch<RoutedOperation>, raw: RawRequest): boolean {
-  if (match.type !== 'found' || !isServiceRoute(match.entry) || match.entry.upstream) return false;
-  return mayWait({ ...raw, repeatable: hasKey(match.entry, raw.headers) });
+  return match.type === 'found' && isServiceRoute(match.entry) && !match.entry.upstream && mayWaitFor(match.entry, raw);
+}
+
+/** Whether a request to this route may be held while a database is away. */
+export function mayWaitFor(entry: FoundRoute, { method, headers }: RawRequest): boolean {
+  return mayWait({ method, headers, repeatable: hasKey(entry, headers) });
 }

@@ -30,6 +30,7 @@ async function open(options: UpstreamOptions = {}, replicas = [ok]) {
   });
   const { port, metrics, stop } = await startGateway(await Promise.all(ports), options, {
     origins: ['https://shop.example'],
+    login: { sessions: new Set(['s1']) },
   });
   closing.push(stop);
   const begin = async (line: string, headers: object = ADA, body?: Buffer) => {
@@ -98,6 +99,27 @@ test('with passToken, the program gets the token that the gateway has checked', 
   await send('GET /claims', { authorization: 'Bearer forged' });
   await send('GET /claims');
   expect(seen).toMatchObject([{ headers: { ...ADA, 'x-caller-id': 'ada' } }]);
+});
+
+const cookie = 'theme=dark; session=s1';
+
+test.each([
+  ['a session', {}, { cookie }, { 'x-caller-id': 'ada', cookie: 'theme=dark' }],
+  ['an API key', {}, { 'x-api-key': 's1' }, { 'x-caller-id': 'ada' }],
+  [
+    'a session beside a token',
+    {},
+    { ...ADA, cookie, 'x-api-key': 's1' },
+    { 'x-caller-id': 'ada', cookie: 'theme=dark' },
+  ],
+  ['a session from another site', { roles: [] }, { cookie, 'sec-fetch-site': 'cross-site' }, { cookie: 'theme=dark' }],
+  ['a session, with passToken', { passToken: true }, { cookie }, { 'x-caller-id': 'ada', cookie }],
+  ["the program's own session", { roles: [] }, { cookie: 'session=its' }, { cookie: 'session=its' }],
+])('of %s, the program gets only what it needs', async (_, options, sent, expected) => {
+  const { send, seen } = await open(options);
+  await send('POST /claims', sent);
+  const names = ['x-caller-id', 'cookie', 'x-api-key', 'authorization'];
+  expect(Object.fromEntries(names.map((name) => [name, seen[0]!.headers[name]]))).toEqual(expected);
 });
 
 test('past a limit, the problem names it', async () => {

@@ -1,3 +1,4 @@
+import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Port } from '@tradewind/core/parts/part.ts';
 import type { Answer, Inspector, RequestOptions, Visitor, Workload } from '@tradewind/core/systems/workload.ts';
@@ -254,7 +255,7 @@ const NOT_SENT: Answer = { status: 200, headers: {}, body: {}, text: '', cookie:
 function callerOf(tenant: string | undefined, { customer, roles }: RequestOptions = {}): Pick<Content, 'as'> {
   if (customer === null) return {};
   if (roles && customer === undefined) throw new TypeError('a request with roles needs customer, the id of the user');
-  const user = customer === undefined ? OPERATOR : `customer:${customer}`;
+  const user = customer === undefined ? OPERATOR : `customer:${subjectToId(customer)}`;
   return { as: user + (tenant ? `;tenant=${tenant}` : '') + (roles ? `;roles=${roles.join(',')}` : '') };
 }
 

@@ -30,6 +30,9 @@ var RequestFailed = class extends Error {
 
 // packages/core/http/write-token.ts
 var MAX_AWAITED_WRITES = 20;
+var TOKEN = "([a-z0-9-]{1,30})\\.([0-9]{1,9})\\.([A-Za-z0-9_-]{1,1400})";
+var ONE_TOKEN = new RegExp(`^${TOKEN}$`);
+var AFTER_PATTERN = `^${TOKEN}(,${TOKEN}){0,${MAX_AWAITED_WRITES - 1}}$`;
 var AFTER_HEADER = "tradewind-after";
 
 // packages/core/http/prefer-wait.ts

@@ -53,6 +53,7 @@ export interface RunningSystem {
   handler: Handler;
   bodies: BodyRules;
   takesCookies: boolean;
+  hasHomePage(): boolean;
   prefix: PathPrefix;
   /** Serves `/status` and `/log-levels`. */
   admin: Handler;
@@ -122,6 +123,7 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
   return {
     // The limits and the prefix depend on settings and routes alone, so those of the first start hold during a pause and after it.
     takesCookies: first.takesCookies,
+    hasHomePage: first.hasHomePage,
     bodies: { ...first.bodies, onRefused: (...refused) => supervisor.services?.gateway.bodies.onRefused?.(...refused) },
     prefix: first.prefix,
     handler: withRestartWaits((request) => supervisor.services?.gateway.handler(request) ?? refuse(), {

@@ -8,6 +8,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { identificationOf } from '@tradewind/core/identify/identify.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { databaseWaitOf, identityConfig } from '@tradewind/gateway/config.ts';
 import { frontOf, graceOf } from '@tradewind/gateway/express/front.ts';
@@ -104,11 +105,12 @@ export async function serveSystem(system: System, env: Environment, options: Ser
   }
 }
 
-/** Without any of the identity provider's variables, only the command line's tokens count. */
+/** Without any of the identity provider's variables, only the command line's tokens count, and the system's own login. */
 function openTokens(system: System, env: Environment, logger: Logger): TokenVerifier | undefined {
   if (Object.keys(identityConfig).some((name) => env[name]))
     return createTokenVerifier(readConfig(z.object(identityConfig), env), { clock, logger }, system);
-  logger.warn('TOKENS_ISSUER is not set: only public routes, and tokens of `tradewind token`, are served');
+  if (!identificationOf(system.services))
+    logger.warn('TOKENS_ISSUER is not set: only public routes, and tokens of `tradewind token`, are served');
   return undefined;
 }
 

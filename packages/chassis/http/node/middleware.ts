@@ -25,9 +25,7 @@ export const acceptHead: Middleware = (request, response, next) => {
 export function chain(middleware: Middleware[], last: Answer): Answer {
   return middleware.reduceRight<Answer>(
     (next, each) => (request, response) =>
-      each(request, response, (error) =>
-        error === undefined ? next(request, response) : sendError(request, response, error),
-      ),
+      each(request, response, (error) => (error ? sendError(request, response, error) : next(request, response))),
     last,
   );
 }

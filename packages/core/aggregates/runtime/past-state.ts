@@ -20,11 +20,7 @@ const time = z.iso.datetime({ offset: true });
 
 const query = z.strictObject({
   at: z
-    .string()
-    .refine(
-      (text) => VERSION.test(text) || time.safeParse(text).success,
-      'Write a version, or a time such as 2026-01-31T09:00:00Z',
-    )
+    .union([z.string().regex(VERSION), time], 'Write a version, or a time such as 2026-01-31T09:00:00Z')
     .optional()
     .meta({ description: 'A version, or a time with its zone. Default: now.' }),
 });

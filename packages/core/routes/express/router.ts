@@ -88,6 +88,7 @@ export function router(path: string, create: CreateRouter, options: RouterOption
         ...(bodyLimit !== undefined && { bodyLimit }),
         ...(headers && { optionalHeaders: headers }),
         raw: true,
+        answersFreely: true,
         responses: { 200: { description: 'What the router answers.' } },
         problems: Object.keys(problems),
         handle,

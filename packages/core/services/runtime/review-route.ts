@@ -24,6 +24,7 @@ const OPTIONS: KnownOptions<Route> = {
   conditional: 'guard',
   raw: 'plain',
   rawBody: 'plain',
+  answersFreely: 'plain',
   headers: 'plain',
   optionalHeaders: 'plain',
   bodyLimit: 'plain',

@@ -7,6 +7,7 @@ import type { ReadOptions, Until } from '../declared-view.ts';
 import { viewErrors } from '../errors.ts';
 import { streamOf } from '../fold/changes.ts';
 import type { Arrivals } from './arrivals.ts';
+import { AFTER_RULE } from './paging.ts';
 import { planWait, ReadPending } from './pending.ts';
 
 export interface Waiting {
@@ -67,10 +68,5 @@ export async function readUntil<Result>(
 }
 
 function refuseToken(): never {
-  throw requestInvalid([
-    {
-      pointer: '/query/after',
-      detail: `Send \`after\` as a write returned it, or up to ${MAX_AWAITED_WRITES} with commas between them.`,
-    },
-  ]);
+  throw requestInvalid([{ pointer: '/query/after', detail: AFTER_RULE }]);
 }

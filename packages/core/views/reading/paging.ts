@@ -1,11 +1,15 @@
 import { z } from 'zod';
+import { AFTER_PATTERN, MAX_AWAITED_WRITES } from '../../http/write-token.ts';
 
 export const DEFAULT_PAGE_SIZE = 50;
 
 const MAX_PAGE_SIZE = 200;
 
+export const AFTER_RULE = `Send \`after\` as a write returned it, or up to ${MAX_AWAITED_WRITES} with commas between them.`;
+
 export const after = z
   .string()
+  .regex(new RegExp(AFTER_PATTERN), AFTER_RULE)
   .optional()
   .meta({ description: '`after` from the answer to a write. The answer then shows that write, or is a 503.' });
 export const paging = {

@@ -6,6 +6,8 @@ import type { AddressInfo } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { WebSocket, WebSocketServer } from 'ws';
 import { startGateway, tokenWith } from '../../../../test/harness/upstream-gateway.ts';
 import { waitUntil } from '../../../../test/harness/wait-until.ts';
@@ -64,6 +66,30 @@ test('both sides get a Close when the token expires, and when the gateway stops'
   expect((await Promise.all([once(expiring, 'close'), seen[1]!.closed])).map(([code]) => code)).toEqual([1008, 1008]);
   await stop();
   expect((await Promise.all([staying, seen[0]!.closed])).map(([code]) => code)).toEqual([1001, 1001]);
+});
+
+test('both sides get a Close when the session ends, and a page of another site opens no socket with it', async () => {
+  const sessions = new Set(['s1']);
+  // The test fires the timers of half a minute itself.
+  const due: (() => void)[] = [];
+  let skippedMs = 0;
+  const clock: Clock = {
+    ...systemClock,
+    elapsed: () => systemClock.elapsed() + skippedMs,
+    after: (ms, task) => (ms === 30_000 ? (due.push(task), () => undefined) : systemClock.after(ms, task)),
+  };
+  const skip = () => ((skippedMs += 30_000), due.splice(0).forEach((task) => task()));
+  const { connect, seen } = await open({ login: { sessions, clock } });
+  await expect(connect([], '', { cookie: 'session=s1', origin: 'https://evil.example' })).rejects.toThrow('403');
+  const client = await connect([], '', { cookie: 'session=s1' });
+  skip();
+  await waitUntil('the session is confirmed', () => due.length > 0);
+  client.send('still there');
+  expect(String((await once(client, 'message'))[0])).toBe('still there');
+  sessions.clear();
+  const closed = Promise.all([once(client, 'close'), seen[0]!.closed]);
+  skip();
+  expect((await closed).map(([code]) => code)).toEqual([1008, 1008]);
 });
 
 test.each(['client', 'program'])(
