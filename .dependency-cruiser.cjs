@@ -107,7 +107,10 @@ module.exports = {
       'examples-import-only-tradewind',
       {
         path: '^examples/([^/]+)/',
-        pathNot: [TESTS, '^examples/(insights/|parcels/shipping/claims/|express-app/app\\.ts$)'].flat(),
+        pathNot: [
+          TESTS,
+          '^examples/(insights/|parcels/shipping/claims/|express-app/app\\.ts$|login/auth\\.ts$)',
+        ].flat(),
       },
       {
         pathNot: [

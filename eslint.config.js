@@ -55,6 +55,8 @@ export default tseslint.config(
       'platform/library/generated/',
       'platform/library/entries/',
       'dist/',
+      // Better Auth is installed only in test/packages/login.test.ts, which checks the example's types.
+      'examples/login/',
       '.tradewind/',
       '.cache/',
       '**/.venv/',

@@ -24,7 +24,7 @@ export default {
         'e2e/harness/containers.js',
         '.ci/{skaffold,cloudnative-pg}.js',
       ],
-      ignoreDependencies: ['c8', '@asyncapi/specs', ...Object.keys(dependencies)],
+      ignoreDependencies: ['c8', 'better-auth', '@asyncapi/specs', ...Object.keys(dependencies)],
       ignoreBinaries: [
         'node',
         'du',

@@ -1,0 +1,7 @@
+import { system } from 'tradewind';
+
+export default system('notes', {
+  services: ['./people.ts', './notes.ts'],
+  roles: ['logged-in'],
+  workload: './workload.ts',
+});
