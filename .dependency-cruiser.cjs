@@ -17,8 +17,21 @@ const WORKSPACES = [
 ];
 /** The folders of packages/core, from the bottom up. Each may name the types of any other. */
 const CORE = [
-  ...['privacy', 'parts', 'retention', 'tenants', 'state', 'unique', 'http', 'feed', '(commands|aggregates|workers)'],
-  ...['questions', 'webhooks', 'sources', 'sagas', 'reactions', 'schedules', 'views', 'tables', 'routes', 'identify'],
+  ...['privacy', 'parts', 'retention', 'tenants', 'state', 'unique', 'http', 'feed', 'commands'],
+  ...[
+    'aggregates',
+    'workers',
+    'questions',
+    'webhooks',
+    'sources',
+    'sagas',
+    'reactions',
+    'schedules',
+    'views',
+    'tables',
+    'routes',
+    'identify',
+  ],
   ...['services', 'programs', 'systems'],
 ].map((name) => `packages/core/${name}`);
 /** The folders of platform/run, from the bottom up. */

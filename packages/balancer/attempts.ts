@@ -57,7 +57,7 @@ export class Attempts {
   readonly #request: HttpRequest;
   readonly #options: AttemptsOptions;
   readonly #repeatable: boolean;
-  readonly #patienceMs: number;
+  readonly #maxWaitMs: number;
   readonly #tried = new Set<string>();
   /** The latest attempt, while it is in flight. */
   #running: { attempt: Attempt; ended: Promise<Attempted> } | undefined;
@@ -71,9 +71,9 @@ export class Attempts {
   #erring: string[] | undefined;
   #paused = false;
 
-  /** @param patienceMs as for `Attempt.whenStuck` */
-  constructor(request: HttpRequest, options: AttemptsOptions, patienceMs = 0) {
-    this.#patienceMs = patienceMs;
+  /** @param maxWaitMs as for `Attempt.whenStuck` */
+  constructor(request: HttpRequest, options: AttemptsOptions, maxWaitMs = 0) {
+    this.#maxWaitMs = maxWaitMs;
     this.#request = request;
     this.#options = options;
     this.#repeatable = request.repeatable ?? reads(request);
@@ -123,7 +123,7 @@ export class Attempts {
         this.#forget(attempt);
         resolve(new Attempted({ error }, 'never-sent'));
         abort.abort(error);
-      }, this.#patienceMs);
+      }, this.#maxWaitMs);
       this.#send(attempt, call, abort.signal).then(
         (attempted) => {
           abort.unlink();

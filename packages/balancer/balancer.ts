@@ -43,9 +43,9 @@ export interface Attempt {
   end(event: AttemptEnd): void;
   /**
    * Calls `tell` once if the endpoint hangs or is ejected during the attempt, so that the request can move to another.
-   * @param patienceMs for how long the request stays with an endpoint whose silence may be one of its usual stalls
+   * @param maxWaitMs for how long the request stays with an endpoint whose silence may be one of its usual stalls
    */
-  whenStuck(tell: (how: Stuck) => void, patienceMs?: number): void;
+  whenStuck(tell: (how: Stuck) => void, maxWaitMs?: number): void;
 }
 
 export interface BalancerOptions {
@@ -117,8 +117,8 @@ export class Balancer {
     let waiter: Waiter | undefined;
     return {
       origin: endpoint.origin,
-      whenStuck: (tell, patienceMs = 0) => {
-        waiter = { tell, patientUntil: begun + patienceMs, place: endpoint.waiting.length };
+      whenStuck: (tell, maxWaitMs = 0) => {
+        waiter = { tell, toleratedUntil: begun + maxWaitMs, place: endpoint.waiting.length };
         endpoint.waiting.push(waiter);
       },
       end: (event) => {
@@ -275,7 +275,7 @@ function measureLatency(endpoint: KnownEndpoint, end: AttemptEnd, begun: number,
 /** Tells the waiting requests that an endpoint is stuck. During a usual stall, patient ones stay until a later probe. */
 function tellWaiting(endpoint: KnownEndpoint, how: Stuck, now: number): void {
   const isUsual = endpoint.stalls.isUsual(now);
-  const told = endpoint.waiting.filter(({ patientUntil }) => !isUsual || now >= patientUntil);
+  const told = endpoint.waiting.filter(({ toleratedUntil }) => !isUsual || now >= toleratedUntil);
   for (const waiter of told) stopWaiting(endpoint, waiter);
   for (const { tell } of told) tell(how);
 }

@@ -44,7 +44,7 @@ export type Stuck = 'idle' | 'failing';
 export interface Waiter {
   tell(how: Stuck): void;
   /** Until this time, by `Clock.elapsed`, the request stays with an endpoint that may only be stalling. */
-  patientUntil: number;
+  toleratedUntil: number;
   /** The waiter's index in `waiting`. */
   place: number;
 }

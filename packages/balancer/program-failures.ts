@@ -8,7 +8,7 @@ const REMEMBER_MS = 300_000;
 const UNAVAILABLE = [502, 503, 504];
 /** A call says nothing about the program if a limit of this process refuses it, or if its caller leaves this soon. */
 const OWN_LIMITS = ['overloaded', 'bulkhead-full', 'rate-limited'] as const;
-const PATIENT_FROM_MS = 1_000;
+const SLOW_FROM_MS = 1_000;
 
 type Failures = Map<string, { calls: number; lastAt: number }>;
 
@@ -34,7 +34,7 @@ export function countFailures(
         note(request.service, UNAVAILABLE.includes(answer.status));
         return answer;
       } catch (error) {
-        const hasLeft = request.signal?.aborted && clock.elapsed() - sentAt < PATIENT_FROM_MS;
+        const hasLeft = request.signal?.aborted && clock.elapsed() - sentAt < SLOW_FROM_MS;
         if (!hasLeft && !OWN_LIMITS.some((code) => policyErrors.is(error, code))) note(request.service, true);
         throw error;
       }

@@ -162,8 +162,8 @@ export class ServiceCalls {
 
   #attempt(request: HttpRequest, call: Call): Promise<HttpResponse> {
     // A second copy of a write adds work where CPU is short already.
-    const patienceMs = reads(request) ? 0 : request.deadline - this.#clock.now() - LAST_CHANCE_MS;
-    const attempts = new Attempts(request, this.#attemptsOptions, patienceMs);
+    const maxWaitMs = reads(request) ? 0 : request.deadline - this.#clock.now() - LAST_CHANCE_MS;
+    const attempts = new Attempts(request, this.#attemptsOptions, maxWaitMs);
     const next = (each: Call) => attempts.next(each);
     const mayHedge = reads(request) && this.#attemptsOptions.balancer.endpoints.length > 1;
     return this.#retry

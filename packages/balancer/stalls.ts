@@ -1,5 +1,5 @@
 /** A silence may be just another stall until it has lasted this many times the longest recent one. */
-const PATIENCE = 5;
+const SLOWNESS_FACTOR = 5;
 /** The longest stall counts half after this time. */
 const HALF_LIFE_MS = 20_000;
 
@@ -24,7 +24,7 @@ export class Stalls {
 
   /** Whether the replica is stalling now, and has lately come back from stalls of about this length. */
   isUsual(now: number): boolean {
-    return this.#since !== undefined && now - this.#since < PATIENCE * this.#longestMs(now);
+    return this.#since !== undefined && now - this.#since < SLOWNESS_FACTOR * this.#longestMs(now);
   }
 
   #longestMs(now: number): number {

@@ -11,12 +11,12 @@ export interface Clock {
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
   /** Runs `task` once after `ms`; the returned function cancels it. */
   after(ms: number, task: () => void): () => void;
-  /** The clock for polls and heartbeats, if this process can hold them back while there is nothing to do: see `Rest`. */
-  polling?: Clock & { keepsLeases?: boolean; partOf?(kind: PartKind, name?: string): RestingPart };
+  /** Leads to the `Scheduler` of this process, if it has one. A background job reaches it through `startJob`. */
+  scheduling?: Scheduling | undefined;
 }
 
-/** The kinds of parts that rest by themselves. A `service` stands for all polls of a service that name no other part. */
-export type PartKind =
+/** The kinds of jobs that rest by themselves. `service` stands for all jobs of a service that name no other kind. */
+export type JobKind =
   | 'service'
   | 'roster'
   | 'outbox-log'
@@ -28,27 +28,32 @@ export type PartKind =
   | 'queue'
   | 'dead-letters';
 
-/** A part of a process, such as the timers of one service, whose polls are held back while it has no work. */
-export interface RestingPart {
-  /** The clock for the part's polls and heartbeats. */
-  clock: Clock;
-  /** Notes that the part has work. */
-  stir(): void;
+/** A background job as the scheduler knows it. Its timers are held back while it has no work. */
+export interface Job extends Pick<Clock, 'after'> {
+  /** Notes that the job has work. */
+  wake(): void;
   /** Whether a poll may find something. */
   isAwake(): boolean;
 }
 
-/** Returns the clock for a poll or a heartbeat, whose timers may be late for as long as the system has nothing to do. */
-export function pollingClock(clock: Clock): Clock {
-  return clock.polling ?? clock;
+/** What the jobs of one service, or those of the brokers, see of the scheduler. */
+export interface Scheduling {
+  /** Whether a relay renews its lease while it rests. */
+  readonly keepsLeases: boolean;
+  /** @param name Default: the service whose clock this is */
+  jobOf(kind: JobKind, name?: string): Job;
 }
 
-/**
- * Returns a part of this process. Where nothing rests, it is always awake.
- * @param name Default: the service whose clock this is
- */
-export function restingPart(clock: Clock, kind: PartKind, name?: string): RestingPart {
-  return (
-    clock.polling?.partOf?.(kind, name) ?? { clock: pollingClock(clock), stir: () => undefined, isAwake: () => true }
-  );
+/** Implements `Clock.sleep` by a function that sets timers. */
+export function sleepBy(after: Clock['after'], ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal?.aborted) return resolve();
+    const done = () => {
+      cancel();
+      signal?.removeEventListener('abort', done);
+      resolve();
+    };
+    const cancel = after(ms, done);
+    signal?.addEventListener('abort', done);
+  });
 }

@@ -8,11 +8,11 @@ export interface Wakeup {
   listen(channel: string, task: () => void): () => void;
   /**
    * Asks the other processes for the hints of a channel. A waiter calls it before each pause.
-   * @returns whether every process gives them, so that a slow look is enough. Without this method, none is relied on.
+   * @returns whether every process gives them, so that a slow poll is enough. Without this method, none is relied on.
    */
   expect?(channel: string): boolean;
-  /** The time between two slow looks, if that is not the usual one. */
-  readonly slowLookMs?: number;
+  /** The time between two slow polls, if that is not the usual one. */
+  readonly slowPollMs?: number;
 }
 
 /** Creates a `Wakeup` that works within one process. */

@@ -57,8 +57,11 @@ export interface EventStore extends Partial<Removing>, Partial<StoreClock> {
   /** Returns the response stored under an idempotency key, or else the recovered one, unless it has been pruned. */
   findResponse(scope: string, key: string): Promise<StoredResponse | undefined>;
 
-  /** Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them. */
-  dueTimers(now: number, limit: number): Promise<Timer[]>;
+  /**
+   * Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them.
+   * @param after leaves out the timers that were due at this time already
+   */
+  dueTimers(now: number, limit: number, after?: number): Promise<Timer[]>;
 
   /** Timers whose ids follow `after`, in the order of ids. */
   listTimers(after: string, limit: number): Promise<Timer[]>;

@@ -1,6 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/keys-kept.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { readDuration, toMilliseconds } from '@tradewind/messages/duration.ts';
 import { z } from 'zod';
@@ -56,7 +57,6 @@ export function startPruning(
   settings: Partial<PruningSettings> = {},
 ): Stoppable {
   const { responseRetentionMs, inboxRetentionMs, intervalMs, readLogStart } = { ...DEFAULTS, ...settings };
-  const stopping = new AbortController();
   const prune = async () => {
     // A clock that is ahead would forget keys and messages that can still come again.
     const now = Math.min(clock.now(), (await store.readClock?.()) ?? Infinity);
@@ -64,20 +64,11 @@ export function startPruning(
     const inbox = Math.min(now - inboxRetentionMs, Math.max(logStart, now - INBOX_RETENTION_MS));
     await store.prune({ inbox, answers: now - responseRetentionMs });
   };
-  const run = async () => {
-    while (!stopping.signal.aborted) {
-      await clock.sleep(intervalMs, stopping.signal);
-      if (stopping.signal.aborted) return;
-      await prune().catch((error: unknown) =>
-        logger.warn({ err: error }, 'old inbox rows and responses stay until the next round'),
-      );
-    }
-  };
-  const loop = run();
-  return {
-    async stop() {
-      stopping.abort();
-      await loop;
-    },
-  };
+  return startJob(clock, {
+    pausesFirst: true,
+    everyMs: intervalMs,
+    rests: false,
+    run: prune,
+    onError: (err) => logger.warn({ err }, 'old inbox rows and responses stay until the next round'),
+  });
 }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { SLOW_LOOK_MS } from '@tradewind/chassis/hints/expectation.ts';
+import { SLOW_POLL_MS } from '@tradewind/chassis/hints/expectation.ts';
 import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';
 import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
@@ -40,7 +40,7 @@ const IDS = [...'abcdefgh'].map((letter) => `note-${letter}`);
 
 let bed: SystemTestBed;
 let door: ReturnType<typeof gateway>;
-/** The requests that the gateway has sent, the looks of reads for their writes, and the messages between the processes. */
+/** The requests that the gateway has sent, the polls of reads for their writes, and the messages between the processes. */
 let [asked, looks, messages] = [[] as string[], 0, [] as string[]];
 let isLost: (message: string) => boolean;
 let intercept: (handler: Handler) => Handler;
@@ -181,10 +181,10 @@ test.each([
   expect(measured.requests).toBe(requests);
 });
 
-test.each(Object.keys(ways))('%s ends by a slow look if its hint is lost', async (way) => {
+test.each(Object.keys(ways))('%s ends by a slow poll if its hint is lost', async (way) => {
   isLost = (message) => message.startsWith('hint');
   await start();
-  expect((await waitForEach(way)).delayMs).toBeLessThanOrEqual(SLOW_LOOK_MS);
+  expect((await waitForEach(way)).delayMs).toBeLessThanOrEqual(SLOW_POLL_MS);
 });
 
 test.each(Object.keys(ways))('%s is polled for beside a process that gives no hints', async (way) => {
@@ -192,7 +192,7 @@ test.each(Object.keys(ways))('%s is polled for beside a process that gives no hi
   expect((await waitForEach(way)).delayMs).toBeLessThan(500);
 });
 
-test('callers who wait in vain cost a request at each slow look, and no more', async () => {
+test('callers who wait in vain cost a request at each slow poll, and no more', async () => {
   await start();
   const read = await readAfterNext('n');
   const rest = () => send('POST /rests', { ms: 100_000 }, { prefer: 'wait=30' });
@@ -201,7 +201,7 @@ test('callers who wait in vain cost a request at each slow look, and no more', a
   for (const wait of [read, rest, stream]) for (let count = 0; count < 10; count += 1) void wait();
   await bed.clock.sleep(150);
   [asked, looks] = [[], 0];
-  await bed.clock.sleep(2 * SLOW_LOOK_MS);
+  await bed.clock.sleep(2 * SLOW_POLL_MS);
   const count = (part: string) => asked.filter((path) => path.includes(part)).length;
   expect({ reads: count('/notes/n'), looks, outcomes: count('/rests'), streams: count('/changes/') }).toEqual({
     reads: 10,

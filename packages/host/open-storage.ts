@@ -1,4 +1,4 @@
-import type { Lookout, WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { FindWork, PendingWork, WorkSource } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { OpenContext, Port } from '@tradewind/core/parts/part.ts';
 import { isFolder, openKeyStore } from '@tradewind/core/privacy/keys/open.ts';
 import { KEYS_VARIABLE } from '@tradewind/core/privacy/keys/port.ts';
@@ -40,8 +40,13 @@ export type Storage = Pick<
   ServicePorts,
   'store' | 'lot' | 'keys' | 'closures' | 'adapters' | 'continuity' | 'restorable' | 'placeLog' | 'openKafka'
 > & {
-  pendingWork: { store: (WorkByPart & Lookout) | undefined; lot: WorkByPart | undefined };
+  pendingWork: { store: (PendingWork & { findWork: FindWork }) | undefined; lot: PendingWork | undefined };
 };
+
+/** Lists the adapters of a service's database that a scan for work asks. */
+export function workSourcesOf(service: string, { store, lot }: Storage['pendingWork']): WorkSource[] {
+  return [store, lot].flatMap((work) => (work ? { service, work } : []));
+}
 
 /**
  * Opens a service's own storage in any topology: its event store, its parking lot, personal keys and its own ports.

@@ -1,6 +1,6 @@
 import type { Address } from '@tradewind/balancer/discovery/address.ts';
 import { Discovery } from '@tradewind/balancer/discovery/discovery.ts';
-import { createLook } from '@tradewind/balancer/system/look.ts';
+import { createResolver } from '@tradewind/balancer/system/resolver.ts';
 import type { ServicesClient } from '@tradewind/balancer/services-client.ts';
 import { openServicesClient } from '@tradewind/balancer/undici/services-client.ts';
 import { signCallers } from '@tradewind/chassis/http/caller-proof.ts';
@@ -49,17 +49,17 @@ async function openClient(
   runtime: ServiceRuntime,
   locate?: Locate,
 ): Promise<ServicesClient & Replicas> {
-  const look = createLook();
+  const resolve = createResolver();
   const peers = new Map(
     Object.entries<unknown>({ ...config })
       .filter((setting): setting is [string, Address[]] => isAddresses(setting[1]))
-      .map(([variable, addresses]) => [variable, new Discovery(addresses, { look, ...runtime })]),
+      .map(([variable, addresses]) => [variable, new Discovery(addresses, { resolve, ...runtime })]),
   );
   const started = Promise.all([...peers.values()].map((peer) => peer.started));
   await Promise.race([started, runtime.clock.sleep(FIND_WITHIN_MS)]);
   const discover = (service: string) => {
     const addresses = locate?.(service);
-    const peer = addresses && new Discovery(addresses, { look, ...runtime });
+    const peer = addresses && new Discovery(addresses, { resolve, ...runtime });
     if (peer) peers.set(peerVariable(service), peer);
     return peer;
   };

@@ -21,22 +21,33 @@ export class ServiceResources {
   readonly name: string;
   readonly runtime: ServiceRuntime;
   readonly wakeup: Wakeup;
-  readonly watch: WatchConnections;
   /** Is aborted if the process is to stop while it starts. */
   readonly signal: AbortSignal;
   readonly #retryWindow: StartupRetryWindow;
-  readonly #opened: Closable[] = [];
-  /** The URLs of the databases whose last connection has succeeded. */
-  readonly #answering = new Set<string>();
+  /** `answering` has the URLs of the databases whose last connection has succeeded. */
+  #shared: { opened: Closable[]; answering: Set<string>; watch?: WatchConnections } = {
+    opened: [],
+    answering: new Set(),
+  };
 
   /** @param wakeup is shared where several services are in one process. */
   constructor(name: string, world: ServiceRuntime, retryWindow: StartupRetryWindow, wakeup = localWakeup()) {
     this.wakeup = wakeup;
     this.name = name;
     this.runtime = world;
-    this.watch = watchConnections(world.metrics);
     this.signal = retryWindow.signal;
     this.#retryWindow = retryWindow;
+  }
+
+  /** Returns these resources with another runtime and wakeup. What is opened through the result is closed with these. */
+  within(runtime: ServiceRuntime, wakeup: Wakeup): ServiceResources {
+    const view = new ServiceResources(this.name, runtime, this.#retryWindow, wakeup);
+    view.#shared = this.#shared;
+    return view;
+  }
+
+  get watch(): WatchConnections {
+    return (this.#shared.watch ??= watchConnections(this.runtime.metrics));
   }
 
   /**
@@ -46,7 +57,7 @@ export class ServiceResources {
    */
   async open<T extends Closable>(what: string, open: () => Promise<T>): Promise<T> {
     const opened = await this.retry(what, open);
-    this.#opened.push(opened);
+    this.#shared.opened.push(opened);
     return opened;
   }
 
@@ -64,13 +75,13 @@ export class ServiceResources {
    */
   openDatabase<T extends Closable>(url: string, open: (url: string) => Promise<T>): Promise<T> {
     return this.open('PostgreSQL', async () => {
-      const hasAnswered = this.#answering.delete(url) || SharedPool.of(url) !== undefined;
+      const hasAnswered = this.#shared.answering.delete(url) || SharedPool.of(url) !== undefined;
       if (!hasAnswered) await checkDatabase(url);
       const opened = await open(url).catch(async (error: unknown) => {
         if (hasAnswered) await checkDatabase(url);
         throw error;
       });
-      this.#answering.add(url);
+      this.#shared.answering.add(url);
       return opened;
     });
   }
@@ -78,7 +89,7 @@ export class ServiceResources {
   /** Waits while `tradewind move` is filling a database. @throws as `open` */
   async awaitMove(url: string): Promise<void> {
     await this.retry('PostgreSQL', () => awaitMove(url, this.#retryWindow));
-    this.#answering.add(url);
+    this.#shared.answering.add(url);
   }
 
   /**
@@ -93,9 +104,9 @@ export class ServiceResources {
 
   /** Closes every adapter, even if one fails. @throws the first error */
   async close(): Promise<void> {
-    this.#answering.clear();
+    this.#shared.answering.clear();
     let failure: { error: unknown } | undefined;
-    for (const each of this.#opened.splice(0).reverse()) {
+    for (const each of this.#shared.opened.splice(0).reverse()) {
       try {
         await each.close();
       } catch (error) {

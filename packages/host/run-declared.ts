@@ -1,13 +1,17 @@
-import { HintOutlet } from '@tradewind/chassis/hints/outlet.ts';
-import { announceRoutes } from '@tradewind/core/http/public-route.ts';
+import { readConfig } from '@tradewind/chassis/config.ts';
+import { scanDatabase } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { Service } from '@tradewind/chassis/service.ts';
+import { countCommits } from '@tradewind/core/commands/runtime/shared-commits/metrics.ts';
 import { accessOf } from '@tradewind/core/services/access.ts';
 import { createService, declareBrokers } from '@tradewind/core/services/runtime/create-service.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/core/services/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { isSameDatabase } from '@tradewind/event-store/continuity/examine.ts';
-import { asCanary } from './canary.ts';
+import { z } from 'zod';
+import { buildProcess, type OpenedService } from './build-process.ts';
 import {
   peerVariable,
+  sharingConfig,
   type LogConfig,
   type PeersConfig,
   type ProcessConfig,
@@ -16,13 +20,11 @@ import {
 } from './config.ts';
 import { configOf } from './declared-config.ts';
 import { openLog, openLogInPostgres } from './open-log.ts';
-import { openStorage, type Storage } from './open-storage.ts';
+import { openStorage, workSourcesOf, type Storage } from './open-storage.ts';
 import { openTasks } from './open-tasks.ts';
 import { openPeers } from './peers.ts';
 import type { ServiceResources } from './resources.ts';
-import { restWithoutWork } from './rest.ts';
 import { runService, type RunOptions } from './run.ts';
-import { shareWithinService } from './share-commits.ts';
 
 /**
  * The parsed settings of a declared service. Only the variables of the ports that the service needs are really present
@@ -44,21 +46,49 @@ export function runDeclared(
         await resources.passFence(fencedUrlsOf(declared, config as Config), (trial) =>
           rehearse(declared, config as Config, trial),
         );
-        const { pendingWork, ...ports } = await openPorts(declared, config as Config, resources);
-        const isCanary = config.TRADEWIND_CANARY === 'true';
-        const runtime = await restWithoutWork(resources, pendingWork);
-        const wakeup = new HintOutlet(ports.wakeup, runtime.clock);
-        // A canary leaves its failures to other replicas, so it keeps no command.
-        const sharedCommits = isCanary ? undefined : shareWithinService(declared, runtime, env);
-        const all = { ...ports, wakeup, sharedCommits };
-        const service = createService(declared, isCanary ? asCanary(all, runtime.clock) : all, runtime, config);
-        const routes = [...service.routes, announceRoutes(service), wakeup.route];
-        return { ...service, routes, interruptWaits: () => wakeup.close() };
+        return openPod(declared, config as Config, resources, env);
       },
     },
     env,
     options,
   );
+}
+
+/** Builds the process of one service. The adapters of the brokers get the plain clock, and do not rest. */
+async function openPod(
+  declared: DeclaredService,
+  config: Config,
+  resources: ServiceResources,
+  env: Record<string, string | undefined>,
+): Promise<Service> {
+  const { runtime } = resources;
+  const sharesCommits = readConfig(z.object(sharingConfig), env).SHARED_COMMITS === 'on';
+  const pod = await buildProcess<OpenedService & { ports: Storage }, undefined, unknown>({
+    form: { type: 'pod', isCanary: config.TRADEWIND_CANARY === 'true' },
+    services: [declared],
+    clock: runtime.clock,
+    closing: [],
+    openAdapters: async ({ wakeup }) => ({
+      async openService(_, { clock }) {
+        const own = resources.within({ ...runtime, clock }, wakeup);
+        const ports = await openPorts(declared, config, { brokers: resources.within(runtime, wakeup), storage: own });
+        return { declared, runtime: own.runtime, settings: config, ports };
+      },
+      openGateway: async () => undefined,
+      scansOf: (services) =>
+        services.flatMap(({ ports: { pendingWork } }) => {
+          const sources = workSourcesOf(declared.name, pendingWork);
+          return pendingWork.store ? scanDatabase(sources, pendingWork.store.findWork) : [];
+        }),
+      observeCommits: () => (sharesCommits ? countCommits(runtime.metrics) : undefined),
+    }),
+  });
+  const [{ service }] = pod.services as [(typeof pod.services)[number]];
+  // `runService` logs the start and the stop itself.
+  const silent = runtime.logger.child({}, { level: 'silent' });
+  const start: Service['start'] = (retry) =>
+    pod.start(silent, () => ({ ...service, start: () => service.start(retry) }));
+  return { ...service, start, stop: pod.stop };
 }
 
 /** Returns the URLs of the service's database, and of the brokers if they are in PostgreSQL. */
@@ -74,7 +104,7 @@ function fencedUrlsOf(declared: DeclaredService, config: Config): string[] {
 
 /** Does what a start does before the service takes work. Unlike a start, it needs an answer of each broker. */
 async function rehearse(declared: DeclaredService, config: Config, resources: ServiceResources): Promise<void> {
-  const ports = await openPorts(declared, config, resources, true);
+  const ports = await openPorts(declared, config, { brokers: resources, storage: resources }, true);
   createService(declared, ports, resources.runtime, config);
   await declareBrokers(declared, ports, (what, step) => resources.retry(what, step));
 }
@@ -82,7 +112,7 @@ async function rehearse(declared: DeclaredService, config: Config, resources: Se
 async function openPorts(
   declared: DeclaredService,
   config: Config,
-  resources: ServiceResources,
+  { brokers: resources, storage: ofStorage }: Record<'brokers' | 'storage', ServiceResources>,
   isRehearsal = false,
 ): Promise<ServicePorts & Storage> {
   const access = accessOf(declared);
@@ -93,7 +123,7 @@ async function openPorts(
   const moves = Object.keys(access.databases).map((variable) => resources.awaitMove(url(variable)));
   const near = inPostgres && { log: inPostgres, layout: undefined };
   const opening = Promise.all(moves).then(() =>
-    openStorage(declared, { url, settings: config, near, isRehearsal }, resources),
+    openStorage(declared, { url, settings: config, near, isRehearsal }, ofStorage),
   );
   const hasSameDatabase = () =>
     opening.then(({ continuity }) => !isRehearsal && continuity !== undefined && isSameDatabase(continuity));

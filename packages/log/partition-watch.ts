@@ -1,5 +1,7 @@
-import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { startJob, type RunningJob } from '@tradewind/chassis/scheduler/job.ts';
+import { settleAll } from '@tradewind/chassis/settle-all.ts';
 import { Gauge, type Registry } from 'prom-client';
 import type { Log } from './port.ts';
 
@@ -27,8 +29,7 @@ export class PartitionWatch {
   readonly #actual = new Map<string, number>();
   /** The expected partition count by topic: the stored one for the written topic, the first one seen for the others. */
   readonly #expected = new Map<string, number>();
-  #cancelNext: (() => void) | undefined;
-  #stopped = false;
+  #job: RunningJob | undefined;
 
   constructor(options: PartitionWatchOptions) {
     this.#options = options;
@@ -41,29 +42,25 @@ export class PartitionWatch {
   }
 
   start(): void {
-    void this.#round();
+    const { topics, clock, logger } = this.#options;
+    this.#job = startJob(clock, {
+      everyMs: WATCH_EVERY_MS,
+      run: () => settleAll(topics.map((topic) => this.#count(topic))),
+      onError: (err) => logger.debug({ err }, 'the partitions of a topic cannot be counted'),
+    });
   }
 
   async stop(): Promise<void> {
-    this.#stopped = true;
-    this.#cancelNext?.();
+    this.#job?.cancel();
   }
 
   /** Publishes with keys spread over the topic's original number of partitions, even if it has more by now. */
   readonly publish: Log['publish'] = async (topic, messages) => {
-    if (!this.#expected.has(topic)) await this.#look(topic);
+    if (!this.#expected.has(topic)) await this.#count(topic);
     return this.#options.log.publish(topic, messages, { partitions: this.#expected.get(topic) });
   };
 
-  async #round(): Promise<void> {
-    const { topics, clock, logger } = this.#options;
-    const look = (topic: string) =>
-      this.#look(topic).catch((err: unknown) => logger.debug({ err, topic }, 'partitions of the topic not counted'));
-    await Promise.all(topics.map(look));
-    if (!this.#stopped) this.#cancelNext = pollingClock(clock).after(WATCH_EVERY_MS, () => void this.#round());
-  }
-
-  async #look(topic: string): Promise<void> {
+  async #count(topic: string): Promise<void> {
     const { log, written, logger } = this.#options;
     const writes = written?.topic === topic;
     const { length: partitions } = await log.ends(topic);

@@ -66,7 +66,7 @@ test('never more run than may, whatever comes, ends, leaves or is late, and in t
     takesMs: fc.nat(30),
     priority: fc.nat(2),
     leavesAfterMs: fc.nat(40),
-    patienceMs: fc.nat(60),
+    maxWaitMs: fc.nat(60),
     pauseMs: fc.nat(10),
   });
   const steps = fc.array(step, { maxLength: 40 });
@@ -76,7 +76,7 @@ test('never more run than may, whatever comes, ends, leaves or is late, and in t
       const bulkhead = new Bulkhead({ clock, limit, queue });
       let running = 0;
       const calls = [];
-      for (const { takesMs, priority, leavesAfterMs, patienceMs, pauseMs } of happened) {
+      for (const { takesMs, priority, leavesAfterMs, maxWaitMs, pauseMs } of happened) {
         const client = new AbortController();
         const operation = async () => {
           running += 1;
@@ -85,7 +85,7 @@ test('never more run than may, whatever comes, ends, leaves or is late, and in t
           running -= 1;
         };
         clock.after(leavesAfterMs, () => client.abort());
-        const call = { deadline: clock.now() + patienceMs, priority, signal: client.signal };
+        const call = { deadline: clock.now() + maxWaitMs, priority, signal: client.signal };
         calls.push(
           bulkhead.run(operation, call).catch((error: { code: string }) => expect(error.code).toBe('bulkhead-full')),
         );

@@ -71,7 +71,7 @@ test('whoever stops waiting ends the retries', async () => {
 
 test('whatever comes of them, calls have no more attempts than they may, in time, and within the budget', async () => {
   const verdicts = fc.array(fc.constantFrom<Verdict>('final', 'repeatable', 'never-sent'), { maxLength: 6 });
-  const calls = fc.array(fc.record({ verdicts, patienceMs: fc.nat(100), pauseMs: fc.nat(20) }), { maxLength: 30 });
+  const calls = fc.array(fc.record({ verdicts, maxWaitMs: fc.nat(100), pauseMs: fc.nat(20) }), { maxLength: 30 });
   await fc.assert(
     fc.asyncProperty(calls, fc.integer({ min: 1, max: 5 }), fc.nat(5), async (happened, attempts, reserve) => {
       const clock = new VirtualClock();
@@ -81,9 +81,9 @@ test('whatever comes of them, calls have no more attempts than they may, in time
       const backoff = { firstMs: 10, maxMs: 40 };
       const retry = new Retry({ clock, random: seededRandom(1), judge, attempts, budget, backoff });
       let repeated = 0;
-      const running = happened.map(async ({ verdicts, patienceMs, pauseMs }) => {
+      const running = happened.map(async ({ verdicts, maxWaitMs, pauseMs }) => {
         await clock.sleep(pauseMs);
-        const deadline = clock.now() + patienceMs;
+        const deadline = clock.now() + maxWaitMs;
         let made = 0;
         const operation = () => {
           if (made > 0) expect(clock.now()).toBeLessThan(deadline);

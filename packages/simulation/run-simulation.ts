@@ -168,7 +168,8 @@ async function playFaults(
   driven: DriverRun,
   means: Omit<FaultContext, 'simulation'>,
 ): Promise<void> {
-  const { plan, scheduler } = simulation;
+  const { plan, scheduler, wakeups } = simulation;
+  wakeups.lossRate = plan.hintLoss ?? 0;
   for (const step of plan.steps) scheduler.after(step.at * 1_000, () => driven.perform(step));
   for (const fault of plan.faults)
     scheduler.after(fault.at * 1_000, () => injectFault(fault, { simulation, ...means }));

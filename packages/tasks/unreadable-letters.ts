@@ -1,11 +1,11 @@
-import { restingPart } from '@tradewind/chassis/clock.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { parseWireType, unreadableTypeIn } from '@tradewind/messages/codec.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 import { describeUnknownField, findUnknownField } from '@tradewind/messages/unknown-field.ts';
 import type { DeadLetter, Tasks } from './port.ts';
 
-/** Older processes run beside a new one mostly just after its start, so the looks get rarer while they find nothing. */
+/** Older processes run beside a new one mostly just after its start, so the polls get rarer while they find nothing. */
 const PAUSE = { leastMs: 1_000, mostMs: 10_000, ofQuietTime: 0.2 };
 /** A queue whose number of dead letters stays the same is listed again after this long. */
 const LIST_AGAIN_MS = 300_000;
@@ -25,7 +25,7 @@ interface Options extends Pick<ServiceRuntime, 'clock' | 'logger'> {
 /** What was found when a queue's dead letters were last listed. */
 interface Listing {
   at: number;
-  /** The number of dead letters; undefined if the next look must list them again, even if that number is the same. */
+  /** The number of dead letters; undefined if the next run must list them again, even if that number is the same. */
   dead: number | undefined;
   /** How often this process has redriven each command, by its id. */
   redrives: Map<string, number>;
@@ -36,7 +36,6 @@ interface Listing {
  * event of its aggregate. No code of the user has acted on such a command.
  */
 export function startRedrivingUnreadable({ tasks, queues, known, isGivenUp, clock, logger }: Options): Stoppable {
-  const stopping = new AbortController();
   const listings = new Map<string, Listing>();
   let foundAt = clock.elapsed();
 
@@ -68,27 +67,19 @@ export function startRedrivingUnreadable({ tasks, queues, known, isGivenUp, cloc
     logger.info({ queue, count }, 'commands that another process could not read are back in their queue');
   }
 
-  async function look(): Promise<void> {
+  async function sweepAll(): Promise<void> {
     for (const { queue, dead } of await tasks.depths()) {
       if (dead && queues.includes(queue)) await sweep(queue, dead);
       else if (listings.get(queue)?.dead !== undefined) listings.delete(queue);
     }
   }
 
-  async function loop(): Promise<void> {
-    for (;;) {
-      const pauseMs = Math.min(Math.max((clock.elapsed() - foundAt) * PAUSE.ofQuietTime, PAUSE.leastMs), PAUSE.mostMs);
-      await restingPart(clock, 'dead-letters', '').clock.sleep(pauseMs, stopping.signal);
-      if (stopping.signal.aborted) return;
-      await look().catch((error: unknown) => logger.info({ err: error }, 'the dead letters cannot be read at present'));
-    }
-  }
-
-  const ended = loop();
-  return {
-    async stop() {
-      stopping.abort();
-      await ended;
-    },
-  };
+  return startJob(clock, {
+    kind: 'dead-letters',
+    name: '',
+    pausesFirst: true,
+    everyMs: () => Math.min(Math.max((clock.elapsed() - foundAt) * PAUSE.ofQuietTime, PAUSE.leastMs), PAUSE.mostMs),
+    run: sweepAll,
+    onError: (err) => logger.info({ err }, 'the dead letters cannot be read at present'),
+  });
 }

@@ -13,7 +13,7 @@ import { inspect } from '@tradewind/core/systems/runtime/manifest.ts';
 import { tableErrors } from '@tradewind/core/tables/errors.ts';
 import { viewErrors } from '@tradewind/core/views/errors.ts';
 import { rebuildErrors } from '@tradewind/core/views/rebuild/errors.ts';
-import { workerErrors } from '@tradewind/core/workers/runtime/errors.ts';
+import { workerErrors } from '@tradewind/core/commands/runtime/errors.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
 import { startupErrors } from '@tradewind/host/errors.ts';
 import { parkingErrors } from '@tradewind/log/parking/port.ts';

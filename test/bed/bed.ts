@@ -1,5 +1,5 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { closeAll } from '@tradewind/run/os/close-all.ts';
+import { closeAll } from '@tradewind/chassis/close-all.ts';
 
 const INTERRUPTED = 130;
 /** The beds of `withBed` that are in use, the innermost last. */

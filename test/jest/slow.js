@@ -25,7 +25,7 @@ export const SLOW = [
   'packages/host/migrate',
   'packages/host/partitions',
   'packages/host/postgres/place-log',
-  'packages/host/rest',
+  'packages/host/resting-pod',
   'packages/host/run.test',
   'packages/simulation/any-system',
   'packages/tasks/postgres/outages',

@@ -11,7 +11,7 @@ const inFile =
   });
 
 const inReceipt = inFile('core/commands/runtime/receipt.ts');
-const inExecutor = inFile('core/aggregates/runtime/executor.ts');
+const inExecutor = inFile('core/aggregates/runtime/decider.ts');
 const inRoutes = inFile('core/aggregates/runtime/commit-command.ts');
 
 /** Planted bugs in the engine: receipts, states, routes and views. */
@@ -22,11 +22,11 @@ export const declaredBugs: Mutant[] = [
     'levels: [level]',
     "levels: [{ ...level, expected: 'any' as const }]",
   ),
-  inFile('core/commands/runtime/handle-command.ts')(
+  inFile('core/commands/runtime/receipt-protocol.ts')(
     'receipt-after-the-events',
     "a command's receipt is a second commit, after its events",
-    'return commitStep(context, step);',
-    'return step.store.append(step.writes).then(() => commitStep({}, { ...step, writes: [] }));',
+    'await commitStep(context, step);',
+    'await step.store.append(step.writes).then(() => commitStep({}, { ...step, writes: [] }));',
   ),
   inReceipt(
     'repeated-command-decided-again',
@@ -58,10 +58,10 @@ export const declaredBugs: Mutant[] = [
     "if (begun) return { type: 'finish', command: begun };",
     '',
   ),
-  inFile('core/commands/runtime/handle-command.ts')(
+  inFile('core/commands/runtime/receipt-protocol.ts')(
     'compensation-overtakes-call',
     'a compensation does not wait for a call that runs past its deadline',
-    'compensation && (await calls.mayBeRunning(receiptId, stored.receipt.runners))',
+    'compensation && (await mayBeRunning(service, delivered, stored))',
     'false',
   ),
   inExecutor(

@@ -7,7 +7,11 @@ export const limitBugs: Mutant[] = [
     description: "a process keeps a worker's limits, but does not count the calls of the others",
     system: 'test/systems/mailer/system.ts',
     patches: [
-      { file: 'packages/core/workers/runtime/limiter.ts', find: 'deal(joinedWith(own),', replace: 'deal(own,' },
+      {
+        file: 'packages/core/workers/runtime/limiter.ts',
+        find: 'deal(linesOf({ ...others, [this.#shares.id]: { lines: own } }),',
+        replace: 'deal(own,',
+      },
     ],
   },
 ];

@@ -18,10 +18,10 @@ export const messageBugs: Mutant[] = [
     description: 'notifications acknowledges a task before it has stored the result',
     patches: [
       {
-        file: 'packages/core/commands/runtime/handle-command.ts',
-        find: 'if (!executor.actsOutside) return handle();',
-        replace: `if (queue.startsWith('notifications.')) return void handle().catch(() => undefined);
-  if (!executor.actsOutside) return handle();`,
+        file: 'packages/core/commands/runtime/dispatcher.ts',
+        find: 'await executor.handle(toDelivered(service, { command, executor, lineage, copy }, envelope));',
+        replace: `const handling = executor.handle(toDelivered(service, { command, executor, lineage, copy }, envelope));
+          await (copy.queue.startsWith('notifications.') ? void handling.catch(() => undefined) : handling);`,
       },
     ],
   },

@@ -40,7 +40,7 @@ export const oneDatabaseBugs: Mutant[] = [
   inHotel(
     'shared-step-unchecked',
     "an aggregate's answer is added to a shared commit, whatever version its stream has by then",
-    'core/commands/runtime/receiver.ts',
+    'core/aggregates/runtime/receiver.ts',
     'return { ...step, committed',
     "return { ...step, writes: step.writes.map((write) => ({ ...write, expected: 'any' as const })), committed",
   ),
@@ -91,7 +91,7 @@ export const oneDatabaseBugs: Mutant[] = [
     'pods-busy-relay-looks-once',
     'a relay tells the other pods to keep quiet, and then looks only once',
     'event-store/relay/notices.ts',
-    'if (this.#clock.elapsed() < lane.looksUntil)',
+    'if (this.#clock.elapsed() < lane.pollsUntil)',
     'if (this.#clock.elapsed() < lane.quietUntil)',
   ),
   inRush(
@@ -100,5 +100,12 @@ export const oneDatabaseBugs: Mutant[] = [
     'core/sagas/runtime/backlog.ts',
     '[partitionName(each), each.committed]',
     '[partitionName(each), each.next]',
+  ),
+  inRush(
+    'waking-member-tells-nobody',
+    'a member of a resting group that alone finds a record takes the partitions of the others',
+    'log/group/member.ts',
+    'wakeup.wake(awakeChannel(this.#membership.group));',
+    '',
   ),
 ];

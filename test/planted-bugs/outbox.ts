@@ -76,8 +76,8 @@ export const outboxBugs: Mutant[] = [
     patches: [
       {
         file: relay,
-        find: 'await this.#waitForHint(settings.pollMs, this.#part.clock)',
-        replace: 'await this.#waitForHint(settings.pollMs * 1e6, this.#part.clock)',
+        find: 'await this.#waitForHint(settings.pollMs, true)',
+        replace: 'await this.#waitForHint(settings.pollMs * 1e6, true)',
       },
     ],
   },

@@ -31,7 +31,7 @@ export const participantBugs: Mutant[] = [
     description: 'customers appends to a customer without checking the version that it read',
     patches: [
       {
-        file: 'packages/core/aggregates/runtime/executor.ts',
+        file: 'packages/core/aggregates/runtime/decider.ts',
         find: 'expected: before.version, events: encoded',
         replace: "expected: before.stream.startsWith('customer-') ? 'any' : before.version, events: encoded",
       },

@@ -10,7 +10,7 @@ const leak = (name: string, description: string, ...patches: Patch[]): Mutant =>
 /** Planted leaks between tenants. */
 export const tenantBugs: Mutant[] = [
   leak('aggregate-shared-by-tenants', 'two tenants write to the aggregate of one id', {
-    file: 'packages/core/aggregates/runtime/executor.ts',
+    file: 'packages/core/aggregates/runtime/decider.ts',
     find: 'readStreamId(data, this.#rules.id, lineage.tenant)',
     replace: 'readStreamId(data, this.#rules.id)',
   }),

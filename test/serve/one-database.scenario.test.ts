@@ -179,6 +179,20 @@ test('the leases of a process whose session has ended are taken over before they
   expect(await bed.checkLedger(small)).toMatchObject(settled);
 });
 
+test('a start frees the partitions of a process that has died with the database, and waits for no lease', async () => {
+  await (await bed.serve(small)).stop();
+  // As a clock cannot be stopped, the leases are made never to expire.
+  await sql(
+    bed.url,
+    `create or replace function tradewind_brokers__log.lasts(until timestamptz, ttl_ms int) returns boolean language sql as 'select true';
+     update tradewind_brokers__log.leases set holder = '999:dead', expires_at = 'infinity'`,
+  );
+  await bed.serve(small);
+  const held = await sql(bed.url, `select holder from tradewind_brokers__log.leases`);
+  expect(held.length).toBeGreaterThan(0);
+  expect(held.filter(({ holder }) => holder === null || holder === '999:dead')).toEqual([]);
+});
+
 test('a pause stops every process and fences its statements, and a move does so for good', async () => {
   const running = await bed.serve(small);
   const { store } = running.current()!.services[0]!;

@@ -54,9 +54,9 @@ test('a list has an origin a line, or is JSON; one that is half written is none'
 test('endpoints follow what is found, stay while the lookup fails, and go when the name has none', async () => {
   const clock = new VirtualClock();
   let answer: () => Endpoint[] = () => [{ origin: 'http://1' }, { origin: 'http://two' }];
-  const look = () => Promise.resolve().then(() => answer());
+  const resolve = () => Promise.resolve().then(() => answer());
   const addresses = parseAddresses('standby+http://service,standby+http://two,dns+http://pods');
-  const discovery = new Discovery(addresses, { look, clock, logger: systemLogger({ level: 'silent' }) });
+  const discovery = new Discovery(addresses, { resolve, clock, logger: systemLogger({ level: 'silent' }) });
   const origins = () => discovery.endpoints.map(({ origin, tier }) => `${origin} ${tier}`);
   expect(origins()).toEqual(['http://service 1', 'http://two 1']);
   await discovery.started;
@@ -81,9 +81,9 @@ test('endpoints follow what is found, stay while the lookup fails, and go when t
 test('the endpoints of a file stay while it is empty', async () => {
   const clock = new VirtualClock();
   const contents = [[{ origin: 'http://1' }]];
-  const look = () => Promise.resolve(contents.shift() ?? []);
+  const resolve = () => Promise.resolve(contents.shift() ?? []);
   const logger = systemLogger({ level: 'silent' });
-  const discovery = new Discovery(parseAddresses('file:/orders'), { look, clock, logger });
+  const discovery = new Discovery(parseAddresses('file:/orders'), { resolve, clock, logger });
   await clock.sleep(5_000);
   expect(discovery.endpoints).toEqual([{ origin: 'http://1', tier: 0 }]);
   discovery.close();
@@ -91,19 +91,19 @@ test('the endpoints of a file stay while it is empty', async () => {
 
 test('the name of an unused service is looked up less often, and the next call waits for a lookup, but not for long', async () => {
   const clock = new VirtualClock();
-  const looks = { dns: 0, file: 0 };
+  const resolutions = { dns: 0, file: 0 };
   let [host, lookMs] = ['old', 0];
-  const look = async ({ type }: { type: 'dns' | 'file' }) => {
-    looks[type] += 1;
+  const resolve = async ({ type }: { type: 'dns' | 'file' }) => {
+    resolutions[type] += 1;
     if (lookMs > 0) await clock.sleep(lookMs);
     return [{ origin: `http://${type}.${host}` }];
   };
   const logger = systemLogger({ level: 'silent' });
-  const discovery = new Discovery(parseAddresses('dns+http://pods,file:/orders'), { look, clock, logger });
+  const discovery = new Discovery(parseAddresses('dns+http://pods,file:/orders'), { resolve, clock, logger });
   const countFor = async (ms: number) => {
-    Object.assign(looks, { dns: 0, file: 0 });
+    Object.assign(resolutions, { dns: 0, file: 0 });
     await clock.sleep(ms);
-    return looks;
+    return resolutions;
   };
   await clock.sleep(10_500);
   expect(await countFor(40_000)).toEqual({ dns: 10, file: 40 });

@@ -7,7 +7,7 @@ export type ChangingAddress = Exclude<Address, { type: 'origin' }>;
 
 export interface DiscoveryOptions {
   /** Finds the endpoints that an address has now, which may be none. Rejects if it cannot tell. */
-  look(address: ChangingAddress): Promise<Endpoint[]>;
+  resolve(address: ChangingAddress): Promise<Endpoint[]>;
   clock: Clock;
   logger: Logger;
 }
@@ -53,7 +53,7 @@ export class Discovery {
       this.#sources.map(async (source) => {
         const { address } = source;
         if (address.type === 'origin') return;
-        await this.#look(address, source);
+        await this.#resolve(address, source);
         void this.#repeat(address, source);
       }),
     );
@@ -78,8 +78,8 @@ export class Discovery {
     const stale = this.#isUnused ? this.#sources.filter(mayRest) : [];
     this.#calledAt = clock.elapsed();
     if (stale.length === 0) return this.#catchingUp;
-    const looks = Promise.all(stale.map((source) => this.#look(source.address, source)));
-    const waited = Promise.race([looks, clock.sleep(WAIT_FOR_LOOKUP_MS)]);
+    const resolutions = Promise.all(stale.map((source) => this.#resolve(source.address, source)));
+    const waited = Promise.race([resolutions, clock.sleep(WAIT_FOR_LOOKUP_MS)]);
     return (this.#catchingUp = waited.finally(() => (this.#catchingUp = undefined)));
   }
 
@@ -95,7 +95,7 @@ export class Discovery {
     for (let round = 1; !this.#closing.signal.aborted; round += 1) {
       await this.#options.clock.sleep(INTERVAL_MS, this.#closing.signal);
       const isSkipped = this.#isUnused && mayRest(source) && (round * INTERVAL_MS) % UNUSED_INTERVAL_MS !== 0;
-      if (!this.#closing.signal.aborted && !isSkipped) await this.#look(address, source);
+      if (!this.#closing.signal.aborted && !isSkipped) await this.#resolve(address, source);
     }
   }
 
@@ -104,10 +104,10 @@ export class Discovery {
    * be reassigned to pods of another service. A failing name server or an empty file, which may be half written,
    * changes nothing.
    */
-  async #look(address: ChangingAddress, source: Source): Promise<void> {
-    const { look, logger } = this.#options;
+  async #resolve(address: ChangingAddress, source: Source): Promise<void> {
+    const { resolve, logger } = this.#options;
     try {
-      const endpoints = await look(address);
+      const endpoints = await resolve(address);
       if (endpoints.length === 0 && address.type === 'file') throw new Error('the file names no endpoint');
       if (endpoints.length === 0 && source.last !== 'empty') logger.warn({ address }, 'the name has no addresses');
       source.last = endpoints.length === 0 ? 'empty' : 'found';

@@ -3,7 +3,7 @@ import { parseAddresses } from '../discovery/address.ts';
 import { Discovery } from '../discovery/discovery.ts';
 import { countFailures } from '../program-failures.ts';
 import type { ServicesClientOptions } from '../services-client.ts';
-import { createLook } from '../system/look.ts';
+import { createResolver } from '../system/resolver.ts';
 import { openServicesClient } from './services-client.ts';
 
 /**
@@ -14,7 +14,7 @@ export function openProgramClient(
   { url, health }: { url: string; health: string | undefined },
   options: Omit<ServicesClientOptions, 'endpointsOf'>,
 ): HttpClient & { close(): Promise<void> } {
-  const discovery = new Discovery(parseAddresses(url), { look: createLook(), ...options });
+  const discovery = new Discovery(parseAddresses(url), { resolve: createResolver(), ...options });
   const client = openServicesClient(
     { ...options, isForeign: true, endpointsOf: () => discovery.endpoints },
     (probes) => ({

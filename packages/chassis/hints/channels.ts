@@ -5,7 +5,7 @@ export const HINTS_PATH = '/.well-known/tradewind/hints';
 
 /**
  * Returns the `Wakeup` channel of one key in a family, such as one saga among the outcomes of a service. The channel has
- * only a digest of the key, so a hint is short and tells no id. Two keys with the same digest cost a needless look.
+ * only a digest of the key, so a hint is short and tells no id. Two keys with the same digest cost a needless poll.
  */
 export function keyedChannel(family: string, key: string): string {
   return `${family}${KEY_MARK}${digestOf(key).toString(36)}`;

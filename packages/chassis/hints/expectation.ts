@@ -3,7 +3,7 @@ import type { Wakeup } from '../wakeup.ts';
 import { familyOf } from './channels.ts';
 
 /** While every process gives hints, a waiter looks this seldom, and only to make up for a hint that was lost. */
-export const SLOW_LOOK_MS = 5_000;
+export const SLOW_POLL_MS = 5_000;
 
 /** Tells one waiter when to look again for something that is hinted on some channels. Without a `Wakeup`, the waiter polls. */
 export class Expectation {
@@ -41,14 +41,14 @@ export class Expectation {
     return true;
   }
 
-  /** Returns the time until the next look: the slow look if all hints will come, and otherwise `pollMs`. */
+  /** Returns the time until the next poll: the slow poll if all hints will come, and otherwise `pollMs`. */
   pauseMs(pollMs: number): number {
     const expected = this.#channels.map((channel) => this.#wakeup?.expect?.(channel) === true);
-    return expected.length > 0 && !expected.includes(false) ? (this.#wakeup?.slowLookMs ?? SLOW_LOOK_MS) : pollMs;
+    return expected.length > 0 && !expected.includes(false) ? (this.#wakeup?.slowPollMs ?? SLOW_POLL_MS) : pollMs;
   }
 
   /**
-   * Renews `signal`. Call it before each look, so that a hint during the look ends the next pause.
+   * Renews `signal`. Call it before each poll, so that a hint during the poll ends the next pause.
    * @returns whether a hint has named one of the channels, and not only its family
    */
   rearm(): boolean {

@@ -2,7 +2,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { localWakeup } from '../wakeup.ts';
 import { keyedChannel } from './channels.ts';
-import { Expectation, SLOW_LOOK_MS } from './expectation.ts';
+import { Expectation, SLOW_POLL_MS } from './expectation.ts';
 import { SharedWakeup } from './shared-wakeup.ts';
 
 const POLL_MS = 50;
@@ -46,13 +46,13 @@ test('a waiter polls until every other process has answered, and looks again at 
   expect(waiter.pauseMs(POLL_MS)).toBe(POLL_MS);
   await clock.sleep(5);
   expect(waiter.signal.aborted).toBe(true);
-  expect(waiter.pauseMs(POLL_MS)).toBe(SLOW_LOOK_MS);
+  expect(waiter.pauseMs(POLL_MS)).toBe(SLOW_POLL_MS);
 });
 
 test('hints go on for as long as somebody waits, and cease afterwards', async () => {
   const [one, two] = [start('one'), start('two')];
   const waiter = await waitIn(one);
-  for (let look = 0; look < 20; look += 1) await clock.sleep(waiter.pauseMs(POLL_MS), waiter.signal);
+  for (let poll = 0; poll < 20; poll += 1) await clock.sleep(waiter.pauseMs(POLL_MS), waiter.signal);
   expect(waiter.signal.aborted).toBe(false);
   two.wake(CHANNEL);
   await clock.sleep(5);
@@ -94,7 +94,7 @@ test('a process that is alone sends nothing, and relies on its own hints', async
   const waiter = await waitIn(one);
   one.wake(CHANNEL);
   expect({ pauseMs: waiter.pauseMs(POLL_MS), isHinted: waiter.rearm(), sent }).toEqual({
-    pauseMs: SLOW_LOOK_MS,
+    pauseMs: SLOW_POLL_MS,
     isHinted: true,
     sent: [],
   });

@@ -4,7 +4,7 @@ import { familyOf } from './channels.ts';
 
 /** A process sends the hints of a family for this long after another process has asked for them. */
 const GIVEN_FOR_MS = 30_000;
-/** The asking process relies on that for a shorter time, so that a slow look still ends within it. */
+/** The asking process relies on that for a shorter time, so that a slow poll still ends within it. */
 const RELIED_ON_MS = 20_000;
 const ASK_EVERY_MS = { answered: 10_000, unanswered: 1_000 };
 /** A keyed hint is remembered for one or two periods of this length. */
@@ -56,7 +56,7 @@ export class SharedWakeup implements Wakeup {
     this.#peers.send(`hint ${sent > MAX_SENT_IN_PERIOD ? family : channel}`);
   }
 
-  /** A keyed hint of the last moments calls `task` at once, since a waiter may learn its channel only after its first look. */
+  /** A keyed hint of the last moments calls `task` at once, since a waiter may learn its channel only after its first poll. */
   listen(channel: string, task: () => void): () => void {
     const unlisten = this.#local.listen(channel, task);
     const { hinted, hintedBefore } = this.#currentPeriod();

@@ -1,80 +1,77 @@
-import type { PartKind } from '../clock.ts';
-import { DUE_SOON_MS } from '../rest.ts';
+import type { JobKind } from '../clock.ts';
+import type { WorkScan } from '../scheduler/work-scan.ts';
 
-/** How an adapter tells whether one of its polls would find something. A process rests only while no adapter has work. */
-export interface PendingWork {
-  /** The database in which the conditions are evaluated. */
-  url: string;
-  /**
-   * Builds SQL conditions, of which one holds if there is work. They name each table with its schema, and none gets slower
-   * as the history grows.
-   * @param soon an expression of the time, in epoch milliseconds, before which work counts as due
-   * @param bind makes a value a parameter of the statement, and returns its placeholder
-   */
-  toConditions(soon: string, bind: (value: unknown) => string): string[];
-  /** Finds the work that the database cannot tell of. It is asked only before a rest, so new work must come with a wakeup. */
-  hasWorkElsewhere?(): Promise<boolean>;
-}
-
-/** The SQL condition that any of several adapters has work, with the values of its parameters. */
-export interface WorkQuestion {
-  condition: string;
-  values: unknown[];
-}
-
-/** Joins the conditions of adapters on one database, so that one statement asks whether any of them has work. */
-export function toWorkQuestion(sources: PendingWork[], now: number): WorkQuestion {
-  const values: unknown[] = [now + DUE_SOON_MS];
-  const bind = (value: unknown) => `$${values.push(value)}`;
-  const conditions = sources.flatMap((each) => each.toConditions('$1::float8', bind));
-  // The server refuses a parameter that a statement does not mention.
-  return { condition: ['$1::float8 is null', ...conditions].join('\n or '), values };
-}
-
-/** What an adapter builds its part of a look from. */
-export interface LookContext {
+/** What an adapter builds its clauses from. */
+export interface ScanContext {
   /** An expression of the time, in epoch milliseconds, before which work counts as due. */
   soon: string;
   /** Makes a value a parameter of the statement, and returns its placeholder. */
   bind(value: unknown): string;
-  /** Whether a lane of the outbox must have a leader even without work. */
-  keepsLeases?: boolean | undefined;
 }
 
-/** One way in which a part of an adapter can have work. The texts are SQL. */
+/** One way in which a job of an adapter can have work. The texts are SQL. */
 export interface WorkClause {
-  /** The kinds of the parts that this work wakes. Without any, it only keeps the process awake. */
-  kinds: PartKind[];
-  /** The name of the part. Default: the service that has the adapter. */
+  /** The kinds of the jobs that this work wakes. Without any, it only keeps the process awake. */
+  kinds: JobKind[];
+  /** The name of the job. Default: the service that has the adapter. */
   name?: string;
   /** The rest of a `select` that has a row if there is work, such as `from queues where …`. */
   source: string;
-  /** With a stamp, a row means work only if its stamp differs from that of the look before. */
+  /** With a stamp, a row means work only if its stamp differs from that of the scan before. */
   stamp?: string;
 }
 
-/** Pending work that tells which parts have it, so that the others can go on resting. */
-export interface WorkByPart extends PendingWork {
-  /** Builds the clauses, under the rules of `toConditions`. Each call returns the same kinds in the same order. */
-  toClauses(context: LookContext): WorkClause[];
-  /** The channels of `Wakeup` whose hints wake a part of the service. */
-  hints?: Record<string, PartKind>;
+/** How an adapter on PostgreSQL tells which of its polls would find something. */
+export interface PendingWork extends Pick<WorkScan, 'hasWorkElsewhere'> {
+  /** The database in which the clauses are evaluated. */
+  url: string;
+  /**
+   * Builds the clauses. They name each table with its schema, and none gets slower as the history grows. Each call returns
+   * the same kinds in the same order.
+   */
+  toClauses(context: ScanContext): WorkClause[];
 }
 
-export function workByPart(url: string, toClauses: WorkByPart['toClauses']): WorkByPart {
+/** A row that a scan has found: the index of its clause, the name of its job, and its stamp. */
+export type FoundWork = [clause: number, name: string | null, stamp: string | null];
+
+/** Evaluates an SQL expression of a JSON array of `FoundWork`, given the values of its parameters. */
+export type FindWork = (question: { found: string; values: unknown[] }) => Promise<FoundWork[]>;
+
+/** An adapter, with the service that it belongs to. The brokers belong to none. */
+export interface WorkSource {
+  service?: string;
+  work: PendingWork;
+}
+
+/** Creates the scan that asks all these adapters of one database by one statement. */
+export function scanDatabase(sources: WorkSource[], findWork: FindWork): WorkScan {
+  const stamps = new Map<number, string>();
   return {
-    url,
-    toClauses,
-    toConditions: (soon, bind) =>
-      toClauses({ soon, bind }).flatMap(({ source, stamp }) => (stamp ? [] : `exists (select ${source})`)),
+    kinds: toQuestion(sources, 0).clauses.flatMap(({ kinds }) => kinds),
+    async find(soon) {
+      const { clauses, ...question } = toQuestion(sources, soon);
+      const news = (await findWork(question)).filter(([at, , stamp]) => stamp === null || stamp !== stamps.get(at));
+      return news.map(([at, name, stamp]) => {
+        const { kinds = [], service = '' } = clauses[at] ?? {};
+        if (stamp !== null) stamps.set(at, stamp);
+        return kinds.map((kind) => ({ kind, name: name ?? service }));
+      });
+    },
+    hasWorkElsewhere: async () =>
+      (await Promise.all(sources.flatMap(({ work }) => work.hasWorkElsewhere?.() ?? []))).includes(true),
   };
 }
 
-/** A row that a look has found: the index of its clause, the name of its part, and its stamp. */
-export type FoundWork = [clause: number, name: string | null, stamp: string | null];
-
-/** Runs the looks for work in one database. */
-export interface Lookout {
-  /** @param question an SQL expression of a JSON array of `FoundWork`, and the values of its parameters */
-  findWork(question: { found: string; values: unknown[] }): Promise<FoundWork[]>;
+function toQuestion(sources: WorkSource[], soon: number) {
+  const values: unknown[] = [soon];
+  const context = { soon: '$1::float8', bind: (value: unknown) => `$${values.push(value)}` };
+  const clauses = sources.flatMap(({ service, work }) => work.toClauses(context).map((each) => ({ ...each, service })));
+  const selects = clauses.map(
+    ({ name = 'null', stamp, source }, at) =>
+      `select json_build_array(${at}, ${name}, ${stamp ? `md5(coalesce(${stamp}, ''))` : 'null'}) ${source}`,
+  );
+  // The server refuses a parameter that a statement does not mention.
+  const all = ['select null::json where $1::float8 is null', ...selects].join('\n union all ');
+  return { clauses, found: `to_json(array(${all}))`, values };
 }

@@ -1,5 +1,4 @@
-import type { Clock } from '../clock.ts';
-import { sleepBy } from '../rest.ts';
+import { sleepBy, type Clock } from '../clock.ts';
 
 /** Node's longest timer. A longer one would fire at once. */
 const MAX_TIMER_MS = 2 ** 31 - 1;

@@ -9,14 +9,8 @@ import type { Draft } from './runtime/shared-commits/draft.ts';
 export interface ExecutionContext {
   /** The lineage for the resulting events. Its `causationid` is the id of the command. */
   lineage: Lineage;
-  /** The id of the command that this one undoes. */
-  undoes?: string | undefined;
   /** Whether to load the state from the store instead of using the cached one. */
   fresh: boolean;
-  /** Whether the receipt promises that this call has no effect outside of its transaction. */
-  confined?: boolean;
-  /** For an executor that acts outside: called if the user's code ends after `execute` has stopped waiting for it. */
-  onLateEnd?(): void;
 }
 
 /**

@@ -12,4 +12,4 @@ export type ReadWait = (typeof READ_WAITS)[number];
 export const READ_PENDING = 'x-read-pending';
 
 /** The header of that 202 which says how much longer the read may wait, in milliseconds. */
-export const READ_PATIENCE = 'x-read-patience';
+export const READ_MAX_WAIT = 'x-read-patience';

@@ -35,7 +35,7 @@ test('a new erasure is learned without reading the earlier ones, and one with an
   const keyring = new Keyring({ ...keys, erasures }, new ErasureJournal({ ...store, load }, 'inn', runtime), runtime);
   keyring.start(false);
   await keys.erase(Array.from({ length: 500 }, (_, day) => onDay(day + 1)));
-  for (let looks = 0; looks < 2; looks += 1) await keyring.stateOf('ada');
+  for (let polls = 0; polls < 2; polls += 1) await keyring.stateOf('ada');
   rows = 0;
   await keyring.erase(onDay(501));
   expect(await keyring.stateOf('p-501')).toEqual(onDay(501));

@@ -1,6 +1,6 @@
 import { actAs } from '@tradewind/chassis/acting.ts';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
-import { sleepPolling } from '@tradewind/chassis/rest.ts';
+import { startJob, type RunningJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
@@ -13,9 +13,9 @@ import { checkSubjects } from './subject.ts';
 import { enclosingSubjectOf } from './tenant-erasure.ts';
 
 /** How often a process that holds keys polls for erasures. */
-const LOOK_EVERY_MS = 2_000;
+const POLL_EVERY_MS = 2_000;
 /** The key store is shared, and may have been restored, so a resting service polls too. */
-const RESTING_LOOK_EVERY_MS = 60_000;
+const RESTING_POLL_EVERY_MS = 60_000;
 /**
  * A process uses cached keys, and values decrypted with them, for at most this long after its last poll for erasures.
  */
@@ -39,20 +39,20 @@ export class Keyring {
   readonly #cache = new Map<string, Secrets>();
   readonly #erased = new Map<string, Erasure | undefined>();
   readonly #turns = new KeyedQueue();
-  readonly #stopping = new AbortController();
   #started = false;
+  #isStopped = false;
   #epoch = 0;
   /**
    * When the last successful poll for erasures began, in monotonic milliseconds; undefined once that is too long ago.
    */
-  #lookedAt: number | undefined;
+  #polledAt: number | undefined;
   /**
    * The key store's number of erasures and the journal's list when the two last matched. Equal values skip the
    * comparison.
    */
   #agreed: { count: number; recorded: Erasure[] | undefined } | undefined;
-  #looking: Promise<void> | undefined;
-  #watching: Promise<void> | undefined;
+  #polling: Promise<void> | undefined;
+  #watching: RunningJob | undefined;
 
   constructor(store: KeyStore, journal: ErasureJournal | undefined, runtime: Runtime) {
     this.#store = store;
@@ -63,8 +63,8 @@ export class Keyring {
 
   /** Returns a number that changes whenever values that were decrypted before may no longer be used. */
   epoch(): number {
-    if (this.#lookedAt !== undefined && this.#runtime.clock.elapsed() - this.#lookedAt > FORGOTTEN_WITHIN_MS) {
-      this.#lookedAt = undefined;
+    if (this.#polledAt !== undefined && this.#runtime.clock.elapsed() - this.#polledAt > FORGOTTEN_WITHIN_MS) {
+      this.#polledAt = undefined;
       this.forget();
     }
     return this.#epoch;
@@ -126,7 +126,7 @@ export class Keyring {
 
   /** Tells whether a person has a key, has none, or is erased. */
   async stateOf(subject: string): Promise<'live' | 'none' | Erasure> {
-    await this.#look();
+    await this.#poll();
     return this.#erased.get(subject) ?? ((await this.#store.find([subject])).has(subject) ? 'live' : 'none');
   }
 
@@ -137,7 +137,7 @@ export class Keyring {
   async erase(erasure: Erasure): Promise<Erasure> {
     await this.#store.erase([erasure]);
     // Another process of the service may record this erasure, or another one, at the same moment.
-    await retryOnConflict(this.#runtime, () => this.#look({ mustRecord: true }));
+    await retryOnConflict(this.#runtime, () => this.#poll({ mustRecord: true }));
     return this.#erased.get(erasure.subject) ?? erasure;
   }
 
@@ -154,29 +154,27 @@ export class Keyring {
 
   /** Begins to poll for erasures. */
   #watch(): void {
-    if (!this.#started || this.#watching) return;
+    if (!this.#started || this.#isStopped || this.#watching) return;
     const { clock, logger } = this.#runtime;
-    const { signal } = this.#stopping;
-    const loop = async () => {
-      while (!signal.aborted) {
-        await this.#sharedLook().catch((err: unknown) => logger.warn({ err }, 'erasures cannot be looked up'));
-        this.epoch();
-        await sleepPolling(clock, { usuallyMs: LOOK_EVERY_MS, atMostMs: RESTING_LOOK_EVERY_MS }, signal);
-      }
+    const job = {
+      everyMs: POLL_EVERY_MS,
+      restsAtMostMs: RESTING_POLL_EVERY_MS,
+      run: () => this.#sharedPoll().finally(() => this.epoch()),
+      onError: (err: unknown) => logger.warn({ err }, 'erasures cannot be looked up'),
     };
-    // The loop runs as the system: a request may have started it, and its writes must not name that request's caller.
-    this.#watching = actAs(SYSTEM, loop);
+    // The job runs as the system: a request may have started it, and its writes must not name that request's caller.
+    void actAs(SYSTEM, async () => (this.#watching = startJob(clock, job)));
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#watching;
+    this.#isStopped = true;
+    await this.#watching?.stop();
   }
 
   async #cached(subjects: string[]): Promise<Map<string, Secrets>> {
     this.#watch();
     this.epoch();
-    if (this.#lookedAt === undefined) await this.#sharedLook();
+    if (this.#polledAt === undefined) await this.#sharedPoll();
     const found = new Map<string, Secrets>();
     for (const subject of subjects) {
       const known = this.#isErased(subject) ? 'erased' : this.#cache.get(subject);
@@ -207,16 +205,16 @@ export class Keyring {
     this.#erased.set(subject, this.#erased.get(subject) ?? erasure);
   }
 
-  #sharedLook(): Promise<void> {
-    return (this.#looking ??= this.#look().finally(() => (this.#looking = undefined)));
+  #sharedPoll(): Promise<void> {
+    return (this.#polling ??= this.#poll().finally(() => (this.#polling = undefined)));
   }
 
   /**
    * Polls for erasures, and copies those that only the key store or only the journal has to the other.
    * @param mustRecord whether a failed write to the journal is thrown. Otherwise the next poll tries again.
    */
-  #look({ mustRecord = false } = {}): Promise<void> {
-    return this.#turns.run(['look'], async () => {
+  #poll({ mustRecord = false } = {}): Promise<void> {
+    return this.#turns.run(['poll'], async () => {
       const began = this.#runtime.clock.elapsed();
       const [count, recorded] = await Promise.all([this.#store.countErasures(), this.#journal?.read()]);
       const isAgreed = this.#agreed?.count === count && this.#agreed.recorded === recorded;
@@ -225,7 +223,7 @@ export class Keyring {
       const { read, unrecorded } = isAgreed
         ? { read: count, unrecorded: [] }
         : await this.#destroyErased(count, recorded);
-      this.#lookedAt = began;
+      this.#polledAt = began;
       try {
         if (this.#started) await this.#journal?.record(unrecorded);
         this.#agreed = { count: read, recorded };

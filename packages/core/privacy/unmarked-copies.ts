@@ -62,10 +62,10 @@ export function checkNoCopy(command: Made, events: Made[], decideOn: (data: unkn
   const isSuspect = ({ text }: PlainText) => secrets.some((secret) => text.toLowerCase().includes(secret));
   const suspects = plainTextsOf(events).filter(isSuspect);
   if (suspects.length === 0) return;
-  const blind = plainTextsOf(orNone(() => decideOn(replacePersonal(marks, command.data, blank))));
+  const blanked = plainTextsOf(orNone(() => decideOn(replacePersonal(marks, command.data, blank))));
   // A decision that takes another way with placeholders has no field to compare. Only an exact copy counts then.
   const copy = suspects.find(({ place, text }) => {
-    const others = blind.filter((each) => each.place === place);
+    const others = blanked.filter((each) => each.place === place);
     return others.length > 0 ? others.every((each) => each.text !== text) : isOnlyPersonal(command, text);
   });
   if (copy)

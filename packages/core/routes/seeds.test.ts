@@ -5,7 +5,7 @@ import { runCommand } from '@tradewind/simulator/run-command.ts';
 
 test('routes of their own shape are played from their schemas, and hold under faults and restores', async () => {
   const { lines } = await runCommand({
-    file: path.join(import.meta.dirname, 'inn.ts'),
+    file: path.join(import.meta.dirname, 'conformance/inn.ts'),
     scenarios: ['platform', 'restores'],
     seeds: { from: 1, count: 3 },
     threads: 1,

@@ -61,7 +61,7 @@ const send = (tenant: string, line: string, body?: object) =>
 const issue = (tenant: string, login: string, cardId = 'c1') =>
   send(tenant, 'POST /cards', { cardId, login, name: `of ${tenant}` });
 const erase = (tenant: string, subject: string) => send(tenant, 'POST /personal-data/desk/erasures', { subject });
-const look = async (tenant: string, subject: string) =>
+const poll = async (tenant: string, subject: string) =>
   (await send(tenant, `GET /personal-data/desk/events?subject=${encodeURIComponent(subject)}`)).body;
 
 /** Returns the name on a card, as the aggregate and the view both show it. */
@@ -86,7 +86,7 @@ test('no two pairs of a tenant and a text have the same name', () => {
 test('the first tenant neither sees nor erases the key of a person of another', async () => {
   replica = await bed.start(declared);
   await issue('south', 'ada');
-  expect(await look('north', 'south/ada')).toMatchObject({ key: 'none', found: [] });
+  expect(await poll('north', 'south/ada')).toMatchObject({ key: 'none', found: [] });
   await erase('north', 'south/ada');
   expect(await nameOf('south')).toBe('of south');
 });
@@ -98,7 +98,7 @@ test.each([
   replica = await bed.start(declared);
   await issue('south', 'ada');
   await issue('north', 'south/ada');
-  expect(await look(tenant, subject)).toMatchObject({
+  expect(await poll(tenant, subject)).toMatchObject({
     key: 'live',
     found: [{ personal: [{ value: `of ${tenant}` }] }],
   });
@@ -117,7 +117,7 @@ test('an id with a slash from before the tenants keeps its spelling, opens, and 
   await issue('north', 'users/42', 'c2');
   expect((await erase('users', '42')).status).toBe(403);
   expect([await nameOf('north'), await nameOf('north', 'c2')]).toEqual(['of ', 'of north']);
-  expect((await look('north', 'users/42')).found).toHaveLength(2);
+  expect((await poll('north', 'users/42')).found).toHaveLength(2);
   await erase('north', 'users/42');
   expect([await nameOf('north'), await nameOf('north', 'c2')]).toEqual(['[erased]', '[erased]']);
 });

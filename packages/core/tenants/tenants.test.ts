@@ -49,7 +49,7 @@ describe('two tenants with the same ids and keys', () => {
     await bed.clock.sleep(2_000);
     expect((await north('GET /patients/p1')).body).toMatchObject({
       id: 'p1',
-      state: { name: 'Ada', notes: ['check-up'] },
+      state: { name: 'Ada', notes: ['look-up'] },
     });
     expect((await south(`GET /patients?after=${second.body.after}`)).body).toEqual({ items: [bea] });
     bed.loseResponses('clinic');
@@ -74,7 +74,7 @@ describe('two tenants with the same ids and keys', () => {
       { outcome: 'repeated' },
     ]);
     expect(await outcomes()).toEqual(['confirmed', 'confirmed']);
-    expect((await south('GET /patients/p1')).body.state).toMatchObject({ notes: ['v1', 'check-up'] });
+    expect((await south('GET /patients/p1')).body.state).toMatchObject({ notes: ['v1', 'look-up'] });
     const billed = bed.stored('clinic').filter(({ type }) => type.includes('billed'));
     expect(billed.map(({ data }) => data)).toEqual(['north', 'south'].map((tenant) => ({ visitId: 'v1', tenant })));
     await expectLedgerToHold();
@@ -211,7 +211,7 @@ test("a route's rule sees the caller and the thing", async () => {
     'forbidden',
     'row-unknown',
   ]);
-  expect((await own('GET /patients/p1')).body.state).toMatchObject({ notes: ['check-up', 'd1'] });
+  expect((await own('GET /patients/p1')).body.state).toMatchObject({ notes: ['look-up', 'd1'] });
 });
 
 describe('tenants that are declared over stored data', () => {

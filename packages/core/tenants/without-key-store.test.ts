@@ -4,7 +4,7 @@ import lockers from './conformance/lockers.ts';
 import { ServedBed } from './conformance/served-bed.ts';
 
 class LockersBed extends ServedBed {
-  checkout = { name: 'lockers', file: path.join(import.meta.dirname, 'lockers.ts') };
+  checkout = { name: 'lockers', file: path.join(import.meta.dirname, 'conformance/lockers.ts') };
 
   async open(): Promise<void> {
     await this.openDatabase({});

@@ -61,7 +61,7 @@ export function createView(declared: View, context: PartContext): CreatedPart<Vi
   const reading = { ...running, store: notingReads(store) };
   const reader = new Reader(reading, {
     arrivals,
-    patienceMs: context.use(viewSettings).VIEW_PATIENCE_MS,
+    maxWaitMs: context.use(viewSettings).VIEW_PATIENCE_MS,
     onWaited: (outcome, ms) => metrics.waited(name, outcome, ms),
   });
   return {

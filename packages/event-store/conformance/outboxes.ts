@@ -125,7 +125,7 @@ export function outboxes(open: OpenStore): void {
       await store.append([{ stream: 's', expected: 0, events: newEvents(3) }]);
       const last = (await waiting(store, 'log')).at(-1)!.id;
       let mark = await store.highWaterMark('log');
-      for (let looks = 0; mark < last && looks < 200; looks += 1) {
+      for (let polls = 0; mark < last && polls < 200; polls += 1) {
         await fixture.pass(10);
         const next = await store.highWaterMark('log');
         expect(next).toBeGreaterThanOrEqual(mark);

@@ -1,10 +1,10 @@
-import { pollingClock } from '@tradewind/chassis/clock.ts';
+import { jobOf } from '@tradewind/chassis/scheduler/job.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Outbox } from '../outbox.ts';
 import { storeErrors, type EventStore } from '../port.ts';
 import { examine, type Agreed, type Examination, type ExaminedPorts } from './examine.ts';
 import { decideHold, isMismatch, prevailing, type Finding, type Hold, type OnLogMismatch } from './finding.ts';
-import { withPatience } from './patient-log.ts';
+import { withTopicGrace } from './topic-grace.ts';
 import { Publications } from './publications.ts';
 import { logExamination, registerFindingMetrics } from './report.ts';
 
@@ -50,7 +50,7 @@ export class ContinuityGuard {
   #isRunning = false;
 
   constructor(ports: ExaminedPorts, runtime: ServiceRuntime, setting: OnLogMismatch) {
-    this.#ports = { ...ports, log: withPatience(ports.log, runtime.clock) };
+    this.#ports = { ...ports, log: withTopicGrace(ports.log, runtime.clock) };
     this.#runtime = runtime;
     this.#setting = setting;
     registerFindingMetrics(runtime.metrics, () => this.#finding);
@@ -138,10 +138,7 @@ export class ContinuityGuard {
   #checkLater(): void {
     const [{ clock }, intervalMs] = [this.#runtime, this.#interval()];
     const usualMs = this.#ports.continuity.checkEveryMs ?? USUAL_INTERVAL_MS;
-    this.#cancelNext = (intervalMs ? clock : pollingClock(clock)).after(
-      intervalMs ?? usualMs,
-      () => void this.#check(),
-    );
+    this.#cancelNext = (intervalMs ? clock : jobOf(clock)).after(intervalMs ?? usualMs, () => void this.#check());
   }
 
   #conclude(examination: Examination, beganAt: number): void {

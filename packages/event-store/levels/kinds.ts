@@ -36,7 +36,7 @@ export const LEVEL_KINDS = {
   },
   leftCopies: { name: 'personal-data:copies:', schema: 'LeftCopies', tenant: 'in-key', lives: 'for-good' },
   workerState: { name: 'limits:state:', schema: 'WorkerState', tenant: 'in-data', lives: 'for-good' },
-  workerShares: { name: 'limits:', schema: 'Share[]', tenant: 'in-data', lives: 'with-processes' },
+  workerShares: { name: 'limits:', schema: 'Entries<Share>', tenant: 'in-data', lives: 'with-processes' },
   slowCalls: { name: 'slow-calls', schema: 'SlowCalls', tenant: 'in-data', lives: 'with-processes' },
   roster: { name: 'sagas:roster', schema: 'Roster', tenant: 'none', lives: 'with-processes', isWrittenAtStart: true },
   sagaTimeouts: { name: 'sagas:timeouts:', schema: 'Timeouts', tenant: 'none', lives: 'for-good' },
@@ -76,7 +76,7 @@ export const LEVEL_KINDS = {
   },
   retentionProcess: {
     name: 'retention:process:',
-    schema: 'RunningProcess',
+    schema: 'Entries<RunningProcess>',
     tenant: 'none',
     lives: 'with-processes',
     isWrittenAtStart: true,

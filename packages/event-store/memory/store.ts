@@ -1,6 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
-import { outboxChannel, type Outbox } from '../outbox.ts';
+import { createCommitHints } from '../commit-hints.ts';
+import type { Outbox } from '../outbox.ts';
 import type { EventStore, LoadedStream, OutgoingTask, StreamRead, Version } from '../port.ts';
 import { storableJson } from '../storable.ts';
 import { append, checkAppend, findResponse } from './append.ts';
@@ -29,19 +30,21 @@ export interface MemoryEventStoreOptions {
 /** Creates a store in memory. Every call takes effect at once; what it returns is frozen, not copied. */
 export function memoryEventStore(options: MemoryEventStoreOptions): EventStore & Outbox {
   const { topic, name, clock, wakeup, enqueue, durable = new DurableState() } = options;
+  const hints = createCommitHints({ name, clock, wakeup });
   return {
     async append(writes, effects = {}) {
       const own = { writes, effects, now: clock.now(), enqueue };
       const versions = effects.joint
         ? await effects.joint.join(() => checkAppend(durable, own), commitJointly)
         : append(durable, own);
-      if (writes.some((write) => write.events.length > 0)) wakeup?.wake(outboxChannel(name, 'log'));
-      if (effects.tasks?.length) wakeup?.wake(outboxChannel(name, 'tasks'));
+      if (writes.some((write) => write.events.length > 0)) hints.wakeRelay('log');
+      if (effects.tasks?.length) hints.wakeRelay('tasks');
+      if (effects.timers?.set?.length) hints.wakeTimers(Math.min(...effects.timers.set.map(({ dueAt }) => dueAt)));
       return versions;
     },
     async takeBack(batch) {
       takeBack(durable, batch, clock.now());
-      if (batch.tasks?.length) wakeup?.wake(outboxChannel(name, 'tasks'));
+      if (batch.tasks?.length) hints.wakeRelay('tasks');
     },
     load: async (wanted) =>
       wanted.map((each) =>
@@ -57,9 +60,9 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
     findLevels: async (names) => names.flatMap((name) => durable.levels.get(name) ?? []),
     listLevels: async (prefix, after, limit) => listLevels(durable, prefix, after, limit),
     findResponse: async (scope, key) => findResponse(durable, scope, key),
-    dueTimers: async (now, limit) =>
+    dueTimers: async (now, limit, after = -Infinity) =>
       [...durable.timers.values()]
-        .filter((timer) => timer.dueAt <= now)
+        .filter(({ dueAt }) => dueAt <= now && dueAt > after)
         .sort((a, b) => a.dueAt - b.dueAt || compareNames(a.id, b.id))
         .slice(0, limit),
     listTimers: async (after, limit) =>
@@ -72,7 +75,7 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
       for (const [id, timer] of durable.timers) if (timer.dueAt > latest) durable.timers.set(id, { ...timer, dueAt });
     },
     ...listing(durable),
-    ...memoryRemoval(durable, clock, () => wakeup?.wake(outboxChannel(name, 'log'))),
+    ...memoryRemoval(durable, clock, () => hints.wakeRelay('log')),
     ...memoryOutbox(durable, clock, topic),
     async prune(before) {
       for (const [message, at] of durable.inbox) if (at < before.inbox) durable.inbox.delete(message);

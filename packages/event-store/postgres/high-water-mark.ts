@@ -74,13 +74,13 @@ export async function findSettledEnd(
   database: Database,
   clock: Clock,
   after: number,
-  patienceMs = 5_000,
+  maxWaitMs = 5_000,
 ): Promise<number | undefined> {
   const read = async () => (await database.query<{ end: number; writers: string[] }>(END_OF_EVENTS, [after]))[0];
   const [first, began] = [await read(), clock.elapsed()];
   for (let last = first; last?.writers.some((writer) => first?.writers.includes(writer)); last = await read()) {
     const waitedMs = clock.elapsed() - began;
-    if (waitedMs > patienceMs)
+    if (waitedMs > maxWaitMs)
       throw storeErrors.error('store-unavailable', 'a transaction that writes events stays open');
     await clock.sleep(5 + waitedMs / 4);
   }

@@ -193,12 +193,12 @@ test.each([
     const {
       rows: [given],
     } = await admin.query<{ place: number }>(insert, [JSON.stringify(newEvent())]);
-    const looks: number[] = [];
-    for (let n = 0; n < 5; n += 1) looks.push(await store.highWaterMark(lane));
-    expect(Math.max(...looks)).toBeLessThan(given!.place);
+    const polls: number[] = [];
+    for (let n = 0; n < 5; n += 1) polls.push(await store.highWaterMark(lane));
+    expect(Math.max(...polls)).toBeLessThan(given!.place);
     await admin.query('rollback');
-    for (let n = 0; n < 3; n += 1) looks.push(await store.highWaterMark(lane));
-    expect(looks.at(-1)).toBe(given!.place);
+    for (let n = 0; n < 3; n += 1) polls.push(await store.highWaterMark(lane));
+    expect(polls.at(-1)).toBe(given!.place);
     await store.close();
   },
 );

@@ -17,7 +17,7 @@ export type SearchIndex = keyof typeof INDEXES;
 
 /** A table up to this size is indexed at once, while appends wait. */
 const SMALL_BYTES = 1_000_000;
-const LOOK_EVERY_MS = 10_000;
+const POLL_EVERY_MS = 10_000;
 const AFTER_FAILURE_MS = 600_000;
 
 /** Returns the condition that `events_by_tenant` serves. @param tenant a valid id, or undefined for events without one */
@@ -51,7 +51,7 @@ export async function buildSearchIndexes(
   };
   const pause = (ms: number) => clock.sleep(ms, stopping.signal).then(() => !stopping.signal.aborted);
   const loop = async () => {
-    while (await pause(LOOK_EVERY_MS))
+    while (await pause(POLL_EVERY_MS))
       try {
         if (await attempt(buildConcurrently)) return logger.info({ indexes }, 'the events are indexed for exports');
       } catch (err) {

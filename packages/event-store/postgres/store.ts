@@ -1,15 +1,15 @@
-import { restingPart, type Clock } from '@tradewind/chassis/clock.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
-import type { FoundWork, Lookout, WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { FindWork, FoundWork, PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
-import { DUE_SOON_MS } from '@tradewind/chassis/rest.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { PlacedRecord } from '@tradewind/log/message.ts';
 import type { QueuesInCommit } from '@tradewind/tasks/postgres/claims.ts';
+import { createCommitHints } from '../commit-hints.ts';
 import type { Continuity } from '../continuity/port.ts';
 import { outboxChannel, type Outbox, type OutboxLane } from '../outbox.ts';
 import type { EventStore, Timer, TimerCount } from '../port.ts';
@@ -22,7 +22,7 @@ import { postgresLogHolder, type LogHolder } from './hold-log.ts';
 import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
-import { hasPendingWork, pendingWorkOfStore, timerDueSoonChannel, timersChannel } from './pending-work.ts';
+import { pendingWorkOfStore } from './pending-work.ts';
 import { pruneTable } from './prune.ts';
 import { findEventIds, findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { postgresRemoval } from './removal.ts';
@@ -63,7 +63,7 @@ const CHANNEL = 'tradewind_outbox';
 
 const DUE_TIMERS = {
   name: 'due-timers',
-  text: 'select id, due_at::float8 as "dueAt", data from timers where due_at <= $1 order by due_at, id limit $2',
+  text: 'select id, due_at::float8 as "dueAt", data from timers where due_at <= $1 and due_at > $3 order by due_at, id limit $2',
 };
 const LIST_TIMERS = {
   name: 'list-timers',
@@ -87,8 +87,7 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
     Outbox & {
       continuity: Continuity;
       holder: LogHolder;
-      hasPendingWork(soon: number): Promise<boolean>;
-      pendingWork: WorkByPart & Lookout;
+      pendingWork: PendingWork & { findWork: FindWork };
     }
 > {
   const { url, clock, wakeup, connections = 2, notify = true, migrate = migrateStore } = options;
@@ -109,9 +108,8 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
     ...store,
     continuity: { identify, advancePositions, bind },
     holder: postgresLogHolder(url, database, store),
-    hasPendingWork: (soon) => hasPendingWork(database, soon),
     pendingWork: {
-      ...pendingWorkOfStore(url, options.name),
+      ...pendingWorkOfStore(url, clock.scheduling?.keepsLeases),
       findWork: async ({ found, values }) =>
         (
           await database.query<{ found: FoundWork[] }>({ name: 'find-work', text: `select ${found} as found` }, values)
@@ -138,12 +136,10 @@ function createStore(
   }: PostgresEventStoreOptions,
 ): EventStore & Outbox {
   const leadership = trackLeadership(postgresOutbox(database, topic));
-  const service = restingPart(clock, 'service');
+  const hints = createCommitHints({ name, clock, wakeup });
   const committed = (lane: OutboxLane): void => {
-    service.stir();
-    const channel = outboxChannel(name, lane);
-    wakeup?.wake(channel);
-    if (!leadership.leads(lane)) notices.relay.tell(channel);
+    hints.wakeRelay(lane);
+    if (!leadership.leads(lane)) notices.relay.tell(outboxChannel(name, lane));
   };
   const appender = new Appender({
     database,
@@ -151,11 +147,8 @@ function createStore(
     width: connections,
     size: groupSize,
     committed,
-    placed: (records, hasClaimed) => (service.stir(), onPlaced?.(records, hasClaimed)),
-    timed(firstDueAt) {
-      wakeup?.wake(timersChannel(name));
-      if (firstDueAt < clock.now() + DUE_SOON_MS) wakeup?.wake(timerDueSoonChannel(name));
-    },
+    placed: (records, hasClaimed) => (hints.wakeService(), onPlaced?.(records, hasClaimed)),
+    timed: hints.wakeTimers,
     queues,
   });
   const responses = new PostgresResponses(database, clock);
@@ -172,7 +165,7 @@ function createStore(
     listLevels: (prefix, after, limit) => listLevels(database, prefix, after, limit),
     readAll: readerOf(database, clock),
     findMentions: (values, after, limit) => findMentions(database, values, after, limit),
-    dueTimers: (now, limit) => database.query<Timer>(DUE_TIMERS, [now, limit]),
+    dueTimers: (now, limit, after = Number.MIN_SAFE_INTEGER) => database.query<Timer>(DUE_TIMERS, [now, limit, after]),
     listTimers: (after, limit) => database.query<Timer>(LIST_TIMERS, [after, limit]),
     countTimers: ({ text, since }) => database.query<TimerCount>(COUNT_TIMERS, [text, since]),
     async rescheduleTimersAfter(latest, dueAt) {

@@ -27,7 +27,7 @@ const SLOW_STATEMENT_SHARE = 1 / 8;
 /** A broker counts as stalled when it does not answer a probe within this share of a lease. */
 const PROBE_SHARE = 1 / 4;
 /** A leader counts as slow rather than hung until it has taken this many times as long as the slowest recent call. */
-const PATIENCE = 4;
+const SLOWNESS_FACTOR = 4;
 /**
  * The lease is renewed during one publish for at most this many lease durations. An earlier publish alone is no safe
  * measure, since it may have waited out an outage.
@@ -92,9 +92,9 @@ export class LaneLease {
   async holdDuring(publish: () => Promise<unknown>): Promise<void> {
     const { clock, ttlMs } = this.#options;
     const beganAt = clock.elapsed();
-    const patienceMs = Math.min(PATIENCE * this.#brokerDelay.ms, MAX_LEASES * ttlMs);
+    const maxWaitMs = Math.min(SLOWNESS_FACTOR * this.#brokerDelay.ms, MAX_LEASES * ttlMs);
     const ended = new AbortController();
-    const renewing = this.#renewUntil(beganAt + patienceMs, ended.signal);
+    const renewing = this.#renewUntil(beganAt + maxWaitMs, ended.signal);
     try {
       await publish();
       this.#brokerDelay.noteCall(beganAt);
@@ -167,7 +167,7 @@ export class LaneLease {
     const leftMs = await outbox.leaseLeftMs?.(lane, holder).finally(() => this.#databaseDelay.noteCall(askedAt));
     // The store judges a lease that lasts too long: it may come from a clock that was ahead.
     if (leftMs === undefined || leftMs > ttlMs) return true;
-    if (-leftMs <= PATIENCE * this.#databaseDelay.ms) return false;
+    if (-leftMs <= SLOWNESS_FACTOR * this.#databaseDelay.ms) return false;
     return -leftMs > MAX_LEASES * ttlMs || !(await this.#hasBrokerStalled());
   }
 

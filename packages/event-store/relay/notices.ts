@@ -5,10 +5,10 @@ import type { OutboxRow } from '../outbox.ts';
 /** A lane is busy if one scan finds the rows of this many sagas or aggregates. */
 const BUSY_FROM = 3;
 /** A leader that has said that it is busy looks at this interval without being told. */
-const LOOK_EVERY_MS = 24;
+const POLL_EVERY_MS = 24;
 /** The others stay quiet for this long. The leader looks for a little longer, since its notice takes time. */
 const QUIET_MS = 1_000;
-const LOOKS_FOR_MS = 1_200;
+const POLLS_FOR_MS = 1_200;
 const BUSY = 'busy ';
 
 /**
@@ -19,7 +19,7 @@ export class RelayNotices {
   readonly #clock: Clock;
   readonly #wakeup: Wakeup | undefined;
   readonly #send: (name: string) => void;
-  readonly #lanes = new Map<string, { heardAt: number; quietUntil: number; looksUntil: number; cancel?(): void }>();
+  readonly #lanes = new Map<string, { heardAt: number; quietUntil: number; pollsUntil: number; cancel?(): void }>();
 
   /** @param send broadcasts a name to the other processes, which pass it to `receive` */
   constructor(clock: Clock, wakeup: Wakeup | undefined, send: (name: string) => void) {
@@ -42,17 +42,17 @@ export class RelayNotices {
   /** Notes what the leader has found. A leader that hears of no other process has nobody to keep quiet. */
   noteScan(channel: string, rows: OutboxRow[]): void {
     const [lane, now] = [this.#laneOf(channel), this.#clock.elapsed()];
-    const hasOthers = now < lane.looksUntil || now - lane.heardAt < QUIET_MS;
-    if (!hasOthers || lane.looksUntil - now > LOOKS_FOR_MS / 2) return;
+    const hasOthers = now < lane.pollsUntil || now - lane.heardAt < QUIET_MS;
+    if (!hasOthers || lane.pollsUntil - now > POLLS_FOR_MS / 2) return;
     if (new Set(rows.map(({ envelope }) => envelope.correlationid)).size < BUSY_FROM) return;
-    lane.looksUntil = now + LOOKS_FOR_MS;
+    lane.pollsUntil = now + POLLS_FOR_MS;
     this.#send(BUSY + channel);
     lane.cancel?.();
-    const look = () => {
+    const poll = () => {
       this.#wakeup?.wake(channel);
-      if (this.#clock.elapsed() < lane.looksUntil) lane.cancel = this.#clock.after(LOOK_EVERY_MS, look);
+      if (this.#clock.elapsed() < lane.pollsUntil) lane.cancel = this.#clock.after(POLL_EVERY_MS, poll);
     };
-    look();
+    poll();
   }
 
   stop(): void {
@@ -60,7 +60,7 @@ export class RelayNotices {
   }
 
   #laneOf(channel: string) {
-    const lane = this.#lanes.get(channel) ?? { heardAt: -Infinity, quietUntil: -Infinity, looksUntil: -Infinity };
+    const lane = this.#lanes.get(channel) ?? { heardAt: -Infinity, quietUntil: -Infinity, pollsUntil: -Infinity };
     this.#lanes.set(channel, lane);
     return lane;
   }

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { Rest } from '@tradewind/chassis/rest.ts';
+import { Scheduler } from '@tradewind/chassis/scheduler/scheduler.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { logErrors } from '@tradewind/log/port.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
@@ -172,7 +172,7 @@ test.each([
 
 test('a resting relay that keeps its leases renews them, also after a renewal has failed, and scans nothing else', async () => {
   const [real, wakeup, metrics] = [new VirtualClock(), localWakeup(), new Registry()];
-  const rest = new Rest(real, { keepsLeases: true });
+  const scheduler = new Scheduler(real, { keepsLeases: true });
   const store = memoryEventStore({ topic: TOPIC, name: 'test', clock: real, wakeup });
   let [calls, failures] = [0, 0];
   const outbox = before(async () => {
@@ -180,9 +180,9 @@ test('a resting relay that keeps its leases renews them, also after a renewal ha
     if (failures-- > 0) throw new Error('The connection was reset.');
   }, store);
   const brokers = { log: memoryLog({ clock: real }), tasks: { publish: async () => undefined } };
-  const runtime = { clock: rest.clock, random: seededRandom(1), metrics, logger: silent };
+  const runtime = { clock: scheduler.clock, random: seededRandom(1), metrics, logger: silent };
   const relay = startRelay({ ...brokers, ...runtime, name: 'test', outbox, wakeup });
-  rest.beginAfter(0);
+  scheduler.restAfter(0);
   await real.sleep(5_100);
   calls = 0;
   await real.sleep(10_000);

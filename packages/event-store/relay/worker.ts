@@ -1,5 +1,6 @@
-import { restingPart, type Clock, type RestingPart } from '@tradewind/chassis/clock.ts';
+import type { Job } from '@tradewind/chassis/clock.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
+import { jobOf, pauseOf } from '@tradewind/chassis/scheduler/job.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { pauseAfter, type Backoff } from '@tradewind/resilience/backoff.ts';
 import { outboxChannel, type OutboxLane } from '../outbox.ts';
@@ -39,7 +40,7 @@ export class RelayWorker {
   readonly #passes: OutboxPasses;
   readonly #pace: Pace;
   readonly #lease: LaneLease;
-  readonly #part: RestingPart;
+  readonly #job: Job;
   readonly #stopping = new AbortController();
   #nudge = new AbortController();
   #hinted = false;
@@ -49,7 +50,7 @@ export class RelayWorker {
   constructor(options: RelayWorkerOptions) {
     this.#options = options;
     this.#pace = new Pace(options.settings);
-    this.#part = restingPart(options.clock, `outbox-${options.lane}`);
+    this.#job = jobOf(options.clock, `outbox-${options.lane}`);
     this.#lease = new LaneLease({
       ...options,
       ttlMs: options.settings.ttlMs,
@@ -73,7 +74,7 @@ export class RelayWorker {
     const { name, lane, wakeup, clock } = this.#options;
     this.#unlisten = wakeup.listen(outboxChannel(name, lane), () => {
       // The polls of a standby find out whether the leader lives. Those of a leader renew its lease, unless that is kept anyway.
-      if (this.#lease.epoch === undefined || !clock.polling?.keepsLeases) this.#part.stir();
+      if (this.#lease.epoch === undefined || !clock.scheduling?.keepsLeases) this.#job.wake();
       if (this.#lease.epoch === undefined) return; // A standby ignores the wakeup, since the leading relay acts on it.
       this.#hinted = true;
       this.#nudge.abort('hint');
@@ -120,17 +121,19 @@ export class RelayWorker {
     const { clock, settings } = this.#options;
     const delayMs = this.#pace.delayAt(clock.elapsed());
     if (delayMs > 0) await clock.sleep(delayMs, this.#stopping.signal);
-    if (this.#passes.undeleted > 0) await this.#waitForHint(Math.min(DELETE_DELAY_MS, settings.pollMs), clock);
+    if (this.#passes.undeleted > 0) await this.#waitForHint(Math.min(DELETE_DELAY_MS, settings.pollMs), false);
     if (this.#hinted) return;
     await this.#passes.deletePublished();
-    await this.#waitForHint(settings.pollMs, this.#part.clock);
+    await this.#waitForHint(settings.pollMs, true);
   }
 
-  async #waitForHint(ms: number, timers: Clock): Promise<void> {
+  async #waitForHint(ms: number, rests: boolean): Promise<void> {
     if (this.#hinted || this.#stopping.signal.aborted) return;
     this.#nudge = new AbortController();
-    const { clock } = this.#options;
-    const sleeping = timers.sleep(ms, this.#nudge.signal);
-    await (clock.polling?.keepsLeases ? this.#lease.holdThrough(sleeping, () => this.#nudge.abort('lease')) : sleeping);
+    const { clock, lane } = this.#options;
+    const sleeping = pauseOf(clock, { kind: `outbox-${lane}`, everyMs: ms, rests }, this.#nudge.signal);
+    await (clock.scheduling?.keepsLeases
+      ? this.#lease.holdThrough(sleeping, () => this.#nudge.abort('lease'))
+      : sleeping);
   }
 }

@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Role } from '@tradewind/chassis/http/route.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { startJob, type RunningJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { PublicRoute } from '@tradewind/core/http/public-route.ts';
 import type { Upstream } from '@tradewind/core/programs/upstream.ts';
 
@@ -40,7 +41,7 @@ export class RouteDirectory {
   readonly #own: readonly PublicRoute[];
   readonly #sources: { find: RouteSource; found: FoundRoute[]; failing: boolean }[];
   readonly #runtime: { clock: Clock; logger: Logger };
-  readonly #closing = new AbortController();
+  #job: RunningJob | undefined;
   #routes: readonly FoundRoute[];
   #lastFound = '[]';
 
@@ -57,24 +58,23 @@ export class RouteDirectory {
 
   /** Resolves when each source was asked once, so that a new gateway knows what the old one knew. */
   async start(): Promise<void> {
-    await this.#look();
-    void this.#repeat();
+    await this.#poll();
+    const { clock, logger } = this.#runtime;
+    this.#job = startJob(clock, {
+      pausesFirst: true,
+      everyMs: INTERVAL_MS,
+      rests: false,
+      run: () => this.#poll(),
+      onError: (err) => logger.warn({ err }, 'the further routes cannot be updated'),
+    });
   }
 
   close(): Promise<void> {
-    this.#closing.abort();
+    this.#job?.cancel();
     return Promise.resolve();
   }
 
-  async #repeat(): Promise<void> {
-    const { signal } = this.#closing;
-    while (!signal.aborted) {
-      await this.#runtime.clock.sleep(INTERVAL_MS, signal);
-      if (!signal.aborted) await this.#look();
-    }
-  }
-
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { logger } = this.#runtime;
     for (const source of this.#sources) {
       try {

@@ -93,7 +93,7 @@ export class DatabaseWaits {
     );
   }
 
-  /** Ends every wait at its next look. */
+  /** Ends every wait at its next poll. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -107,9 +107,9 @@ export class DatabaseWaits {
     const { watch, shares } = this.#of(service);
     const end = clock.elapsed() + withinMs;
     // By this request's deadline, a new primary may look healthy while its commits still wait for a standby.
-    const cancelLook = clock.after(SLOW_MS, () => void watch.look());
+    const cancelPoll = clock.after(SLOW_MS, () => void watch.look());
     let result = watch.isAway ? undefined : await settle(attempt());
-    cancelLook();
+    cancelPoll();
     if (result && !this.#isWorthWaiting(outageOf(result), watch)) return unwrap(result);
     const leave = shares.enter(party);
     if (!leave) return result ? unwrap(result) : attempt();

@@ -3,7 +3,7 @@ import { httpErrors, type HttpClient } from '@tradewind/chassis/http/client.ts';
 import { isDatabaseAway } from '@tradewind/chassis/http/failover-grace.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 
-const LOOK_EVERY_MS = 250;
+const POLL_EVERY_MS = 250;
 /** A service that takes longer to say whether it is ready waits for a silent database. */
 const ANSWER_WITHIN_MS = 2_000;
 
@@ -22,9 +22,9 @@ export class DatabaseWatch {
     this.#clock = clock;
   }
 
-  /** Whether the database was away at the last look, which has just ended. */
+  /** Whether the database was away at the last poll, which has just ended. */
   get isAway(): boolean {
-    return this.#wasAway && this.msSinceAway <= LOOK_EVERY_MS + ANSWER_WITHIN_MS;
+    return this.#wasAway && this.msSinceAway <= POLL_EVERY_MS + ANSWER_WITHIN_MS;
   }
 
   /** The time since the database was last known to be away, in ms. */
@@ -38,7 +38,7 @@ export class DatabaseWatch {
 
   /** Looks after a pause. @returns whether the database is away */
   look(): Promise<boolean> {
-    return (this.#next ??= this.#clock.sleep(LOOK_EVERY_MS).then(async () => {
+    return (this.#next ??= this.#clock.sleep(POLL_EVERY_MS).then(async () => {
       this.#wasAway = await this.#ask();
       if (this.#wasAway) this.noteAway();
       this.#next = undefined;

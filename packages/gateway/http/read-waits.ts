@@ -1,7 +1,7 @@
 import { httpErrors, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
-import { READ_PATIENCE, READ_PENDING, READ_WAIT, type ReadWait } from '@tradewind/core/http/pending-read.ts';
+import { READ_MAX_WAIT, READ_PENDING, READ_WAIT, type ReadWait } from '@tradewind/core/http/pending-read.ts';
 import type { Party } from './shares.ts';
 import { Waits, type WaitsOptions } from './waits.ts';
 
@@ -47,7 +47,7 @@ export class ReadWaits {
     const channel = this.#waits.channelOf(first);
     if (channel === undefined) return first;
     const leftMs = request.deadline - clock.now();
-    const withinMs = Math.min(Number(first.headers[READ_PATIENCE]), leftMs - Math.min(DEADLINE_MARGIN_MS, leftMs / 4));
+    const withinMs = Math.min(Number(first.headers[READ_MAX_WAIT]), leftMs - Math.min(DEADLINE_MARGIN_MS, leftMs / 4));
     const repeat = (isLast: boolean) => sendWith(isLast ? 'over' : 'at-gateway');
     const answer = await this.#waits.until({ party, channel, withinMs, signal, repeat });
     if (answer) return answer;

@@ -26,7 +26,7 @@ type Family = { streams: Map<string, Readable | undefined>; usedAt: number };
 /** The `Wakeup` of a gateway in a process of its own. While requests wait, each replica of their service streams its hints here. */
 export class ReplicaHints implements Wakeup {
   /** A replica may commit before it is listed, so its hints are missed more often than on one database. */
-  readonly slowLookMs = 2_000;
+  readonly slowPollMs = 2_000;
   readonly #options: Options;
   readonly #local: Wakeup;
   readonly #families = new Map<string, Family>();

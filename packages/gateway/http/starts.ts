@@ -1,5 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { PublicRoute } from '@tradewind/core/systems/runtime/manifest.ts';
 import { Admission } from '@tradewind/resilience/admission.ts';
 import { refusal } from '@tradewind/resilience/errors.ts';
@@ -24,6 +25,14 @@ export interface StartLimits {
   inFlight: number;
   /** Whether the sagas that have begun are short of CPU. Fewer new ones then begin. */
   isBehind?(): boolean;
+}
+
+export const STARTS_IN_FLIGHT = 20;
+
+/** Finds the routes of these services that start sagas. */
+export function startLimitsOf(services: readonly DeclaredService[], inFlight = STARTS_IN_FLIGHT): StartLimits {
+  const served = services.flatMap(({ parts }) => parts.flatMap(({ serves }) => serves ?? []));
+  return { paths: served.filter(({ action }) => action === 'start').map(({ route }) => route.path), inFlight };
 }
 
 /** Returns the function that finds the line of a route, if the route starts a saga. Each service has one line. */

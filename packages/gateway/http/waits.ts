@@ -109,7 +109,7 @@ export class Waits {
     return undefined;
   }
 
-  /** Waits for a hint or the next look. @returns false if the wait is over instead */
+  /** Waits for a hint or the next poll. @returns false if the wait is over instead */
   async #pause(wait: Wait, expectation: Expectation, { begun, hasFailed }: { begun: number; hasFailed: boolean }) {
     const [{ clock }, { signal }] = [this.#options, expectation];
     const waitedMs = clock.elapsed() - begun;

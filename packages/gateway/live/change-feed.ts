@@ -2,7 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { Expectation } from '@tradewind/chassis/hints/expectation.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import { sleepPolling } from '@tradewind/chassis/rest.ts';
+import { pauseOf } from '@tradewind/chassis/scheduler/job.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { changesPath, type ChangesPage, type Subject } from '@tradewind/core/http/runtime/live/protocol.ts';
 import { pollInterval } from '../http/poll-interval.ts';
@@ -101,7 +101,7 @@ export class ChangeFeed {
   #pause(quietMs: number, expectation: Expectation): Promise<void> {
     const { clock } = this.#options;
     const ms = pollInterval(quietMs, PAUSE);
-    return sleepPolling(clock, { usuallyMs: expectation.pauseMs(ms), atMostMs: RESTING_PAUSE_MS }, expectation.signal);
+    return pauseOf(clock, { everyMs: expectation.pauseMs(ms), restsAtMostMs: RESTING_PAUSE_MS }, expectation.signal);
   }
 
   async #read(cursor: string | undefined): Promise<ChangesPage | undefined> {

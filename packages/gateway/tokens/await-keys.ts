@@ -3,7 +3,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Service } from '@tradewind/chassis/service.ts';
 
 /** After this long the gateway serves without keys, since its open routes and its webhooks need none. */
-const PATIENCE_MS = 120_000;
+const MAX_WAIT_MS = 120_000;
 
 /** Keeps a new gateway unready until it has the issuer's keys, so that it does not replace a pod that can verify tokens. */
 export function awaitKeys<Gateway extends Pick<Service, 'unreadyReasons'>>(
@@ -11,7 +11,7 @@ export function awaitKeys<Gateway extends Pick<Service, 'unreadyReasons'>>(
   tokens: TokenVerifier,
   clock: Clock,
 ): Gateway {
-  let until = clock.elapsed() + PATIENCE_MS;
+  let until = clock.elapsed() + MAX_WAIT_MS;
   return {
     ...gateway,
     async unreadyReasons() {

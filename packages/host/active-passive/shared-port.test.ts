@@ -110,20 +110,20 @@ test('a process that cannot say that it holds the port serves all the same, and 
   expect(readHolder(file())).toBeUndefined();
 });
 
-test('a process that stands by for long keeps nothing of each look', async () => {
+test('a process that stands by for long keeps nothing of each check', async () => {
   const program = `
     import { createServer } from 'node:net';
     import { setImmediate as nextTurn } from 'node:timers/promises';
     import { systemClock } from '@tradewind/chassis/system/clock.ts';
     import { SharedPort } from './shared-port.ts';
-    let looks = 0;
-    const clock = { ...systemClock, sleep: () => { looks += 1; return nextTurn(); } };
+    let checks = 0;
+    const clock = { ...systemClock, sleep: () => { checks += 1; return nextTurn(); } };
     const logger = { info() {}, warn() {} };
     const open = () => new SharedPort({ port: ${port}, host: '127.0.0.1', file: process.env.FILE, clock, logger });
     await open().take(createServer());
     void open().take(createServer());
     const heapAfter = async (count) => {
-      while (looks < count) await nextTurn();
+      while (checks < count) await nextTurn();
       gc();
       return process.getBuiltinModule('node:v8').getHeapStatistics().used_heap_size;
     };

@@ -4,7 +4,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { toBindHost, toListenError } from '@tradewind/chassis/http/express/listen.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { killHolder, readHolder, readStarvedMs, writeHolder, type Holder } from './holder.ts';
-import { defaultPatiencePolicy as policy, isHung, listenOn, nothingHeard, type Look } from './patience.ts';
+import { defaultHangPolicy as policy, isHung, listenOn, nothingHeard, type Check } from './hang-policy.ts';
 import { Pulse, servePulse } from './pulse.ts';
 
 /** The retry interval while the port is likely to become free, and how long that phase lasts. */
@@ -29,7 +29,7 @@ export class SharedPort {
   readonly #options: SharedPortOptions;
   readonly #left = new AbortController();
   #silence = nothingHeard;
-  #lookedAt: number;
+  #polledAt: number;
   #heardAt: number;
   #starvedMs = 0;
   #pulse: Pulse | undefined;
@@ -37,7 +37,7 @@ export class SharedPort {
 
   constructor(options: SharedPortOptions) {
     this.#options = options;
-    this.#lookedAt = this.#heardAt = options.clock.elapsed();
+    this.#polledAt = this.#heardAt = options.clock.elapsed();
   }
 
   /** Resolves once `server` listens on the port. Rejects if the port is refused, or after `leave`. */
@@ -46,7 +46,7 @@ export class SharedPort {
     this.#closeOwnPulse = () => own.close();
     try {
       while (!(await listenIfFree(server, this.#options))) {
-        await this.#look();
+        await this.#check();
         await this.#rest();
         this.#left.signal.throwIfAborted();
       }
@@ -83,12 +83,12 @@ export class SharedPort {
     }
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     await nextTurn(); // One turn of the event loop reads any answer that is waiting.
     const holder = readHolder(this.#options.file);
     const answered = this.#feel(holder);
     this.#silence = listenOn(this.#silence, { holder: holder?.name, answered, ...this.#measure(holder) }, policy);
-    if (answered) this.#heardAt = this.#lookedAt;
+    if (answered) this.#heardAt = this.#polledAt;
     if (holder && isHung(this.#silence, policy)) this.#fence(holder);
   }
 
@@ -101,26 +101,26 @@ export class SharedPort {
   }
 
   /** Measures the time since the last observation, and how much of it the holder was starved of CPU. */
-  #measure(holder: Holder | undefined): Pick<Look, 'passedMs' | 'starvedMs'> {
+  #measure(holder: Holder | undefined): Pick<Check, 'passedMs' | 'starvedMs'> {
     const now = this.#options.clock.elapsed();
     const starvedMs = holder ? readStarvedMs(holder.pid) : 0;
-    const since = { passedMs: now - this.#lookedAt, starvedMs: Math.max(0, starvedMs - this.#starvedMs) };
-    [this.#lookedAt, this.#starvedMs] = [now, starvedMs];
+    const since = { passedMs: now - this.#polledAt, starvedMs: Math.max(0, starvedMs - this.#starvedMs) };
+    [this.#polledAt, this.#starvedMs] = [now, starvedMs];
     return since;
   }
 
   #fence(holder: Holder): void {
     this.#silence = nothingHeard;
     if (!killHolder(holder)) return; // If the named holder is gone, an unrelated program has the port.
-    this.#heardAt = this.#lookedAt;
+    this.#heardAt = this.#polledAt;
     this.#options.logger.warn({ pid: holder.pid }, 'the process that had the port hung, and was killed');
   }
 
   /** Waits until the next observation, or until the holder dies. */
   #rest(): Promise<void> {
     const felt = this.#pulse?.isFelt ? this.#pulse : undefined;
-    const hurry = !felt && this.#lookedAt - this.#heardAt < HURRY_FOR_MS;
-    return this.#options.clock.sleep(hurry ? HURRY_MS : policy.lookEveryMs, felt?.lost ?? this.#left.signal);
+    const hurry = !felt && this.#polledAt - this.#heardAt < HURRY_FOR_MS;
+    return this.#options.clock.sleep(hurry ? HURRY_MS : policy.pollEveryMs, felt?.lost ?? this.#left.signal);
   }
 }
 

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { toWorkQuestion, type PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
+import { scanDatabase, type PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
@@ -23,9 +23,11 @@ describe.each(['a database of its own', 'a schema'])('an adapter in %s', (place)
     closing.push(database.drop, () => client.end());
     await client.query('create schema brokers');
     const hasWork = async (source: PendingWork) => {
-      const { condition, values } = toWorkQuestion([source], clock.now());
-      const { rows } = await client.query(`select where ${condition}`, values);
-      return rows.length > 0 || (await source.hasWorkElsewhere?.()) === true;
+      const scan = scanDatabase(
+        [{ work: source }],
+        async ({ found, values }) => (await client.query(`select ${found} as found`, values)).rows[0].found,
+      );
+      return (await scan.find(clock.now())).length > 0 || (await scan.hasWorkElsewhere?.()) === true;
     };
     const url = place === 'a schema' ? inSchema(database.url, 'brokers') : database.url;
     return { hasWork, options: { url, clock, random, wakeup: localWakeup() } };

@@ -1,5 +1,6 @@
-import { restingPart, type Clock, type RestingPart } from '@tradewind/chassis/clock.ts';
+import type { Clock, Job } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { jobOf } from '@tradewind/chassis/scheduler/job.ts';
 import { Gathering } from './gathering.ts';
 import type { PartitionConsumer } from './partition-consumer.ts';
 import { Signal } from './signal.ts';
@@ -30,7 +31,7 @@ const NO_RECORDS: FetchResult = { records: [], more: false };
 export class Fetcher {
   readonly #options: FetcherOptions;
   readonly #signal: Signal;
-  readonly #polls: RestingPart;
+  readonly #polls: Job;
   readonly #gathering: Gathering;
   #stopped = false;
   #polledAt = 0;
@@ -38,7 +39,7 @@ export class Fetcher {
   constructor(options: FetcherOptions) {
     this.#options = options;
     this.#signal = new Signal(options.clock);
-    this.#polls = restingPart(options.clock, 'records', options.group);
+    this.#polls = jobOf(options.clock, 'records', options.group);
     this.#gathering = new Gathering(options.gatherMs);
   }
 
@@ -58,7 +59,7 @@ export class Fetcher {
       this.#poll();
       const ready = this.#options.leased() ? [...this.#options.consumers()].filter((each) => each.readyToFetch) : [];
       const delayMs = ready.length > 0 ? this.#gathering.delayAt(this.#options.clock.elapsed()) : this.#untilPoll();
-      if (ready.length === 0) await this.#signal.wait(Math.max(0, delayMs), this.#polls.clock);
+      if (ready.length === 0) await this.#signal.wait(Math.max(0, delayMs), this.#polls);
       else if (delayMs === 0) await this.#fetch(ready);
       else await this.#signal.wait(delayMs);
     }

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Rest } from '@tradewind/chassis/rest.ts';
+import { Scheduler } from '@tradewind/chassis/scheduler/scheduler.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
 import { DurableLog } from '../memory/durable.ts';
@@ -24,7 +24,7 @@ async function startMembers({ canRest = false } = {}) {
     },
   };
   const runtime = { store, clock, wakeup, leaseMs: 6_000, pollMs: 1_000, lingerMs: 0 };
-  const rests = canRest ? [new Rest(clock), new Rest(clock)] : [];
+  const rests = canRest ? [new Scheduler(clock), new Scheduler(clock)] : [];
   const subscription = { group: 'g', topics: ['t'] };
   const members = ['a', 'b'].map(
     (id, at) => new GroupMember({ ...runtime, clock: rests[at]?.clock ?? clock }, id, subscription, async () => {}),
@@ -32,7 +32,7 @@ async function startMembers({ canRest = false } = {}) {
   for (const member of members) await member.start('beginning');
   await clock.until(() => members.every((member) => member.assigned().length === 1));
   // The processes as a whole have work, and their groups have none.
-  const running = [...members, ...rests.map((rest) => rest.watch(async () => true, ['group']))];
+  const running = [...members, ...rests.map((each) => each.watch([{ kinds: ['group'], find: async () => [[]] }]))];
   const stop = () => Promise.all(running.map((each) => each.stop()));
   return Object.assign(bed, { members, rests, acquired: 0, stop });
 }
@@ -61,7 +61,7 @@ test('a dead member is replaced although each heartbeat takes 2 s', async () => 
 test('a member that alone finds work after a rest wakes the other, and takes nothing from it', async () => {
   const bed = await startMembers({ canRest: true });
   await bed.clock.sleep(20_000);
-  bed.rests[0]?.stirPart({ kind: 'group', name: 'g' });
+  bed.rests[0]?.wakeJob({ kind: 'group', name: 'g' });
   await bed.clock.sleep(20_000);
   const { acquired } = bed;
   // Both rest again, instead of waking each other for ever.

@@ -1,5 +1,6 @@
-import { restingPart, type Clock, type RestingPart } from '@tradewind/chassis/clock.ts';
+import type { Clock, Job } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { jobOf } from '@tradewind/chassis/scheduler/job.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { LogRecord, Position, SubscribeOptions, Subscription } from '../port.ts';
 import { Fetcher } from './fetcher.ts';
@@ -48,7 +49,7 @@ export class GroupMember implements Subscription {
   readonly #context: PartitionConsumerContext;
   readonly #fetcher: Fetcher;
   readonly #heartbeatDue: Signal;
-  readonly #part: RestingPart;
+  readonly #job: Job;
   /** Ends the listening to each channel that ends a rest. */
   readonly #watched = new Map<string, () => void>();
   readonly #consumers = new Map<string, PartitionConsumer>();
@@ -72,8 +73,8 @@ export class GroupMember implements Subscription {
     const leased = () => clock.elapsed() < this.#leasedUntil;
     this.#runtime = runtime;
     this.#membership = { group, member: id, topics: [...new Set(topics)] };
-    this.#part = restingPart(clock, 'group', group);
-    this.#heartbeatDue = new Signal(this.#part.clock);
+    this.#job = jobOf(clock, 'group', group);
+    this.#heartbeatDue = new Signal(this.#job);
     this.#context = {
       clock,
       logger,
@@ -116,7 +117,7 @@ export class GroupMember implements Subscription {
       throw error;
     }
     wakeup.wake(groupChannel(group));
-    this.#unlisten = wakeup.listen(groupChannel(group), () => (this.#part.stir(), this.#heartbeatDue.raise()));
+    this.#unlisten = wakeup.listen(groupChannel(group), () => (this.#job.wake(), this.#heartbeatDue.raise()));
     this.#running = Promise.all([this.#fetcher.run(), this.#beats()]);
   }
 
@@ -176,7 +177,7 @@ export class GroupMember implements Subscription {
   #untilHeartbeat(): number {
     const [{ clock }, everyMs] = [this.#runtime, this.#runtime.leaseMs / 3];
     // A timer may fire a little early, and the next heartbeat must not follow at once then.
-    return clock.polling ? everyMs - ((clock.elapsed() + EARLY_MS) % everyMs) + EARLY_MS : everyMs;
+    return clock.scheduling ? everyMs - ((clock.elapsed() + EARLY_MS) % everyMs) + EARLY_MS : everyMs;
   }
 
   /**
@@ -186,7 +187,7 @@ export class GroupMember implements Subscription {
   #watchForWaking({ claims }: GroupView): void {
     const { clock, wakeup } = this.#runtime;
     const wake = () => {
-      this.#part.stir();
+      this.#job.wake();
       if (clock.elapsed() >= this.#leasedUntil) this.#heartbeatDue.raise();
     };
     for (const channel of [awakeChannel(this.#membership.group), ...claims.map(partitionChannel)])
@@ -202,10 +203,10 @@ export class GroupMember implements Subscription {
       leaseMs,
     );
     this.#dropLost(view);
-    if (clock.polling) this.#watchForWaking(view);
+    if (clock.scheduling) this.#watchForWaking(view);
     this.#noteRenewal(sent);
     if (this.#hasRested) {
-      this.#part.stir();
+      this.#job.wake();
       wakeup.wake(awakeChannel(this.#membership.group));
     }
     this.#fetcher.notifyCapacity();
@@ -216,7 +217,7 @@ export class GroupMember implements Subscription {
   #noteRenewal(sent: number): void {
     const { clock, leaseMs } = this.#runtime;
     const isFirst = this.#leasedUntil <= 0;
-    this.#hasRested = clock.polling !== undefined && !isFirst && sent > this.#leasedUntil - leaseMs / 2;
+    this.#hasRested = clock.scheduling !== undefined && !isFirst && sent > this.#leasedUntil - leaseMs / 2;
     const isSlow = !isFirst && clock.elapsed() - sent > leaseMs / 4;
     this.#slowBeats = isSlow ? (this.#slowBeats + 1) % BALANCE_EVERY_SLOW_BEATS : 0;
     this.#leasedUntil = sent + leaseMs;

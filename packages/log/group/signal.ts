@@ -1,12 +1,14 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 
+type Timers = Pick<Clock, 'after'>;
+
 /** Wakes one waiter. A signal that is raised while there is no waiter is kept for the next. */
 export class Signal {
-  readonly #clock: Clock;
+  readonly #clock: Timers;
   #raised = false;
   #wake: (() => void) | undefined;
 
-  constructor(clock: Clock) {
+  constructor(clock: Timers) {
     this.#clock = clock;
   }
 

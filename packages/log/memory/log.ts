@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
-import { GroupMember, wakeReaders, type GroupRuntime } from '../group/member.ts';
+import { groupChannel, GroupMember, wakeReaders, type GroupRuntime } from '../group/member.ts';
 import type { GroupStore } from '../group/store.ts';
 import { encodeMessage } from '../message.ts';
 import { requireAcceptedCount, spreadOver } from '../partition-count.ts';
@@ -22,6 +22,8 @@ export interface MemoryLogOptions {
   leaseMs?: number;
   /** The polling interval when no wakeup arrives. Default 250 ms. */
   pollMs?: number;
+  /** The name of this process, by which another can evict its members. */
+  holder?: string | undefined;
   /** Wraps the group store, to simulate a connection that can fail. Default: none. */
   wrapStore?: (store: GroupStore) => GroupStore;
 }
@@ -81,7 +83,7 @@ export function memoryLog(options: MemoryLogOptions): Log {
       durable.members += 1;
       const member = new GroupMember(
         runtime,
-        `member-${String(durable.members).padStart(6, '0')}`,
+        `${options.holder === undefined ? '' : `${options.holder}:`}member-${String(durable.members).padStart(6, '0')}`,
         subscription,
         handle,
       );
@@ -107,6 +109,17 @@ export function memoryLog(options: MemoryLogOptions): Log {
       await Promise.all([...members].map((member) => member.stop()));
     },
   };
+}
+
+/** Ends the memberships and leases of all named processes but these. */
+export function evictAllBut(durable: DurableLog, present: string[], wakeup: Wakeup): void {
+  const isGone = (member = '') => member.includes(':') && !present.some((name) => member.startsWith(`${name}:`));
+  for (const [name, { members, leases }] of durable.groups) {
+    for (const member of [...members.keys()].filter(isGone)) members.delete(member);
+    const held = [...leases.values()].filter((lease) => isGone(lease.holder));
+    for (const lease of held) delete lease.holder;
+    if (held.length > 0) wakeup.wake(groupChannel(name));
+  }
 }
 
 interface SeekRequest {

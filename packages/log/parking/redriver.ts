@@ -1,6 +1,7 @@
 import { actAs } from '@tradewind/chassis/acting.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import { settleAll } from '@tradewind/chassis/settle-all.ts';
-import { restingPart, type Clock } from '@tradewind/chassis/clock.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
@@ -42,7 +43,6 @@ export function startRedriver({
   unread = 'drop',
   handle,
 }: RedriverOptions): Stoppable {
-  const stopping = new AbortController();
   const holder = random.id();
   const { lot, group } = parking;
   const takeUp = new TakeUp(parking, { clock, logger, unread });
@@ -61,31 +61,26 @@ export function startRedriver({
     );
   }
 
-  async function round(): Promise<void> {
+  async function round(signal: AbortSignal): Promise<void> {
     const standing = await parking.refresh();
     await parking.declareReads();
     const wanted = (await takeUp.round(standing)) || standing.wanted;
-    while (wanted && !stopping.signal.aborted) {
+    while (wanted && !signal.aborted) {
       const claimed = await lot.claim(group, holder, { ttlMs: CLAIM_MS, limit: MAX_KEYS_IN_FLIGHT });
       if (claimed.length === 0) return;
       await settleAll(claimed.map((parked) => actAs(parked.redrivenBy ?? UNKNOWN, () => again(parked))));
     }
   }
 
-  async function loop(): Promise<void> {
-    while (!stopping.signal.aborted) {
-      await round().catch((error: unknown) =>
-        logger[isOutage(error) ? 'info' : 'warn']({ err: error, group }, 'parked records cannot be redriven yet'),
-      );
-      await restingPart(clock, 'parking').clock.sleep(everyMs, stopping.signal);
-    }
-  }
-
-  const ended = loop();
+  const job = startJob(clock, {
+    kind: 'parking',
+    everyMs,
+    run: round,
+    onError: (err) => logger[isOutage(err) ? 'info' : 'warn']({ err, group }, 'parked records cannot be redriven yet'),
+  });
   return {
     async stop() {
-      stopping.abort();
-      await ended;
+      await job.stop();
       // If this fails, the others stop waiting for this process by themselves.
       await parking.leave().catch(() => undefined);
     },

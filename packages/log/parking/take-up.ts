@@ -10,7 +10,7 @@ const MAX_KEYS = 200;
  * An event of a type that this process does not read waits for this many rounds in which no record leaves the lot. Rounds are counted, and not time,
  * since the process that reads the event must get its chance after an outage too.
  */
-const PATIENCE_ROUNDS = 30;
+const MAX_STALLED_ROUNDS = 30;
 
 /**
  * What becomes of a parked event once no process reads its type. With `skip` its handler gets it, and must ignore it. With
@@ -107,7 +107,7 @@ export class TakeUp {
     const { lot, group } = this.#parking;
     const isStalled = types.length > 0 && departed === this.#stalled.departed;
     this.#stalled = { rounds: isStalled ? this.#stalled.rounds + 1 : 0, departed };
-    if (this.#stalled.rounds < PATIENCE_ROUNDS) return;
+    if (this.#stalled.rounds < MAX_STALLED_ROUNDS) return;
     await lot.changeReads?.(group, { remove: types });
     for (const type of types) this.#givenUp.add(type);
     this.#stalled.rounds = 0;

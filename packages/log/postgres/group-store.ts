@@ -70,22 +70,24 @@ const LEAVE = {
   where l.group_name = $1 and l.partition_id = held.partition_id`,
 };
 
+/** The id of a member begins with the name of its process and a colon, if that process has a name. */
+const isOfAbsent = (id: string) => `strpos(${id}, ':') > 0 and split_part(${id}, ':', 1) <> all($1::text[])`;
 const EVICT = {
   name: 'log-evict',
   text: `
-  with gone as (delete from log.members where starts_with(member_id, $1)),
+  with gone as (delete from log.members where ${isOfAbsent('member_id')}),
   held as materialized (
-    select group_name, partition_id from log.leases where starts_with(holder, $1) order by group_name, partition_id for update)
+    select group_name, partition_id from log.leases where ${isOfAbsent('holder')} order by group_name, partition_id for update)
   update log.leases l set holder = null, expires_at = null from held
   where l.group_name = held.group_name and l.partition_id = held.partition_id returning l.group_name`,
 };
 
 /**
- * Ends the memberships and leases of the members whose ids have this beginning.
+ * Ends the memberships and leases of all named processes but these.
  * @returns the groups in which partitions have become free
  */
-export async function evictMembers(database: LogDatabase, prefix: string): Promise<Set<string>> {
-  return new Set((await database.rows(EVICT, [prefix])).map(([group]) => String(group)));
+export async function evictMembers(database: LogDatabase, present: string[]): Promise<Set<string>> {
+  return new Set((await database.rows(EVICT, [present])).map(([group]) => String(group)));
 }
 
 interface GroupStorage {

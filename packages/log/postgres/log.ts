@@ -1,7 +1,7 @@
 import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
-import type { WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
@@ -42,7 +42,7 @@ export interface PostgresLogOptions {
   /** How often expired records are deleted. Default 60 s. */
   retentionEveryMs?: number;
   watch?: WatchConnections | undefined;
-  /** The beginning of the ids of this process's members, by which another process can `evict` them. */
+  /** The beginning of the ids of this process's members, by which another process can evict them. */
   holder?: string;
   /** On a shared pool, the conditions of each statement. */
   preconditions?: Precondition[];
@@ -55,10 +55,10 @@ export interface PostgresLog extends Log, Holding {
    * fetch and commit of a view then serve both.
    */
   announce(topic: string, records: PlacedRecord[], hasClaimed?: boolean): void;
-  /** Frees the partitions of a `holder` that has died, without waiting for its leases to expire. */
-  evict(holder: string): Promise<void>;
+  /** Frees the partitions of each `holder` but these, without waiting for their leases to expire. */
+  evictAllBut(present: string[]): Promise<void>;
   /** Describes the work of this process's readers. @param stores the URLs of the event stores that may hold a topic */
-  pendingWork(stores: string[]): WorkByPart;
+  pendingWork(stores: string[]): PendingWork;
 }
 
 const CHANNEL = 'tradewind_log';
@@ -107,7 +107,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
       topics,
       reader,
       recent,
-      sharesHeartbeats: clock.polling !== undefined,
+      sharesHeartbeats: clock.scheduling !== undefined,
     }),
     clock,
     logger,
@@ -149,8 +149,8 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
     ...{ ends, lag, groups, seek, truncate },
     ...postgresHolding(durable, topics, stores),
     announce: createAnnouncer(recent, hints, clock),
-    async evict(holder) {
-      for (const group of await evictMembers(quick, `${holder}:`)) wakeup.wake(groupChannel(group));
+    async evictAllBut(present) {
+      for (const group of await evictMembers(quick, present)) wakeup.wake(groupChannel(group));
     },
     pendingWork: (urls) => pendingWorkOfLog(readers, urls),
     async close() {

@@ -1,4 +1,4 @@
-import { workByPart, type WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { schemaNamed, schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import type { Log } from '../port.ts';
 import { totalLag } from '../total-lag.ts';
@@ -18,18 +18,18 @@ interface Readers {
  * The log has work while a group is behind.
  * @param stores the URLs of the event stores that may hold a topic
  */
-export function pendingWorkOfLog({ url, groups, topicsOf, lag }: Readers, stores: string[]): WorkByPart {
+export function pendingWorkOfLog({ url, groups, topicsOf, lag }: Readers, stores: string[]): PendingWork {
   const isBehind = async () =>
     (await Promise.all(groups().map((group) => totalLag({ lag }, group, topicsOf?.(group))))).some(
       (count) => count > 0,
     );
   // If the log has a database of its own, so has each store, and no statement reaches them all.
-  if (schemaOf(url) === undefined) return { ...workByPart(url, () => []), hasWorkElsewhere: isBehind };
+  if (schemaOf(url) === undefined) return { url, toClauses: () => [], hasWorkElsewhere: isBehind };
   const log = schemaNamed(url, 'log');
   const endIn = (store: string) =>
     `when '${store}' then (select max(record_offset) + 1 from ${store}.log_records r where r.partition = p.partition)`;
   const ends = ['case store when null then null::bigint', ...stores.map(storeNameOf).map(endIn), 'end'].join(' ');
-  return workByPart(url, ({ bind }) => {
+  const toClauses: PendingWork['toClauses'] = ({ bind }) => {
     const own = groups();
     const read = topicsOf && own.flatMap((group) => topicsOf(group).map((topic) => `${group} ${topic}`));
     const source = `from (
@@ -40,5 +40,6 @@ export function pendingWorkOfLog({ url, groups, topicsOf, lag }: Readers, stores
       where position < next and group_name = any(${bind(own)}::text[])
         ${read ? `and group_name || ' ' || topic = any(${bind(read)}::text[])` : ''}) as behind`;
     return [{ kinds: ['group', 'records'], name: 'group_name', source }];
-  });
+  };
+  return { url, toClauses };
 }

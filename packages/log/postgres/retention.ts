@@ -1,5 +1,6 @@
-import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { LogDatabase } from './database.ts';
 
@@ -21,25 +22,12 @@ interface RetentionOptions {
 
 /** Deletes expired records periodically. */
 export function startRetention({ database, clock, logger, everyMs }: RetentionOptions): Stoppable {
-  const stop = new AbortController();
-  const run = async () => {
-    for (;;) {
-      await pollingClock(clock).sleep(everyMs, stop.signal);
-      if (stop.signal.aborted) return;
-      try {
-        await deleteExpired(database, stop.signal);
-      } catch (error) {
-        logger?.warn({ err: error }, 'expired records not deleted yet');
-      }
-    }
-  };
-  const running = run();
-  return {
-    stop: () => {
-      stop.abort();
-      return running;
-    },
-  };
+  return startJob(clock, {
+    pausesFirst: true,
+    everyMs,
+    run: (signal) => deleteExpired(database, signal),
+    onError: (err) => logger?.warn({ err }, 'expired records not deleted yet'),
+  });
 }
 
 async function deleteExpired(database: LogDatabase, stop: AbortSignal): Promise<void> {

@@ -1,8 +1,8 @@
+import { HEARTBEAT_LASTS_MS } from '@tradewind/core/parts/runtime/process-registry.ts';
 import type { ServicePorts } from '@tradewind/core/services/runtime/service-ports.ts';
 import type { Bounds, WatchCall } from '@tradewind/core/workers/limits.ts';
 import { WINDOW_MS } from '@tradewind/core/workers/runtime/lines.ts';
 import { shareLevels } from '@tradewind/core/workers/runtime/shares.ts';
-import { HEARTBEAT_LASTS_MS } from '@tradewind/core/workers/runtime/slow-calls.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';

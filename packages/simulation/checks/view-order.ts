@@ -28,7 +28,7 @@ export function* checkViewOrder({ system, durable }: Simulation): Iterable<Breac
 /** Returns the row key of an event, if it can be read. Otherwise the event is parked, which is a breach of its own. */
 function keyOf({ fold }: View, event: Envelope): string | undefined {
   try {
-    return fold.blind.stepOf(event)?.key;
+    return fold.withoutKeys.stepOf(event)?.key;
   } catch {
     return undefined;
   }
@@ -37,7 +37,8 @@ function keyOf({ fold }: View, event: Envelope): string | undefined {
 function findDependence(view: View, events: Envelope[]): string | undefined {
   const lanes = [...Map.groupBy(events, ({ source, partitionkey }) => `${source} ${partitionkey}`).values()];
   if (lanes.length < 2) return undefined;
-  const fold = (order: Envelope[]) => order.reduce<Row>((row, event) => foldStep(view.fold.blind, event, row), null);
+  const fold = (order: Envelope[]) =>
+    order.reduce<Row>((row, event) => foldStep(view.fold.withoutKeys, event, row), null);
   const orders = lanes.flatMap((lane) => {
     const others = lanes.filter((each) => each !== lane).flat();
     return [

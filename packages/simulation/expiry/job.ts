@@ -3,7 +3,7 @@ import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { runPass, type PassReport } from '@tradewind/upkeep/retention/pass.ts';
 import { Registry } from 'prom-client';
 import { faultyLog } from '../ports/log.ts';
-import { storagePorts } from '../runtime/compose-process.ts';
+import { storagePorts } from '../ports/storage.ts';
 import { SimulatedProcess, type Machine } from '../runtime/process.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { createTraceLogger } from '../runtime/trace-logger.ts';
@@ -28,7 +28,7 @@ export async function runExpiryJob(simulation: Simulation, run: number, killedAt
       calls: killedAt,
     });
   const portsOf = (declared: DeclaredService) => ({
-    ...storagePorts(simulation, process, declared, runtime),
+    ...storagePorts(simulation, process, { declared, runtime }),
     log: faultyLog(simulation, process, machine.name),
   });
   runPass({ system, runtime, portsOf, isAbsent: ({ unplayed }) => unplayed !== undefined }).then(

@@ -17,7 +17,7 @@ const BETWEEN_JUMPS_MS = 1_000;
 const FIRST_JUMP_MS = 10_000;
 const JUMP_GROWTH = 3;
 /** After this many jumps, a visit with a short sleep is taken to poll, and holds up no further jump. */
-const PATIENT_JUMPS = 5;
+const JUMPS_BEFORE_POLLING = 5;
 /** Retries have become rare by the end of an absence, so the clocks jump over the waits of a command and of its saga. */
 const BACKOFFS_MS = [30_000, 30_000, 300_000];
 /** An absence is cut short after this many jumps, which a frequent schedule or visit can use up. */
@@ -51,7 +51,10 @@ export class Absence {
     const { clock, activeFaults, trace, timeouts } = this.#simulation;
     const isDependency = this.#takeDown(absentee);
     for (let jumps = 0; jumps < MOST_JUMPS && clock.now() < until; jumps += 1)
-      await this.#pass(Math.min(until - clock.now(), FIRST_JUMP_MS * JUMP_GROWTH ** jumps), jumps >= PATIENT_JUMPS);
+      await this.#pass(
+        Math.min(until - clock.now(), FIRST_JUMP_MS * JUMP_GROWTH ** jumps),
+        jumps >= JUMPS_BEFORE_POLLING,
+      );
     const targets = this.#dependenciesOf(absentee);
     for (const target of targets) activeFaults.heal(target);
     timeouts.noteAbsence(

@@ -78,12 +78,18 @@ function armAtPortCall(fault: PortCallFault, replica: Replica, { simulation, sup
       activeFaults.countInjected(kind);
       tell(simulation, fault, name);
       if (kind === 'crash') return supervisor.crash(replica, fault);
-      const stalled = replica.running?.process;
-      stalled?.pause();
+      const resume = pause(replica, simulation);
       presumeDead(replica, simulation);
-      healAfter(simulation, fault.ms, `${kind} at ${replica.name}`, () => stalled?.resume());
+      healAfter(simulation, fault.ms, `${kind} at ${replica.name}`, resume);
     },
   });
+}
+
+/** Pauses the process that a replica is in. @returns the function that ends the pause */
+function pause(replica: Replica, simulation: Simulation): () => void {
+  const paused = simulation.togetherWith(replica).flatMap(({ running }) => running?.process ?? []);
+  for (const each of paused) each.pause();
+  return () => paused.forEach((each) => each.resume());
 }
 
 type ProcessFault = Exclude<Extract<Fault, { replica: ReplicaId }>, PortCallFault>;
@@ -94,25 +100,22 @@ function injectProcessFault(fault: ProcessFault, replica: Replica, { simulation,
     activeFaults.countInjected(fault.kind);
     healAfter(simulation, ms, `${fault.kind} at ${replica.name}`, undo);
   };
+  const skew = (ms: number) => simulation.togetherWith(replica).forEach((each) => (each.skewMs += ms));
   const { running } = replica;
   switch (fault.kind) {
     case 'restart':
       if (running) activeFaults.countInjected(fault.kind);
       return supervisor.restart(replica, fault.downMs);
     case 'pause':
-      if (!running) return;
-      running.process.pause();
-      return lasts(fault.ms, () => running.process.resume());
+      return running && lasts(fault.ms, pause(replica, simulation));
     case 'slow':
       replica.slowness += fault.factor;
       return lasts(fault.ms, () => {
         replica.slowness -= fault.factor;
       });
     case 'clock-jump':
-      replica.skewMs += fault.byMs;
-      return lasts(fault.ms, () => {
-        replica.skewMs -= fault.byMs;
-      });
+      skew(fault.byMs);
+      return lasts(fault.ms, () => skew(-fault.byMs));
     case 'network-cut':
       replica.networkCuts += 1;
       return lasts(fault.ms, () => {

@@ -5,7 +5,7 @@ import type { Simulation } from '../runtime/simulation.ts';
 /** Ends all leases of the replica's service and its broker connection, so that any replica may take over. */
 export function presumeDead({ id: { service }, running, version }: Replica, simulation: Simulation): void {
   const { durable } = simulation;
-  running?.tasks.expireSession();
+  running?.tasks?.expireSession();
   simulation.driven?.presumeDead?.(service);
   for (const { name } of simulation.declarationOf(service, version)?.needs.groups ?? [])
     expireGroupLeases(name, simulation);

@@ -132,7 +132,7 @@ function asStored(data: unknown): unknown {
 
 /** Removes this package's frames from an error's stack, so that a test runner points at the line of the test. */
 function withoutOwnFrames(error: Error): Error {
-  const isOwn = (line: string) => /^\s+at .*packages[\\/]testing[\\/][\w-]+\.[jt]s\b/.test(line);
+  const isOwn = (line: string) => /^\s+at .*packages[\\/]simulation[\\/]given[\\/][\w-]+\.[jt]s\b/.test(line);
   const lines = (error.stack ?? '').split('\n');
   return Object.assign(error, { stack: lines.filter((line) => !isOwn(line)).join('\n') });
 }

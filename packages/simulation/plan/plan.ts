@@ -49,6 +49,8 @@ export interface Plan {
   oneDatabase?: true;
   /** How long a saga waits for an answer before it sends the command again. */
   stepTimeoutMs: number;
+  /** The share of the hints between processes that get lost after the set-up. */
+  hintLoss?: number;
   /** The users' steps, sorted by time. */
   steps: Step[];
   /** The faults, sorted by time. */
@@ -78,6 +80,8 @@ const ONE_DATABASE_EVERY = 3;
 const raisesPartitions = (seed: number) => seed % (2 * ONE_DATABASE_EVERY) === 4;
 /** The step timeouts to draw from: the default, or so short that answers come late and outages outlast all attempts. */
 const STEP_TIMEOUTS_MS = [10_000, 10_000, 1_500, 300];
+/** A lost hint must only cost time, so some seeds lose many. */
+const HINT_LOSSES = [0.03, 0.03, 0.03, 0.4];
 
 export function createPlan(seed: number, { targets, driver }: { targets: FaultTargets; driver: Planner }): Plan {
   const random = seededRandom(`${seed}:plan`);
@@ -105,6 +109,7 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
     replicas,
     ...(oneDatabase && { oneDatabase }),
     stepTimeoutMs: oneOf(seededRandom(`${seed}:settings`), STEP_TIMEOUTS_MS),
+    hintLoss: oneOf(seededRandom(`${seed}:hints`), HINT_LOSSES),
     steps,
     faults: faults.sort((a, b) => a.at - b.at),
     checksAt: drawInstant(random) + between(random, 0, 300),

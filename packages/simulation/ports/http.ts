@@ -51,6 +51,14 @@ export function servicesHttp(simulation: Simulation, process: SimulatedProcess):
   return simulation.driven?.observeHttp?.(watched) ?? watched;
 }
 
+/** Wraps the client by which a process calls its own services. No fault hits such a call. */
+export function directHttp(simulation: Simulation, direct: HttpClient): HttpClient {
+  const http: HttpClient = {
+    send: (request) => direct.send(request).then((answer) => noteError(simulation, request, answer)),
+  };
+  return simulation.driven?.observeHttp?.(http) ?? http;
+}
+
 /** Creates the HTTP client that sends each request to the replica that it names, subject to faults. */
 export function faultyHttp(simulation: Simulation, process: SimulatedProcess): HttpClient {
   const callPort = createPortCaller(process);

@@ -1,5 +1,5 @@
 import { partitionName, type GroupStore } from '@tradewind/log/group/store.ts';
-import { memoryLog } from '@tradewind/log/memory/log.ts';
+import { memoryLog, type MemoryLogOptions } from '@tradewind/log/memory/log.ts';
 import {
   logErrors,
   type Log,
@@ -28,8 +28,15 @@ const groupOperations = portOperations('log', {
 /** Handling a batch counts as a changing operation, so that a lost answer makes the log deliver the batch again. */
 const { handle: handleOperation } = portOperations('log', { reading: [], changing: ['handle'] });
 
+export type LogOptions = Partial<Pick<MemoryLogOptions, 'clock' | 'wakeup' | 'pollMs' | 'holder'>>;
+
 /** Creates a process's log adapter. Faults can hit its calls and its deliveries to consumers. */
-export function faultyLog(simulation: Simulation, process: SimulatedProcess, service: string): Log {
+export function faultyLog(
+  simulation: Simulation,
+  process: SimulatedProcess,
+  service: string,
+  options?: LogOptions,
+): Log {
   const callPort = createPortCaller(process);
   const log = memoryLog({
     clock: process.trueClock,
@@ -37,6 +44,7 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess, ser
     durable: simulation.durable.log,
     wakeup: simulation.wakeups.forProcess(process),
     wrapStore: (store) => faultyGroupStore(withCommitCheck(simulation, store), callPort),
+    ...options,
   });
   const { poisonRecords } = simulation.activeFaults;
   const asRead = (record: LogRecord) => poisonRecords.read(service, process.machine.name, record);

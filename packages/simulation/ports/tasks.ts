@@ -20,12 +20,13 @@ const { handle: handleOperation } = portOperations('tasks', { reading: [], chang
 export function faultyTasks(
   simulation: Simulation,
   process: SimulatedProcess,
+  wakeup = simulation.wakeups.forProcess(process),
 ): { tasks: Tasks; connection: MemoryTasks } {
   const connection = memoryTasks({
     clock: process.trueClock,
     random: process.random,
     durable: simulation.durable.tasks,
-    wakeup: simulation.wakeups.forProcess(process),
+    wakeup,
     logger: simulation.logger,
   });
   const callPort = createPortCaller(process);
@@ -63,10 +64,8 @@ export function faultyTasks(
 }
 
 /** Creates the function by which a commit on one database queues its commands, and claims those of its own process. */
-export function enqueueInCommit(
-  { durable, wakeups, oneDatabase, system, sentCommands }: Simulation,
-  process: SimulatedProcess,
-) {
+export function enqueueInCommit(simulation: Simulation, process: SimulatedProcess) {
+  const { durable, wakeups, oneDatabase, system, sentCommands } = simulation;
   return (messages: Task[]): boolean => {
     if (!oneDatabase) return false;
     const routed = messages.map((message) => queuesOf(durable.tasks, message));
@@ -78,7 +77,7 @@ export function enqueueInCommit(
         wakeups.wake(queueChannel(queue));
       }
     if (messages.length > 0 && !process.dead)
-      for (const { running } of oneDatabase.togetherWith(process.machine)) running?.tasks.claim();
+      for (const { running } of simulation.togetherWith(process.machine)) running?.tasks?.claim();
     return true;
   };
 }

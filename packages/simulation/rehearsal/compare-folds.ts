@@ -154,10 +154,10 @@ function foldingsOf({ services }: System, sample: Sample): Map<string, Folding> 
       name,
       storedAs,
       version,
-      fold: { blind },
+      fold: { withoutKeys },
     } of parts.filter(isView))
       add(`${owner}.${storedAs}`, { noun: 'view', subject: `the view ${owner}.${name}`, version }, (service, event) => {
-        const step = blind.topics.includes(topicOf(service)) ? blind.stepOf(event) : undefined;
+        const step = withoutKeys.topics.includes(topicOf(service)) ? withoutKeys.stepOf(event) : undefined;
         if (!step) return undefined;
         const applyTo: Update['applyTo'] = (rows) => {
           const row = step.apply(rows.get(step.key) as string | undefined);

@@ -24,7 +24,7 @@ export async function* withExpiredRows(
       name,
       view: { fold },
     } of views) {
-      const keys = events.map((envelope) => intentOf(fold.blind, { topic: '', envelope })?.step?.key ?? '');
+      const keys = events.map((envelope) => intentOf(fold.withoutKeys, { topic: '', envelope })?.step?.key ?? '');
       const expired = await findExpiredKeys(find, fold, keys);
       keys.forEach((key, at) => expired.has(key) && marked[at]?.skippedBy.push(name));
     }

@@ -4,11 +4,11 @@ import type { Breach } from '../checks/breach.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /** How long the processes may need to take a message up, with some time to spare. */
-const PATIENCE_MS = { parked: 5_000, dead: 15_000, ofUnknownType: 45_000, claimed: Infinity };
+const MAX_WAIT_MS = { parked: 5_000, dead: 15_000, ofUnknownType: 45_000, claimed: Infinity };
 
 /** A message that is set aside, as the breach that it is if it stays. */
 interface Leftover extends Breach {
-  patienceMs: number;
+  maxWaitMs: number;
 }
 
 /** Watches what the processes of a release have set aside. No operator helps them, so they get time to take it up. */
@@ -28,7 +28,7 @@ export class Leftovers {
     const left = [...this.#parked(), ...this.#dead()];
     const state = JSON.stringify(left);
     if (state !== this.#last.state) this.#last = { state, since: clock.now() };
-    if (left.some(({ patienceMs }) => clock.now() - this.#last.since < patienceMs)) return true;
+    if (left.some(({ maxWaitMs }) => clock.now() - this.#last.since < maxWaitMs)) return true;
     breaches.push(...left.map(({ invariant, subject, detail }) => ({ invariant, subject, detail })));
     return (this.hasFailed = left.length > 0);
   }
@@ -40,13 +40,13 @@ export class Leftovers {
       const lot = durable.of(service).lot.group(name);
       for (const [key, { wanted }] of lot.keys) {
         const [{ code, envelope } = {}] = lot.parked(key);
-        const patience = wanted ? 'claimed' : code === 'message-type-unknown' ? 'ofUnknownType' : 'parked';
+        const timeout = wanted ? 'claimed' : code === 'message-type-unknown' ? 'ofUnknownType' : 'parked';
         const detail = `stays parked after the release: ${code} (${envelope?.type})`;
         yield {
           invariant: 'only-poison-is-parked',
           subject: `${name} ${key}`,
           detail,
-          patienceMs: PATIENCE_MS[patience],
+          maxWaitMs: MAX_WAIT_MS[timeout],
         };
       }
     }
@@ -57,7 +57,7 @@ export class Leftovers {
       for (const { task, reason } of dead.filter((each) => unreadableTypeIn(each.reason))) {
         const detail = `its command in ${name} stays a dead letter after the release: ${reason}`;
         const subject = decodeTask(task.line).envelope.correlationid;
-        yield { invariant: 'no-dead-letters', subject, detail, patienceMs: PATIENCE_MS.dead };
+        yield { invariant: 'no-dead-letters', subject, detail, maxWaitMs: MAX_WAIT_MS.dead };
       }
   }
 }

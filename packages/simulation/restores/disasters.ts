@@ -1,4 +1,4 @@
-import { LOOK_INTERVAL_MS } from '@tradewind/core/services/runtime/follow-positions.ts';
+import { POLL_EVERY_MS } from '@tradewind/core/services/runtime/follow-positions.ts';
 import { sourcesOf } from '@tradewind/core/sources/source.ts';
 import type { StoredEvent } from '@tradewind/event-store/memory/durable.ts';
 import { decodeMessage } from '@tradewind/log/message.ts';
@@ -43,7 +43,7 @@ export function injectDisaster(disaster: Fault & Disaster, context: OperatorCont
     await (restores.lastRecovery = restores.lastRecovery.then(strike));
     if ('twice' in disaster) await (restores.lastRecovery = restores.lastRecovery.then(strike));
     // A view that gets no further event notices its restore only by a poll.
-    if (putBack) await clock.sleep(Math.max(0, struckAt + LOOK_INTERVAL_MS + 1_000 - clock.elapsed()));
+    if (putBack) await clock.sleep(Math.max(0, struckAt + POLL_EVERY_MS + 1_000 - clock.elapsed()));
   };
   restores.open += 1;
   void play()

@@ -8,8 +8,8 @@ import { Registry } from 'prom-client';
 import type { Clients } from '../client/clients.ts';
 import type { Recovering } from '../plan/faults.ts';
 import { faultyLog } from '../ports/log.ts';
+import { storagePorts } from '../ports/storage.ts';
 import { faultyTasks } from '../ports/tasks.ts';
-import { storagePorts } from '../runtime/compose-process.ts';
 import { SimulatedProcess, type Machine } from '../runtime/process.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Supervisor } from '../runtime/supervisor.ts';
@@ -42,7 +42,7 @@ export async function recover(
   const { simulation } = context;
   const { interruptedAt, partitions } = recovering;
   // A real database that has all services goes back whole, with its log. The simulated one goes back in parts.
-  const full = recovering.full ?? simulation.oneDatabase !== undefined;
+  const full = recovering.full ?? simulation.oneDatabase;
   const found = await runCommand(context, { dryRun: true, partitions, full });
   // A loss looks like work in flight for some seconds. A real restore takes longer than that, and a simulated one does not.
   if (!found?.needed) await simulation.clock.sleep(IN_FLIGHT_MS);
@@ -111,7 +111,7 @@ async function runCommand(
       connections.push(connection);
       // The recovery decodes no record, so poison-record faults, which imitate a service's old release, skip it.
       return {
-        ...storagePorts(simulation, process, declared, runtime),
+        ...storagePorts(simulation, process, { declared, runtime }),
         log: faultyLog(simulation, process, machine.name),
         tasks,
       };

@@ -34,12 +34,12 @@ export async function runUntil(
 ): Promise<boolean> {
   let met = false;
   let over = false;
-  const look = (): void => {
+  const check = (): void => {
     met = condition();
     over = isOver();
-    if (!met && !over) scheduler.after(POLL_INTERVAL_US, look);
+    if (!met && !over) scheduler.after(POLL_INTERVAL_US, check);
   };
-  look();
+  check();
   await scheduler.run(() => met || over);
   return met;
 }
@@ -88,7 +88,7 @@ export class Drain {
     const simulation = this.#simulation;
     const isAtRest = await runUntil(
       simulation,
-      () => this.#look(),
+      () => this.#check(),
       () => this.#isOver() || this.#isEndless() || this.#leftovers?.hasFailed === true,
     );
     if (isAtRest) return [];
@@ -109,7 +109,7 @@ export class Drain {
    * Polls the run once: redrives parked records, resumes failed sagas, or jumps the clocks, as needed.
    * @returns whether the run has settled.
    */
-  #look(): boolean {
+  #check(): boolean {
     const simulation = this.#simulation;
     if (this.#awaitsLeftovers()) return false;
     const timers = listTimers(simulation).filter((timer) => timer.for !== 'ever');

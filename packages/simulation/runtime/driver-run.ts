@@ -10,8 +10,6 @@ export interface DriverOptions {
   readonly settings?: Record<string, string> | undefined;
   /** The time at which each run begins, in epoch milliseconds. */
   readonly beginsAt?: number | undefined;
-  /** Plays the notices and the streams of hints of pods. Otherwise a wakeup reaches all services, and the gateway polls. */
-  readonly signalsAsPods?: boolean | undefined;
   /** Names of invariants whose breaches are not reported. */
   readonly ignore?: readonly string[] | undefined;
 }

@@ -54,6 +54,8 @@ export class SimulatedProcess {
   readonly delayRandom: Random;
   /** Whether the process shut down gracefully, as opposed to crashing. */
   hasStopped = false;
+  /** When the last hint that is on its way arrives, in the scheduler's time. */
+  lastHintAt = 0;
   readonly #atEnd = new Set<() => void>();
   #state: 'up' | 'paused' | 'dead' = 'up';
   #pauses = 0;

@@ -1,16 +1,18 @@
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
-import type { Service } from '@tradewind/chassis/service.ts';
 import type { MemoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import type { ReplicaId } from '../plan/faults.ts';
 import type { Version } from '../plan/plan.ts';
 import type { Machine, SimulatedProcess } from './process.ts';
 
-/** The process that a replica runs at the moment. */
+/** What a replica runs at the moment. On one database, the replicas with one index run in the same process. */
 export interface RunningService {
   process: SimulatedProcess;
-  service: Service;
-  tasks: MemoryTasks;
-  /** The service's HTTP handler; absent until the service has started. */ handler?: Handler;
+  /** The connection to the work queue, which breaks when the process dies. A gateway has none. */
+  tasks?: MemoryTasks;
+  /** The service's HTTP handler; absent until the process has started, and once it stops. */
+  handler?: Handler;
+  /** Stops the whole process in order, once it has started. Only the first member has it, and only until it is called. */
+  stop?: () => Promise<void>;
 }
 
 /** One replica of a service, with its machine. It runs one process after another. */

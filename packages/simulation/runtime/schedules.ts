@@ -26,11 +26,11 @@ export class SimulatedSchedules {
 
   /** Wraps a store so that the timers of ticks that are held back are never due. */
   around<Store extends EventStore>(store: Store): Store {
-    const dueTimers: EventStore['dueTimers'] = (now, limit) =>
+    const dueTimers: EventStore['dueTimers'] = (now, limit, after) =>
       this.#until === Infinity
-        ? store.dueTimers(now, limit)
+        ? store.dueTimers(now, limit, after)
         : store
-            .dueTimers(now, Infinity)
+            .dueTimers(now, Infinity, after)
             .then((due) => due.filter((timer) => !this.holdsBack(toScheduleTimer(timer)?.tick)).slice(0, limit));
     return { ...store, dueTimers };
   }

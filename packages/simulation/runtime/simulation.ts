@@ -22,11 +22,11 @@ import { SharedStories } from '../story/shared-stories.ts';
 import { createClock } from '../time/process-clock.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import type { DriverOptions, DriverRun } from './driver-run.ts';
-import { OneDatabase } from './one-database.ts';
-import { PodSignals } from './pod-signals.ts';
 import { SIMULATION_EPOCH_MS, type SimulatedProcess } from './process.ts';
 import { Replica } from './replica.ts';
 import { SimulatedSchedules } from './schedules.ts';
+import { SimulatedSessions } from './sessions.ts';
+import { StoreNotices } from './store-notices.ts';
 import { createTraceLogger } from './trace-logger.ts';
 import { Trace } from './trace.ts';
 import { SimulatedWakeups } from './wakeups.ts';
@@ -69,8 +69,9 @@ export class Simulation {
   readonly timeouts = new TimeoutWatch(this);
   readonly logger: Logger;
   readonly replicas: Replica[];
-  readonly oneDatabase: OneDatabase | undefined;
-  readonly pods: PodSignals | undefined;
+  /** Whether the replicas with one index are one process of `tradewind serve`. Otherwise each is a pod. */
+  readonly oneDatabase: boolean;
+  readonly storeNotices = new StoreNotices(this.wakeups);
   /** Set if the run is traced. */
   readonly stories: SharedStories | undefined;
   /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
@@ -90,6 +91,7 @@ export class Simulation {
     now: () => this.beginsAt + Math.floor(this.scheduler.now / 1_000),
     later: (us, task) => this.scheduler.after(us, task),
   });
+  readonly sessions = new SimulatedSessions(this.wakeups, this.clock);
 
   constructor(plan: Plan, system: PreparedSystem, traced: boolean) {
     this.plan = plan;
@@ -102,8 +104,7 @@ export class Simulation {
     this.replicas = Object.entries(plan.replicas)
       .flatMap(([service, length]) => Array.from({ length }, (_, index) => ({ service, index })))
       .map((id, index) => new Replica(id, index, plan.release && 'old'));
-    this.oneDatabase = plan.oneDatabase && !plan.release ? new OneDatabase(this.replicas) : undefined;
-    this.pods = system.driver.signalsAsPods && !this.oneDatabase ? new PodSignals() : undefined;
+    this.oneDatabase = plan.oneDatabase === true && !plan.release;
     this.stories = traced ? new SharedStories() : undefined;
   }
 
@@ -140,6 +141,12 @@ export class Simulation {
   /** Lists the replicas that are meant to run, and do not serve. */
   get replicasDown(): Replica[] {
     return this.replicas.filter((replica) => !replica.running?.handler && this.isDeployed(replica));
+  }
+
+  /** Lists the replicas that run in the same process as this one, itself included. */
+  togetherWith(machine: SimulatedProcess['machine']): Replica[] {
+    const own = this.replicas.find((replica) => replica === machine);
+    return this.replicas.filter((each) => each === own || (this.oneDatabase && each.id.index === own?.id.index));
   }
 
   replicasOf(service: string): Replica[] {

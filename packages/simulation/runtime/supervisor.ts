@@ -1,8 +1,7 @@
-import { withHealth } from '@tradewind/chassis/http/health.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { GATEWAY } from '../plan/targets.ts';
-import { composeProcess } from './compose-process.ts';
+import { startProcess } from './start-process.ts';
 import { SimulatedProcess } from './process.ts';
 import type { RunningService, Replica } from './replica.ts';
 import type { Simulation } from './simulation.ts';
@@ -23,65 +22,68 @@ export class Supervisor {
     this.#simulation = simulation;
   }
 
+  /** Starts the process that a replica is in. One that runs without it, as after its absence, is restarted for that. */
   start(replica: Replica): void {
-    if (replica.running || this.#stopped.includes(replica) || !this.#simulation.isDeployed(replica)) return;
-    const { trace } = this.#simulation;
-    const process = new SimulatedProcess(replica, (replica.runs += 1), this.#simulation);
-    const { service, handler, connection } = composeProcess(this.#simulation, process, replica.id.service);
-    const running: RunningService = { process, service, tasks: connection };
-    replica.running = running;
-    trace.note(process, 'starts');
-    process.later(
-      0,
-      () =>
-        void service.start().then(
-          () => {
-            if (process.dead) return;
-            running.handler = withHealth(handler, service);
-            trace.note(process, 'has started');
-          },
-          (error: unknown) => {
-            trace.note(process, 'cannot start', () => errorMessage(error));
-            if (!asRecord(error).canRetry)
-              trace.tell(() => ({ kind: 'error', who: replica.id.service, version: process.version, error }));
-            this.crash(replica, { silent: false, downMs: RESTART_DELAY_MS });
-          },
-        ),
+    const simulation = this.#simulation;
+    const meant = simulation
+      .togetherWith(replica)
+      .filter((each) => !this.#stopped.includes(each) && simulation.isDeployed(each));
+    if (replica.running || !meant.includes(replica)) return;
+    if (this.#runningWith(replica).length > 0) return this.restart(replica, 0);
+    const members = new Map<string, RunningService>();
+    for (const each of meant) {
+      each.running = { process: new SimulatedProcess(each, (each.runs += 1), simulation) };
+      members.set(each.id.service, each.running);
+      simulation.trace.note(each.running.process, 'starts');
+    }
+    const [first] = [...members.values()] as [RunningService];
+    const started = first.process.clock.sleep(0).then(() => startProcess(simulation, members));
+    first.stop = () => started.then(({ stop }) => stop());
+    started.then(
+      ({ handlers }) => {
+        for (const [name, running] of first.process.dead || !first.stop ? [] : members) {
+          running.handler = handlers.get(name);
+          simulation.trace.note(running.process, 'has started');
+        }
+      },
+      (error: unknown) => this.#noteFailedStart(replica, first.process, error),
     );
   }
 
-  /** Ends the replica's process. With `silent`, its broker notices only when the heartbeats stop. */
+  /** Ends the process that a replica is in. With `silent`, its servers notice only when the heartbeats stop. */
   crash(replica: Replica, { silent, downMs }: { silent: boolean; downMs: number }): void {
-    const { running } = replica;
-    if (!running) return;
-    if (!silent) running.tasks.crash();
-    this.#end(replica, running, { silent, downMs });
+    const { trace, scheduler, sessions } = this.#simulation;
+    if (!replica.running) return;
+    for (const each of this.#simulation.togetherWith(replica)) {
+      const { running } = each;
+      scheduler.after(downMs * 1_000, () => this.start(each));
+      if (!running) continue;
+      if (!silent) running.tasks?.crash();
+      running.process.end();
+      sessions.close(running.process, { silent });
+      each.running = undefined;
+      trace.note(running.process, 'has ended');
+    }
   }
 
-  /** Stops a replica's process gracefully, then starts a new one. */
+  /** Stops the process that a replica is in gracefully, then starts a new one. */
   restart(replica: Replica, downMs: number): void {
-    const { running } = replica;
-    if (!running) return;
-    const { process, service } = running;
-    delete running.handler;
+    const members = this.#runningWith(replica);
+    const first = members.find(({ running }) => running?.stop);
+    const { process, stop } = first?.running ?? {};
+    if (!first?.running || !process || !stop) return;
+    delete first.running.stop;
+    for (const { running } of members) delete running?.handler;
     this.#simulation.trace.note(process, 'is told to stop');
-    const kill = this.#simulation.scheduler.after(STOP_TIMEOUT_MS * 1_000, () =>
-      this.crash(replica, { silent: false, downMs }),
-    );
-    process.later(
-      0,
-      () =>
-        void service
-          .stop()
-          .catch(() => undefined)
-          .then(() => {
-            kill();
-            if (replica.running !== running) return;
-            running.tasks.crash();
-            process.hasStopped = true;
-            this.#end(replica, running, { silent: false, downMs });
-          }),
-    );
+    const end = () => process.dead || this.crash(first, { silent: false, downMs });
+    this.#simulation.scheduler.after(STOP_TIMEOUT_MS * 1_000, end);
+    const stopping = process.clock.sleep(0).then(stop);
+    void stopping
+      .catch(() => undefined)
+      .then(() => {
+        for (const { running } of process.dead ? [] : members) if (running) running.process.hasStopped = true;
+        end();
+      });
   }
 
   /** Stops the processes of one service, or all but the gateway's, and resolves once they have ended. */
@@ -98,11 +100,16 @@ export class Supervisor {
     for (const replica of this.#stopped.splice(0)) this.start(replica);
   }
 
-  #end(replica: Replica, { process }: RunningService, how: { silent: boolean; downMs: number }): void {
-    process.end();
-    replica.running = undefined;
-    this.#simulation.trace.note(process, 'has ended');
-    this.#simulation.scheduler.after(how.downMs * 1_000, () => this.start(replica));
-    for (const other of this.#simulation.oneDatabase?.togetherWith(replica) ?? []) this.crash(other, how);
+  #runningWith(replica: Replica): Replica[] {
+    return this.#simulation.togetherWith(replica).filter(({ running }) => running);
+  }
+
+  #noteFailedStart(replica: Replica, process: SimulatedProcess, error: unknown): void {
+    const { trace } = this.#simulation;
+    if (process.dead) return;
+    trace.note(process, 'cannot start', () => errorMessage(error));
+    if (!asRecord(error).canRetry)
+      trace.tell(() => ({ kind: 'error', who: replica.id.service, version: process.version, error }));
+    this.crash(replica, { silent: false, downMs: RESTART_DELAY_MS });
   }
 }

@@ -5,7 +5,7 @@ import { pino } from 'pino';
 import type { Version } from '../plan/plan.ts';
 import type { Trace } from './trace.ts';
 
-const silentLogger = pino({ level: 'silent' });
+export const silentLogger = pino({ level: 'silent' });
 
 /**
  * Creates a logger that writes the services' log lines to the trace, if the trace keeps text lines. Stack traces are

@@ -1,6 +1,6 @@
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
-import type { SimulatedProcess } from './process.ts';
 import type { Scheduler } from '../time/scheduler.ts';
+import type { SimulatedProcess } from './process.ts';
 
 interface WakeupListener {
   process: SimulatedProcess;
@@ -8,12 +8,14 @@ interface WakeupListener {
   pending: boolean;
 }
 
-const LOSS_PROBABILITY = 0.03;
+const MOST_DELAY_US = 1_500;
 
-/**
- * Simulates wakeup notifications between processes. As their port allows, they are delayed, merged and sometimes lost.
- */
+/** Simulates hints between processes. As their port allows, they are delayed, merged and sometimes lost. */
 export class SimulatedWakeups {
+  /** The share of hints that get lost. It is 0 during the set-up. */
+  lossRate = 0;
+  /** Lets a driver choose further hints that get lost. */
+  loses: (hint: string) => boolean = () => false;
   readonly #channels = new Map<string, Set<WakeupListener>>();
   readonly #scheduler: Scheduler;
 
@@ -21,40 +23,60 @@ export class SimulatedWakeups {
     this.#scheduler = scheduler;
   }
 
-  /** Creates the wakeup adapter of one process. Its listeners are removed when the process ends. */
+  /** Creates the wakeup of an adapter whose server tells all processes. Its listeners are removed when the process ends. */
   forProcess(process: SimulatedProcess): Wakeup {
-    const mine = new Set<() => void>();
-    process.atEnd(() => {
-      for (const stop of mine) stop();
-    });
+    return {
+      wake: (channel) => void (process.dead || this.wake(channel)),
+      listen: (channel, task) => this.#listen(channel, { process, task, pending: false }),
+    };
+  }
+
+  /** Extends the wakeup of a process to the others, as the adapters on one database do. It loses none of the process's own hints. */
+  connect(process: SimulatedProcess, local: Wakeup): Wakeup {
+    const heard = new Set<string>();
     return {
       wake: (channel) => {
-        if (!process.dead) this.wake(channel);
+        if (process.dead) return;
+        process.later(0, () => local.wake(channel));
+        this.wake(channel, process);
       },
       listen: (channel, task) => {
-        const listener: WakeupListener = { process, task, pending: false };
-        const all = this.#channels.get(channel) ?? new Set();
-        this.#channels.set(channel, all.add(listener));
-        const stop = (): void => void all.delete(listener);
-        mine.add(stop);
-        return () => {
-          stop();
-          mine.delete(stop);
-        };
+        if (!heard.has(channel)) this.#listen(channel, { process, task: () => local.wake(channel), pending: false });
+        heard.add(channel);
+        return local.listen(channel, task);
       },
     };
   }
 
-  wake(channel: string): void {
+  /** @param sender does not get the hint */
+  wake(channel: string, sender?: SimulatedProcess): void {
     for (const listener of this.#channels.get(channel) ?? []) {
-      const { process, task } = listener;
-      const late = process.delayRandom.next();
-      if (listener.pending || late < LOSS_PROBABILITY) continue;
-      listener.pending = true;
-      this.#scheduler.after(late * 1_500, () => {
+      if (listener.pending || listener.process === sender) continue;
+      const arrive = () => {
         listener.pending = false;
-        if (!process.dead && !process.paused && this.#channels.get(channel)?.has(listener) === true) task();
-      });
+        if (this.#channels.get(channel)?.has(listener)) listener.task();
+      };
+      listener.pending = this.carry(listener.process, arrive, channel);
     }
+  }
+
+  /**
+   * Carries one message to a process. Those to one process keep their order.
+   * @param hint names the message if it may get lost
+   * @returns whether it will arrive
+   */
+  carry(to: SimulatedProcess, arrive: () => void, hint: string | false): boolean {
+    if (hint !== false && (to.delayRandom.next() < this.lossRate || this.loses(hint))) return false;
+    const { now } = this.#scheduler;
+    to.lastHintAt = Math.max(to.lastHintAt, now + Math.round(to.delayRandom.next() * MOST_DELAY_US));
+    to.later(to.lastHintAt - now, arrive);
+    return true;
+  }
+
+  #listen(channel: string, listener: WakeupListener): () => void {
+    const all = this.#channels.get(channel) ?? new Set();
+    this.#channels.set(channel, all.add(listener));
+    const forget = listener.process.atEnd(() => all.delete(listener));
+    return () => (forget(), void all.delete(listener));
   }
 }

@@ -17,7 +17,7 @@ export interface ClaimedDelivery extends InFlightDelivery {
  * Claims that wait for a slot go back to their queue, where other processes can take them: after the first time if the handlers
  * are slow, and after the second in any case. That is well before a silent session is ended.
  */
-const PATIENCE_MS = { slow: 500, quick: 2_000 };
+const MAX_WAIT_MS = { slow: 500, quick: 2_000 };
 /** Beside a handler that takes this long, a claim saves little. */
 const SLOW_MS = 250;
 
@@ -85,7 +85,7 @@ export class ConsumedQueue {
   get isOverdue(): boolean {
     const now = this.#clock.elapsed();
     const [since = now] = this.#offers.values();
-    return now - since >= PATIENCE_MS[this.#isSlow ? 'slow' : 'quick'];
+    return now - since >= MAX_WAIT_MS[this.#isSlow ? 'slow' : 'quick'];
   }
 
   get #isSlow(): boolean {
@@ -125,7 +125,7 @@ export class ConsumedQueue {
     for (const [claimed, since] of this.#offers) {
       if (this.mayHaveMessages || this.#holds > 0 || this.freeSlots === 0) return;
       // A process that was frozen may have lost its claims to another.
-      if (this.#clock.elapsed() - since >= PATIENCE_MS.quick) return;
+      if (this.#clock.elapsed() - since >= MAX_WAIT_MS.quick) return;
       this.#offers.delete(claimed);
       this.dispatch(claimed);
     }

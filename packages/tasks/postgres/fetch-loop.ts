@@ -1,5 +1,6 @@
-import { pollingClock, restingPart, type Clock } from '@tradewind/chassis/clock.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { jobOf } from '@tradewind/chassis/scheduler/job.ts';
 import type { DeliveryWorker } from '../delivery-worker.ts';
 import type { TasksDatabase } from './database.ts';
 import { isSessionOver, isTopologyChanged } from './failure.ts';
@@ -144,9 +145,9 @@ export class FetchLoop {
     this.#cancelLinger();
   }
 
-  /** Signals that a message of a queue may come again before the next look for work. */
+  /** Signals that a message of a queue may come again before the next scan for work. */
   expectRetry(queue: string): void {
-    restingPart(this.#options.clock, 'queue', queue).stir();
+    jobOf(this.#options.clock, 'queue', queue).wake();
   }
 
   /** Signals that a queue may have messages. */
@@ -213,11 +214,11 @@ export class FetchLoop {
   }
 
   #pollLater(): void {
-    this.#cancelPoll ??= pollingClock(this.#options.clock).after(this.#options.pollMs, () => {
+    this.#cancelPoll ??= jobOf(this.#options.clock).after(this.#options.pollMs, () => {
       this.#cancelPoll = undefined;
       if (this.#queues.size === 0) return;
       for (const consumed of this.#queues.values()) {
-        consumed.mayHaveMessages ||= restingPart(this.#options.clock, 'queue', consumed.queue).isAwake();
+        consumed.mayHaveMessages ||= jobOf(this.#options.clock, 'queue', consumed.queue).isAwake();
         if (consumed.isOverdue) this.claims.release(consumed);
       }
       this.stepSoon();

@@ -1,13 +1,13 @@
-import { workByPart, type WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 
 /**
  * The queues have work while a message is ready or held, or a retry is due soon. A new dead letter counts too, since another
  * process may be able to read it.
  */
-export function pendingWorkOfTasks(url: string): WorkByPart {
+export function pendingWorkOfTasks(url: string): PendingWork {
   const tasks = schemaNamed(url, 'tasks');
-  return workByPart(url, ({ soon }) => [
+  const toClauses: PendingWork['toClauses'] = ({ soon }) => [
     { kinds: [], source: `where exists (select from ${tasks}.messages)` },
     {
       kinds: ['queue'],
@@ -21,5 +21,6 @@ export function pendingWorkOfTasks(url: string): WorkByPart {
       source: `where exists (select from ${tasks}.queues q
         where (select at from ${tasks}.dead where queue = q.id order by id desc limit 1) > now() - interval '15 seconds')`,
     },
-  ]);
+  ];
+  return { url, toClauses };
 }

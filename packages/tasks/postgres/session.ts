@@ -1,5 +1,6 @@
-import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { startJob, type RunningJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { TasksDatabase } from './database.ts';
 import { isSessionOver } from './failure.ts';
 
@@ -48,7 +49,7 @@ interface Options {
 export class SessionKeeper {
   readonly #options: Options;
   #current: Promise<ConsumerSession> | undefined;
-  #cancelBeat: (() => void) | undefined;
+  #heartbeats: RunningJob | undefined;
   #failing = false;
   #ended = false;
 
@@ -90,7 +91,7 @@ export class SessionKeeper {
 
   async end(): Promise<void> {
     this.#ended = true;
-    this.#cancelBeat?.();
+    this.#heartbeats?.cancel();
     if (!this.#current) return;
     try {
       const { id } = await this.#current;
@@ -105,33 +106,35 @@ export class SessionKeeper {
     const [row] = await database.rows<{ id: number }>(BEGIN);
     const session = { id: row?.id ?? 0, epoch: 0 };
     await onBegin(session);
-    if (!this.#cancelBeat) this.#beatLater();
+    if (!this.#ended) this.#heartbeats ??= this.#startHeartbeats();
     return session;
   }
 
-  #beatLater(): void {
-    const { clock, sessionMs } = this.#options;
-    if (this.#ended) return;
-    this.#cancelBeat = pollingClock(clock).after(sessionMs / 5, () => void this.#beat().then(() => this.#beatLater()));
+  #startHeartbeats(): RunningJob {
+    const { clock, sessionMs, logger } = this.#options;
+    return startJob(clock, {
+      pausesFirst: true,
+      everyMs: sessionMs / 5,
+      run: () => this.#beat(),
+      onError: (err) => {
+        if (!this.#failing && !this.#ended) logger?.warn({ err }, 'session not renewed');
+        this.#failing = true;
+      },
+    });
   }
 
   async #beat(): Promise<void> {
-    const { database, sessionMs, logger } = this.#options;
-    try {
-      const session = await this.current();
-      const [row] = await database.rows<{ alive: boolean; punctual: boolean; silent: boolean }>(BEAT, [
-        session.id,
-        sessionMs,
-      ]);
-      if (!row?.alive) await this.#replace(session);
-      // If this session's own heartbeat was overdue, as in a server outage, the others get until the next heartbeat.
-      else if (row.punctual && row.silent)
-        this.#release(await database.rows<{ queue: string }>(EXPIRE_SILENT, [sessionMs]));
-      this.#failing = false;
-    } catch (error) {
-      if (!this.#failing && !this.#ended) logger?.warn({ err: error }, 'session not renewed');
-      this.#failing = true;
-    }
+    const { database, sessionMs } = this.#options;
+    const session = await this.current();
+    const [row] = await database.rows<{ alive: boolean; punctual: boolean; silent: boolean }>(BEAT, [
+      session.id,
+      sessionMs,
+    ]);
+    if (!row?.alive) await this.#replace(session);
+    // If this session's own heartbeat was overdue, as in a server outage, the others get until the next heartbeat.
+    else if (row.punctual && row.silent)
+      this.#release(await database.rows<{ queue: string }>(EXPIRE_SILENT, [sessionMs]));
+    this.#failing = false;
   }
 
   async #replace(session: ConsumerSession): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
-import type { WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
@@ -42,7 +42,7 @@ export interface PostgresTasksOptions {
 export interface PostgresTasks extends Tasks {
   /** Lets an event store in the same database queue and claim commands in its commits. */
   inCommit: QueuesInCommit;
-  pendingWork: WorkByPart;
+  pendingWork: PendingWork;
 }
 
 const DEFAULTS = { sessionMs: 5_000, pollMs: 250, lingerMs: 2, settleMs: 25, notify: true };

@@ -308,7 +308,7 @@ test('listing dead letters changes neither them nor their order, however often',
   const consumer = await tasks.consume(name, { prefetch: 1 }, async () => ({ type: 'dead', reason: 'no' }));
   await until('all are dead', async () => (await depth())?.dead === 120);
   await consumer.stop();
-  for (let look = 0; look < 60; look += 1)
+  for (let poll = 0; poll < 60; poll += 1)
     expect((await tasks.deadLetters(name, 7)).map(({ envelope }) => envelope.id)).toEqual(ids(0, 7));
   expect((await tasks.deadLetters(name, 500)).map(({ envelope }) => envelope.id)).toEqual(ids(0, 120));
   const channel = await plain(url);

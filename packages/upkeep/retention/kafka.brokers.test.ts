@@ -15,7 +15,7 @@ import { runPass } from './pass.ts';
 
 const { AclResourceTypes: RESOURCE, AclPermissionTypes: PERMISSION } = kafkajs;
 const KEPT = { retention: '10s' } as const;
-const PATIENCE = { withinMs: 100_000, everyMs: 500 };
+const SLOWNESS_FACTOR = { withinMs: 100_000, everyMs: 500 };
 const USERS = ['narrow', 'wide', 'whole'];
 const SETTINGS = {
   // A segment spans more than the period, so the first notice after a cut does not close it.
@@ -132,7 +132,7 @@ describe.each(['kafkajs', 'platformatic'] as const)('retention through %s', (cli
 
   beforeAll(async () => {
     notes = await startNotes(`read-${client}`, client);
-    await waitUntil('the events are old', async () => (await notes.pass('admin')).records === 20, PATIENCE);
+    await waitUntil('the events are old', async () => (await notes.pass('admin')).records === 20, SLOWNESS_FACTOR);
     await notes.log.seek('denied', notes.topic, 'end');
   });
 
@@ -159,11 +159,11 @@ describe.each(['kafkajs', 'platformatic'] as const)('retention through %s', (cli
   test("the events of an idle topic leave the broker's disk", async () => {
     const idle = await startNotes(`idle-${client}`, client);
     const countFiles = async () => (await findFilesWith(`marker-idle-${client}`)).length;
-    await waitUntil('each partition has events', async () => (await countFiles()) === 4, PATIENCE);
+    await waitUntil('each partition has events', async () => (await countFiles()) === 4, SLOWNESS_FACTOR);
     await waitUntil(
       'no file has an event',
       async () => (await idle.pass('wide', { dryRun: false }).then(countFiles)) === 0,
-      PATIENCE,
+      SLOWNESS_FACTOR,
     );
   });
 });

@@ -4,14 +4,14 @@ import type { RetentionJob } from './job.ts';
 import { runPass } from './pass.ts';
 
 /** A process looks this often whether a pass is due, so that frequent restarts do not keep passes from running. */
-const LOOK_EVERY_MS = 300_000;
+const POLL_EVERY_MS = 300_000;
 
 /** Makes a pass whenever one is due. Any number of processes may do so. */
 export function startExpiry(job: RetentionJob): Stoppable {
   const { clock, logger } = job.runtime;
   const stopping = new AbortController();
   const { signal } = stopping;
-  const pause = () => clock.sleep(Math.min(LOOK_EVERY_MS, timesOf(job.system.retention).passMs / 2), signal);
+  const pause = () => clock.sleep(Math.min(POLL_EVERY_MS, timesOf(job.system.retention).passMs / 2), signal);
   const pass = async () => {
     try {
       const { blockers, left, services } = await runPass({ ...job, signal }, { ifDue: true });

@@ -88,8 +88,8 @@ async function backUp(cluster: Cluster, place: Place, work: Work): Promise<void>
   const backup = await startBackup(cluster, name);
   await showUntilDone(work, async () => {
     if (performance.now() - checked > HANG_CHECK_EVERY_S * 1_000) {
-      const patience = { seconds: HANG_CHECK_EVERY_S, signal: work.signal };
-      for (const cause of await endHungBackups(cluster, place, patience).catch(() => []))
+      const timeout = { seconds: HANG_CHECK_EVERY_S, signal: work.signal };
+      for (const cause of await endHungBackups(cluster, place, timeout).catch(() => []))
         work.say(`Barman was ended, since it hung after a backup of ${name} had failed: ${cause}`);
       checked = performance.now();
     }

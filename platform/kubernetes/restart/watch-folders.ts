@@ -14,7 +14,7 @@ export function watchFolders(roots: string[], changed: (paths: string[]) => void
   let paths: string[] = [];
   let quiet: NodeJS.Timeout | undefined;
 
-  function look(): void {
+  function poll(): void {
     const there = new Map(roots.flatMap(listFolders).map((folder) => [statSync(folder).ino, folder]));
     for (const [inode, watcher] of watchers) {
       if (there.has(inode)) continue;
@@ -33,13 +33,13 @@ export function watchFolders(roots: string[], changed: (paths: string[]) => void
     paths.push(file);
     clearTimeout(quiet);
     quiet = setTimeout(() => {
-      look();
+      poll();
       changed(paths);
       paths = [];
     }, DEBOUNCE_MS);
   }
 
-  look();
+  poll();
 }
 
 /** Lists a folder and those below it. Packages and hidden folders, such as the compile cache, are never synced. */

@@ -456,8 +456,11 @@ declare module 'tradewind/event-store/port.ts' {
     listLevels(prefix: string, after: string, limit: number): Promise<Level[]>;
     /** Returns the response stored under an idempotency key, or else the recovered one, unless it has been pruned. */
     findResponse(scope: string, key: string): Promise<StoredResponse | undefined>;
-    /** Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them. */
-    dueTimers(now: number, limit: number): Promise<Timer[]>;
+    /**
+     * Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them.
+     * @param after leaves out the timers that were due at this time already
+     */
+    dueTimers(now: number, limit: number, after?: number): Promise<Timer[]>;
     /** Timers whose ids follow `after`, in the order of ids. */
     listTimers(after: string, limit: number): Promise<Timer[]>;
     /** Groups all timers by the value at a path in their data, and counts each group. Timers without one are left out. */
@@ -729,22 +732,24 @@ declare module 'tradewind/internal/chassis/clock.ts' {
     sleep(ms: number, signal?: AbortSignal): Promise<void>;
     /** Runs `task` once after `ms`; the returned function cancels it. */
     after(ms: number, task: () => void): () => void;
-    /** The clock for polls and heartbeats, if this process can hold them back while there is nothing to do: see `Rest`. */
-    polling?: Clock & {
-      keepsLeases?: boolean;
-      partOf?(kind: PartKind, name?: string): RestingPart;
-    };
+    /** Leads to the `Scheduler` of this process, if it has one. A background job reaches it through `startJob`. */
+    scheduling?: Scheduling | undefined;
   }
-  /** The kinds of parts that rest by themselves. A `service` stands for all polls of a service that name no other part. */
-  export type PartKind = 'service' | 'roster' | 'outbox-log' | 'outbox-tasks' | 'timers' | 'parking' | 'group' | 'records' | 'queue' | 'dead-letters';
-  /** A part of a process, such as the timers of one service, whose polls are held back while it has no work. */
-  export interface RestingPart {
-    /** The clock for the part's polls and heartbeats. */
-    clock: Clock;
-    /** Notes that the part has work. */
-    stir(): void;
+  /** The kinds of jobs that rest by themselves. `service` stands for all jobs of a service that name no other kind. */
+  export type JobKind = 'service' | 'roster' | 'outbox-log' | 'outbox-tasks' | 'timers' | 'parking' | 'group' | 'records' | 'queue' | 'dead-letters';
+  /** A background job as the scheduler knows it. Its timers are held back while it has no work. */
+  export interface Job extends Pick<Clock, 'after'> {
+    /** Notes that the job has work. */
+    wake(): void;
     /** Whether a poll may find something. */
     isAwake(): boolean;
+  }
+  /** What the jobs of one service, or those of the brokers, see of the scheduler. */
+  export interface Scheduling {
+    /** Whether a relay renews its lease while it rests. */
+    readonly keepsLeases: boolean;
+    /** @param name Default: the service whose clock this is */
+    jobOf(kind: JobKind, name?: string): Job;
   }
 }
 
@@ -760,22 +765,6 @@ declare module 'tradewind/internal/chassis/connections.ts' {
   }
   /** Registers a client whose connections are to be shown in the metrics. */
   export type WatchConnections = (server: 'postgres' | 'kafka' | 'rabbitmq', read: () => ConnectionCounts) => void;
-}
-
-declare module 'tradewind/internal/chassis/hints/outlet.ts' {
-  import { z } from 'zod';
-  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
-  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
-  /** The `Wakeup` of a service in a process of its own. It streams the keyed hints of a family to each gateway that asks for them. */
-  export class HintOutlet implements Wakeup {
-    #private;
-    readonly listen: Wakeup['listen'];
-    readonly route: import("tradewind/internal/chassis/http/route.ts").Route<z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>>;
-    constructor(local: Wakeup, clock: Clock);
-    wake(channel: string): void;
-    /** Ends all streams, so that the server can close. */
-    close(): void;
-  }
 }
 
 declare module 'tradewind/internal/chassis/http/express/serve-in-memory.ts' {
@@ -1374,11 +1363,11 @@ declare module 'tradewind/internal/chassis/wakeup.ts' {
     listen(channel: string, task: () => void): () => void;
     /**
      * Asks the other processes for the hints of a channel. A waiter calls it before each pause.
-     * @returns whether every process gives them, so that a slow look is enough. Without this method, none is relied on.
+     * @returns whether every process gives them, so that a slow poll is enough. Without this method, none is relied on.
      */
     expect?(channel: string): boolean;
-    /** The time between two slow looks, if that is not the usual one. */
-    readonly slowLookMs?: number;
+    /** The time between two slow polls, if that is not the usual one. */
+    readonly slowPollMs?: number;
   }
 }
 
@@ -1506,14 +1495,8 @@ declare module 'tradewind/internal/core/commands/execution.ts' {
   export interface ExecutionContext {
     /** The lineage for the resulting events. Its `causationid` is the id of the command. */
     lineage: Lineage;
-    /** The id of the command that this one undoes. */
-    undoes?: string | undefined;
     /** Whether to load the state from the store instead of using the cached one. */
     fresh: boolean;
-    /** Whether the receipt promises that this call has no effect outside of its transaction. */
-    confined?: boolean;
-    /** For an executor that acts outside: called if the user's code ends after `execute` has stopped waiting for it. */
-    onLateEnd?(): void;
   }
   /**
    * The result of a command, not committed yet. A write without events only checks that the stream is still at the
@@ -1668,7 +1651,7 @@ declare module 'tradewind/internal/core/commands/runtime/shared-commits/shared-c
     prepare(event: Envelope, draft: Draft, as?: 'start'): Promise<Step | undefined>;
   }
   /** Is told of each commit that has more than one step. */
-  interface Observer {
+  export interface CommitObserver {
     sending?(steps: readonly Step[]): void;
     ended?(outcome: 'committed' | 'refused'): void;
   }
@@ -1682,7 +1665,7 @@ declare module 'tradewind/internal/core/commands/runtime/shared-commits/shared-c
     #private;
     /** With `service`, the queues are not in the database, so a commit cannot claim a worker's command. It keeps it instead. */
     readonly scope: 'system' | 'service';
-    constructor(clock: Clock, observer?: Observer, scope?: SharedCommits['scope']);
+    constructor(clock: Clock, observer?: CommitObserver, scope?: SharedCommits['scope']);
     addReceiver(queue: string, receiver: Receiver): Stoppable;
     /** @param name what the ids of the sender's commands have before their first colon */
     addSender(name: string, sender: Sender): Stoppable;
@@ -1693,7 +1676,6 @@ declare module 'tradewind/internal/core/commands/runtime/shared-commits/shared-c
      */
     commit(first: Step, draft?: Draft): Promise<void>;
   }
-  export {};
 }
 
 declare module 'tradewind/internal/core/commands/withdrawal.ts' {
@@ -5979,7 +5961,7 @@ declare module 'tradewind/internal/core/views/fold/step.ts' {
     /**
      * The same fold with placeholders for all personal values. It takes events as stored, and needs no decryption key.
      */
-    readonly blind: Fold;
+    readonly withoutKeys: Fold;
   }
   /** The effect of one event on one row. */
   export interface Step {
@@ -6559,6 +6541,26 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
     pollMs: number;
   }
   export {};
+}
+
+declare module 'tradewind/internal/host/replicas/port.ts' {
+  /** Sends messages to the other processes. They may get lost. */
+  export interface Channel {
+    send(messages: string[]): void;
+    close(): Promise<void>;
+  }
+  /** Port for the connection by which the processes on one database signal each other. The database sees it end with its process. */
+  export interface ReplicaSession {
+    /** Whether another process listens too. */
+    readonly hasPeers: boolean;
+    channel(name: string, onMessage: (message: string) => void): Channel;
+    /** Calls `task` when another process is `awake`, or when the connection is `lost`. The result unsubscribes. */
+    on(event: 'awake' | 'lost', task: () => void): () => void;
+    /** Sends a notice with the next batch of messages. */
+    mention(notice: 'awake'): void;
+    /** Sends a notice now, to every process that listens. */
+    announce(notice: 'awake'): Promise<void>;
+  }
 }
 
 declare module 'tradewind/internal/log/group/store.ts' {
@@ -8913,6 +8915,8 @@ declare module 'tradewind/internal/simulation/plan/plan.ts' {
     oneDatabase?: true;
     /** How long a saga waits for an answer before it sends the command again. */
     stepTimeoutMs: number;
+    /** The share of the hints between processes that get lost after the set-up. */
+    hintLoss?: number;
     /** The users' steps, sorted by time. */
     steps: Step[];
     /** The faults, sorted by time. */
@@ -9046,8 +9050,6 @@ declare module 'tradewind/internal/simulation/runtime/driver-run.ts' {
     readonly settings?: Record<string, string> | undefined;
     /** The time at which each run begins, in epoch milliseconds. */
     readonly beginsAt?: number | undefined;
-    /** Plays the notices and the streams of hints of pods. Otherwise a wakeup reaches all services, and the gateway polls. */
-    readonly signalsAsPods?: boolean | undefined;
     /** Names of invariants whose breaches are not reported. */
     readonly ignore?: readonly string[] | undefined;
   }
@@ -9075,38 +9077,6 @@ declare module 'tradewind/internal/simulation/runtime/driver-run.ts' {
     presumeDead?(service: string): void;
     /** Fixes the cause of a failed compensation and resumes the saga, instead of the standard resume request. */
     resume?(id: string): void;
-  }
-}
-
-declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
-  import type { SharedCommits } from 'tradewind/internal/core/commands/runtime/shared-commits/shared-commits.ts';
-  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
-  import type { Replica } from 'tradewind/internal/simulation/runtime/replica.ts';
-  /**
-   * Makes the replicas with one index behave as a process of `tradewind serve`: they claim each other's commands, share
-   * commits, and end together.
-   */
-  export class OneDatabase {
-    #private;
-    constructor(replicas: Replica[]);
-    /** Lists the replicas in the same process as this one, itself included. */
-    togetherWith(machine: SimulatedProcess['machine']): Replica[];
-    sharedCommitsOf(process: SimulatedProcess, create: () => SharedCommits): SharedCommits;
-  }
-}
-
-declare module 'tradewind/internal/simulation/runtime/pod-signals.ts' {
-  import { HintOutlet } from 'tradewind/internal/chassis/hints/outlet.ts';
-  import { type Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
-  import { type Outbox } from 'tradewind/internal/event-store/outbox.ts';
-  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
-  /** Connects processes as pods are: a wakeup stays in its process, but for the notices to a relay and the hints to a gateway. */
-  export class PodSignals {
-    #private;
-    /** Makes a process a pod until it ends. @returns its `Wakeup` */
-    add(process: SimulatedProcess, service: string): HintOutlet;
-    /** Opens a store that exchanges notices, as one on PostgreSQL does. @returns undefined if the process is no pod */
-    openStore<Store extends Outbox>(process: SimulatedProcess, open: (wakeup: Wakeup) => Store): Store | undefined;
   }
 }
 
@@ -9176,6 +9146,8 @@ declare module 'tradewind/internal/simulation/runtime/process.ts' {
     readonly delayRandom: Random;
     /** Whether the process shut down gracefully, as opposed to crashing. */
     hasStopped: boolean;
+    /** When the last hint that is on its way arrives, in the scheduler's time. */
+    lastHintAt: number;
     constructor(machine: Machine, run: number, options: ProcessEnvironment);
     get dead(): boolean;
     get paused(): boolean;
@@ -9193,17 +9165,19 @@ declare module 'tradewind/internal/simulation/runtime/process.ts' {
 
 declare module 'tradewind/internal/simulation/runtime/replica.ts' {
   import type { Handler } from 'tradewind/internal/chassis/http/raw.ts';
-  import type { Service } from 'tradewind/internal/chassis/service.ts';
   import type { MemoryTasks } from 'tradewind/internal/tasks/memory/tasks.ts';
   import type { ReplicaId } from 'tradewind/internal/simulation/plan/faults.ts';
   import type { Version } from 'tradewind/internal/simulation/plan/plan.ts';
   import type { Machine, SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
-  /** The process that a replica runs at the moment. */
+  /** What a replica runs at the moment. On one database, the replicas with one index run in the same process. */
   export interface RunningService {
     process: SimulatedProcess;
-    service: Service;
-    tasks: MemoryTasks;
-    /** The service's HTTP handler; absent until the service has started. */ handler?: Handler;
+    /** The connection to the work queue, which breaks when the process dies. A gateway has none. */
+    tasks?: MemoryTasks;
+    /** The service's HTTP handler; absent until the process has started, and once it stops. */
+    handler?: Handler;
+    /** Stops the whole process in order, once it has started. Only the first member has it, and only until it is called. */
+    stop?: () => Promise<void>;
   }
   /** One replica of a service, with its machine. It runs one process after another. */
   export class Replica implements Machine {
@@ -9237,6 +9211,26 @@ declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
   }
 }
 
+declare module 'tradewind/internal/simulation/runtime/sessions.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { ReplicaSession } from 'tradewind/internal/host/replicas/port.ts';
+  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
+  import type { SimulatedWakeups } from 'tradewind/internal/simulation/runtime/wakeups.ts';
+  /** Simulates the sessions by which the processes on one database see and signal each other. */
+  export class SimulatedSessions {
+    #private;
+    constructor(wakeups: SimulatedWakeups, clock: Clock);
+    /** The names of the processes that have a session. */
+    get present(): string[];
+    /** Opens the session of a process, under its name. */
+    open(process: SimulatedProcess): ReplicaSession;
+    /** Ends the session of a process that has ended. */
+    close({ name }: SimulatedProcess, { silent }: {
+      silent: boolean;
+    }): void;
+  }
+}
+
 declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
   import type { RouteMatch } from 'tradewind/internal/chassis/http/router.ts';
   import type { Logger } from 'tradewind/internal/chassis/logger.ts';
@@ -9260,11 +9254,11 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
   import { SharedStories } from 'tradewind/internal/simulation/story/shared-stories.ts';
   import { Scheduler } from 'tradewind/internal/simulation/time/scheduler.ts';
   import type { DriverOptions, DriverRun } from 'tradewind/internal/simulation/runtime/driver-run.ts';
-  import { OneDatabase } from 'tradewind/internal/simulation/runtime/one-database.ts';
-  import { PodSignals } from 'tradewind/internal/simulation/runtime/pod-signals.ts';
   import { type SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
   import { Replica } from 'tradewind/internal/simulation/runtime/replica.ts';
   import { SimulatedSchedules } from 'tradewind/internal/simulation/runtime/schedules.ts';
+  import { SimulatedSessions } from 'tradewind/internal/simulation/runtime/sessions.ts';
+  import { StoreNotices } from 'tradewind/internal/simulation/runtime/store-notices.ts';
   import { Trace } from 'tradewind/internal/simulation/runtime/trace.ts';
   import { SimulatedWakeups } from 'tradewind/internal/simulation/runtime/wakeups.ts';
   /** A system together with the data that the simulation derives from it once, for all seeds. */
@@ -9304,8 +9298,9 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
     readonly timeouts: TimeoutWatch;
     readonly logger: Logger;
     readonly replicas: Replica[];
-    readonly oneDatabase: OneDatabase | undefined;
-    readonly pods: PodSignals | undefined;
+    /** Whether the replicas with one index are one process of `tradewind serve`. Otherwise each is a pod. */
+    readonly oneDatabase: boolean;
+    readonly storeNotices: StoreNotices;
     /** Set if the run is traced. */
     readonly stories: SharedStories | undefined;
     /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
@@ -9324,6 +9319,7 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
     } | undefined;
     /** The simulation's true clock, without any machine's skew. */
     readonly clock: import("tradewind/internal/chassis/clock.ts").Clock;
+    readonly sessions: SimulatedSessions;
     constructor(plan: Plan, system: PreparedSystem, traced: boolean);
     reportUncaught({ name, machine, version }: SimulatedProcess, error: unknown): void;
     /** Returns a service's settings. The plan's step timeout applies unless the driver sets one. */
@@ -9335,7 +9331,26 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
     isDeployed({ id: { service }, version }: Replica): boolean;
     /** Lists the replicas that are meant to run, and do not serve. */
     get replicasDown(): Replica[];
+    /** Lists the replicas that run in the same process as this one, itself included. */
+    togetherWith(machine: SimulatedProcess['machine']): Replica[];
     replicasOf(service: string): Replica[];
+  }
+}
+
+declare module 'tradewind/internal/simulation/runtime/store-notices.ts' {
+  import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
+  import { type Outbox } from 'tradewind/internal/event-store/outbox.ts';
+  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
+  import type { SimulatedWakeups } from 'tradewind/internal/simulation/runtime/wakeups.ts';
+  /** Lets the stores of a service's replicas exchange notices for their relays, as those on PostgreSQL do. */
+  export class StoreNotices {
+    #private;
+    constructor(wakeups: SimulatedWakeups);
+    /** @param local the wakeup of the process */
+    openStore<Store extends Outbox>(process: SimulatedProcess, { service, local }: {
+      service: string;
+      local: Wakeup;
+    }, open: (wakeup: Wakeup) => Store): Store;
   }
 }
 
@@ -9374,17 +9389,28 @@ declare module 'tradewind/internal/simulation/runtime/trace.ts' {
 
 declare module 'tradewind/internal/simulation/runtime/wakeups.ts' {
   import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
-  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
   import type { Scheduler } from 'tradewind/internal/simulation/time/scheduler.ts';
-  /**
-   * Simulates wakeup notifications between processes. As their port allows, they are delayed, merged and sometimes lost.
-   */
+  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
+  /** Simulates hints between processes. As their port allows, they are delayed, merged and sometimes lost. */
   export class SimulatedWakeups {
     #private;
+    /** The share of hints that get lost. It is 0 during the set-up. */
+    lossRate: number;
+    /** Lets a driver choose further hints that get lost. */
+    loses: (hint: string) => boolean;
     constructor(scheduler: Scheduler);
-    /** Creates the wakeup adapter of one process. Its listeners are removed when the process ends. */
+    /** Creates the wakeup of an adapter whose server tells all processes. Its listeners are removed when the process ends. */
     forProcess(process: SimulatedProcess): Wakeup;
-    wake(channel: string): void;
+    /** Extends the wakeup of a process to the others, as the adapters on one database do. It loses none of the process's own hints. */
+    connect(process: SimulatedProcess, local: Wakeup): Wakeup;
+    /** @param sender does not get the hint */
+    wake(channel: string, sender?: SimulatedProcess): void;
+    /**
+     * Carries one message to a process. Those to one process keep their order.
+     * @param hint names the message if it may get lost
+     * @returns whether it will arrive
+     */
+    carry(to: SimulatedProcess, arrive: () => void, hint: string | false): boolean;
   }
 }
 
@@ -10327,7 +10353,7 @@ declare module 'tradewind/log/parking/parking.ts' {
 }
 
 declare module 'tradewind/log/parking/redriver.ts' {
-  import { type Clock } from 'tradewind/internal/chassis/clock.ts';
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
   import type { Logger } from 'tradewind/internal/chassis/logger.ts';
   import type { Random } from 'tradewind/internal/chassis/random.ts';
   import type { Stoppable } from 'tradewind/internal/chassis/service.ts';

@@ -1,40 +1,41 @@
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
-import type { Handler } from '@tradewind/chassis/http/raw.ts';
-import { startAll } from '@tradewind/chassis/lifecycle.ts';
+import { withHealth } from '@tradewind/chassis/http/health.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { Semaphore } from '@tradewind/chassis/postgres/shared/semaphore.ts';
-import type { Rest } from '@tradewind/chassis/rest.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
-import { SagaDirectory } from '@tradewind/core/parts/runtime/saga-directory.ts';
-import { SharedProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
+import { countCommits } from '@tradewind/core/commands/runtime/shared-commits/metrics.ts';
 import { accessOf } from '@tradewind/core/services/access.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { describePartners, partnersOf } from '@tradewind/core/systems/partners.ts';
 import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { admissionConfig, databaseWaitOf, toGatewaySettings } from '@tradewind/gateway/config.ts';
-import { gateway } from '@tradewind/gateway/service.ts';
+import { gateway, type GatewayPorts } from '@tradewind/gateway/service.ts';
 import { openUpstreams } from '@tradewind/gateway/upstreams/system/open.ts';
+import { buildProcess, type ProcessPorts } from '@tradewind/host/build-process.ts';
+import { createDirectCalls, type ServiceCalls } from '@tradewind/host/calls.ts';
+import { sharingConfig } from '@tradewind/host/config.ts';
 import type { StorageOptions } from '@tradewind/host/open-storage.ts';
 import { passFence } from '@tradewind/host/postgres/pass-fence.ts';
 import type { TracerOptions } from '@tradewind/host/tracing/open-tracer.ts';
 import type { Log } from '@tradewind/log/port.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { openStoppable, type Closing } from '../os/close-all.ts';
+import { openStoppable, type Closing } from '@tradewind/chassis/close-all.ts';
 import { requireDatabaseUrl } from '../running-system/brokers.ts';
 import type { Environment } from '../running-system/local-config.ts';
 import { createAdminHandler } from './admin.ts';
 import type { AmongOthers } from './among-others.ts';
 import { openBrokers } from './brokers.ts';
-import { createDirectCalls, type ServiceCalls } from './calls.ts';
-import { composeService, type ComposedService } from './compose-services.ts';
 import { joinMetrics } from './metrics.ts';
+import { openService, type AssembledService } from './open-service.ts';
 import { createRuntimes } from './runtimes.ts';
 import { readStartLimits, watchBacklog } from './start-limits.ts';
-import { watchAssembly } from './watch-for-work.ts';
+import { openWorkScans } from './work-scans.ts';
 
 export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
   system: System;
@@ -48,8 +49,8 @@ export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
   logger: Logger;
   /** The registry for the metrics that belong to no service. */
   metrics: Registry;
-  /** Holds back the polls while there is no work. Without it, they never rest. */
-  rest?: Rest | undefined;
+  /** How a process rests that has no others beside it. Default `serve`. */
+  restsLike?: 'pods' | 'serve';
   /** Opens the way by which services are called. Default: directly. */
   openCalls?: ((closing: Closing) => ServiceCalls) | undefined;
   /** The adapters that an application brings for some ports. */
@@ -66,23 +67,24 @@ export type Assembly = Awaited<ReturnType<typeof assemble>>;
 /** Starts all services of a system, and its gateway, in this process. The caller decides how requests reach the gateway. */
 export function assemble(options: AssemblyOptions) {
   return openStoppable(async (closing) => {
-    const { system, logger, rest, amongOthers } = options;
+    const { system, logger } = options;
     for (const warning of listWarnings(options)) logger.warn({ code: 'declaration-doubtful' }, warning);
     await upgrade(options);
-    const { services, brokers, door, runtime, runtimes, stir } = await open(options, closing);
-    await amongOthers?.untilAwake();
-    const running = await startAll([services.map(({ component }) => component), door], logger);
-    closing.push(running.stop, () => door.interruptWaits?.());
-    if (rest) watchAssembly(rest, { services, brokers, amongOthers }, closing);
-    closing.push(stir);
+    const { built, brokers, calls, levels } = await build(options, closing);
+    const { services, gateway, wake, finishCalls } = built;
+    await built.start(logger, ({ service, createHandler, runtime }) =>
+      calls.expose(service, withHealth(createHandler(), service), runtime),
+    );
+    closing.push(built.stop);
 
-    await startRetention(options, services, { ...brokers, logger, stir }, closing);
-    const served = [...services, { service: door, metrics: runtime.metrics }];
+    await startRetention(options, services, { ...brokers, logger, wake }, closing);
+    const served = [...services, { service: gateway, metrics: gateway.metrics }];
     return {
-      gateway: { ...door, handler: stirOnWrites(door.handler, stir) },
+      gateway,
       services,
-      brokers,
-      admin: createAdminHandler(served, runtimes.levels, system),
+      brokers: { ...brokers, wakeup: built.hints },
+      finishCalls,
+      admin: createAdminHandler(served, levels, system),
       readMetrics: joinMetrics(served, options.metrics),
     };
   });
@@ -94,7 +96,7 @@ async function upgrade(options: AssemblyOptions): Promise<void> {
   // The brokers come first, since an earlier release can take no work without them.
   const names = ['brokers', ...system.services.flatMap((each) => accessOf(each).databases['DATABASE_URL'] ?? [])];
   const rehearse = async () => {
-    const { stop } = await openStoppable((closing) => open({ ...options, metrics: new Registry() }, closing, true));
+    const { stop } = await openStoppable((closing) => build({ ...options, metrics: new Registry() }, closing, true));
     await stop();
     await beforeFence?.();
   };
@@ -107,42 +109,77 @@ async function upgrade(options: AssemblyOptions): Promise<void> {
 }
 
 /** Opens the adapters, and creates the services and the gateway. It starts none of them. */
-async function open(options: AssemblyOptions, closing: Closing, isRehearsal = false) {
-  const { system, env, databases, tokens, logger, rest, amongOthers, collect, adapters } = options;
-  const admission = readConfig(z.object(admissionConfig), env);
-  const limits = {
-    ...toGatewaySettings(admission),
-    databaseWaitMs: databaseWaitOf(admission, env),
-    starts: readStartLimits(system, env),
-  };
-  const clock = rest?.clock ?? systemClock;
-  const stir = () => (amongOthers ?? rest)?.stir();
-  const runtimes = createRuntimes(
-    { clock, rest, logger, env, holder: amongOthers?.holder, ...(collect && { collect }) },
-    closing,
-  );
-  const brokers = await openBrokers({ ...options, clock, stir }, closing);
-  limits.starts.isBehind = watchBacklog(system, brokers.tasks);
+async function build(options: AssemblyOptions, closing: Closing, isRehearsal = false) {
+  const { system, services = system.services, env, logger, metrics, amongOthers, collect } = options;
+  const replicas = amongOthers?.replicas;
+  const createGateway = prepareGateway(options, closing);
+  const sharesCommits = readConfig(z.object(sharingConfig), env).SHARED_COMMITS === 'on';
+  const ofRuntimes = { clock: systemClock, logger, env, holder: replicas?.holder, ...(collect && { collect }) };
+  const runtimes = createRuntimes(ofRuntimes, closing);
   const calls = (options.openCalls ?? createDirectCalls)(closing);
-  const ofProcess = { sagaDirectory: new SagaDirectory(), sharedProcess: new SharedProcess() };
-  const shared = { ...brokers, ...ofProcess, calls, databases, env, amongOthers, adapters, isRehearsal };
-  const compose = async (each: DeclaredService) =>
-    composeService(each, await runtimes.open(each.name), shared, closing);
-  const services = await composeAll(options, compose);
+  // On one database two services are opened at a time, since each may take a connection beside the pool.
+  const inTurn = limitOpenings(replicas ? 2 : services.length);
+  const built = await buildProcess({
+    form: replicas ? { type: 'one-database', replicas } : { type: 'laptop', restsLike: options.restsLike ?? 'serve' },
+    services,
+    clock: systemClock,
+    closing,
+    async openAdapters(ports) {
+      const brokers = await openBrokers({ ...options, ...ports }, closing);
+      const shared = { ...options, ...brokers, calls, isRehearsal };
+      return {
+        brokers,
+        openService: (declared: DeclaredService, { clock, wakeup }: ProcessPorts) =>
+          inTurn(async () =>
+            openService(declared, await runtimes.open(declared.name, clock), { ...shared, wakeup }, closing),
+          ),
+        async openGateway({ clock, wakeup }: ProcessPorts) {
+          const runtime = await runtimes.open('gateway', clock);
+          return createGateway({ http: calls.openClient(runtime), wakeup, tasks: brokers.tasks }, runtime);
+        },
+        scansOf: (opened: AssembledService[]) => openWorkScans(opened, { ...brokers, amongOthers }, closing),
+        observeCommits: (own?: AssembledService) => (sharesCommits ? countCommits(own?.metrics ?? metrics) : undefined),
+        evictAllBut: brokers.log.evictAllBut,
+      };
+    },
+  });
+  return { built, brokers: built.adapters.brokers, calls, levels: runtimes.levels };
+}
 
-  const runtime = await runtimes.open('gateway');
-  const upstreams = await openUpstreams(system, env, runtime);
-  closing.push(upstreams.close);
-  const ports = { http: calls.openClient(runtime), tokens, upstreams, wakeup: brokers.wakeup };
-  const door = gateway(manifestOf(system), ports, runtime, limits);
-  return { services, brokers, door, runtime, runtimes, stir };
+/** Reads the gateway's settings, before anything is opened. @returns the function that creates it */
+function prepareGateway({ system, env, tokens }: AssemblyOptions, closing: Closing) {
+  const admission = readConfig(z.object(admissionConfig), env);
+  const limits = { ...toGatewaySettings(admission), databaseWaitMs: databaseWaitOf(admission, env) };
+  const starts = readStartLimits(system, env);
+  return async (
+    { tasks, ...ports }: Pick<GatewayPorts, 'http' | 'wakeup'> & { tasks: Tasks },
+    runtime: ServiceRuntime,
+  ) => {
+    const upstreams = await openUpstreams(system, env, runtime);
+    closing.push(upstreams.close);
+    const settings = { ...limits, starts: { ...starts, isBehind: watchBacklog(system, tasks) } };
+    return {
+      ...gateway(manifestOf(system), { ...ports, tokens, upstreams }, runtime, settings),
+      metrics: runtime.metrics,
+    };
+  };
+}
+
+/** Returns a function that runs so many openings at a time, and begins none after one has failed. */
+function limitOpenings(atOnce: number) {
+  const [turns, failed] = [new Semaphore(atOnce), new AbortController()];
+  return <Opened>(open: () => Promise<Opened>) =>
+    turns.run(async () => {
+      failed.signal.throwIfAborted();
+      return open().catch((error: unknown) => (failed.abort(error), Promise.reject(error as Error)));
+    });
 }
 
 /** Starts the job of retention. Its timer must not rest, and what it writes ends a rest, so that the views read its notices. */
 async function startRetention(
   { system, databases }: AssemblyOptions,
-  services: ComposedService[],
-  { log, logger, stir }: { log: Log; logger: Logger; stir: () => void },
+  services: AssembledService[],
+  { log, logger, wake }: { log: Log; logger: Logger; wake: () => void },
   closing: Closing,
 ): Promise<void> {
   if (!system.retention) return;
@@ -156,7 +193,7 @@ async function startRetention(
       portsOf,
       openRemoved,
       runtime: { clock: systemClock, random: systemRandom, logger },
-      onProgress: stir,
+      onProgress: wake,
     }).stop,
   );
 }
@@ -164,30 +201,4 @@ async function startRetention(
 /** `start` names the missing services in the terminal, so only the processes of one database log them. */
 function listWarnings({ system, amongOthers }: AssemblyOptions): string[] {
   return [...(system.warnings ?? []), ...(amongOthers ? describePartners(partnersOf(system)) : [])];
-}
-
-async function composeAll(
-  { system, services = system.services, amongOthers }: AssemblyOptions,
-  compose: (declared: DeclaredService) => Promise<ComposedService>,
-): Promise<ComposedService[]> {
-  // On one database two services are opened at a time, since each may take a connection beside the pool.
-  const turns = new Semaphore(amongOthers ? 2 : services.length);
-  const failed = new AbortController();
-  const opening = services.map((each) =>
-    turns.run(async () => {
-      failed.signal.throwIfAborted();
-      return compose(each).catch((error: unknown) => (failed.abort(error), Promise.reject(error as Error)));
-    }),
-  );
-  // Every opening must end before a failure is thrown. Otherwise a service could open after the cleanup has run.
-  await Promise.allSettled(opening);
-  return Promise.all(opening);
-}
-
-/** Lets each write end a rest, since only a poll finds a write that makes no event, such as the request for a redrive. */
-function stirOnWrites(handler: Handler, stir: () => void): Handler {
-  return (request) => {
-    if (request.method !== 'GET' && request.method !== 'HEAD') stir();
-    return handler(request);
-  };
 }

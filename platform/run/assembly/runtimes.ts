@@ -1,20 +1,19 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { LogLevels } from '@tradewind/chassis/log-levels.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import type { Rest } from '@tradewind/chassis/rest.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { openTracer, type TracerOptions } from '@tradewind/host/tracing/open-tracer.ts';
 import { Registry } from 'prom-client';
-import type { Closing } from '../os/close-all.ts';
+import type { Closing } from '@tradewind/chassis/close-all.ts';
 
 type RuntimesOptions = Omit<TracerOptions, 'service' | 'metrics'> & {
   logger: Logger;
   holder: string | undefined;
-  rest: Rest | undefined;
 };
 
 /** Gives the services of one process a logger, metrics and a tracer each, so that every line and span names its service. */
-export function createRuntimes({ holder, rest, ...options }: RuntimesOptions, closing: Closing) {
+export function createRuntimes({ holder, ...options }: RuntimesOptions, closing: Closing) {
   const { clock, logger } = options;
   const levels = new LogLevels(clock);
   levels.add('platform', logger);
@@ -23,13 +22,11 @@ export function createRuntimes({ holder, rest, ...options }: RuntimesOptions, cl
     () => levels.close(),
     async () => void (await Promise.all(tracers.map((each) => each.close()))),
   );
-  const open = async (service: string): Promise<ServiceRuntime> => {
+  const open = async (service: string, ownClock: Clock): Promise<ServiceRuntime> => {
     const metrics = new Registry();
     const { tracer, close } = await openTracer({ ...options, service, metrics });
     tracers.push({ close });
     const own = levels.add(service, logger.child({ service }));
-    // The gateway serves all services, so it rests only with the whole process.
-    const ownClock = rest && service !== 'gateway' ? rest.clockOf(service) : clock;
     return { clock: ownClock, random, logger: own, metrics, tracer, ...(holder !== undefined && { holder }) };
   };
   return { levels, open };

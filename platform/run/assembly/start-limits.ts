@@ -1,7 +1,7 @@
 import { count, readConfig } from '@tradewind/chassis/config.ts';
 import { taskTopologyOf } from '@tradewind/core/services/access.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
-import type { StartLimits } from '@tradewind/gateway/http/starts.ts';
+import { startLimitsOf, STARTS_IN_FLIGHT, type StartLimits } from '@tradewind/gateway/http/starts.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
 import type { Environment } from '../running-system/local-config.ts';
@@ -11,7 +11,7 @@ const BEHIND = { delayMs: 100, utilization: 0.8, judgedEveryMs: 100 };
 
 export const startsConfig = {
   STARTS_IN_FLIGHT: count
-    .default(20)
+    .default(STARTS_IN_FLIGHT)
     .describe(
       'Requests that start a saga, which a service works on at a time in one process. Further ones [wait in line](/docs/operate/gateway.md#more-starts-than-a-system-can-finish). Raise it together with `PREFETCH`',
     ),
@@ -19,11 +19,7 @@ export const startsConfig = {
 
 /** Finds the routes of a system that start sagas, and reads their limit. @throws CodedError `config-invalid` */
 export function readStartLimits({ services }: System, env: Environment): StartLimits {
-  const served = services.flatMap(({ parts }) => parts.flatMap(({ serves }) => serves ?? []));
-  return {
-    paths: served.filter(({ action }) => action === 'start').map(({ route }) => route.path),
-    inFlight: readConfig(z.object(startsConfig), env).STARTS_IN_FLIGHT,
-  };
+  return startLimitsOf(services, readConfig(z.object(startsConfig), env).STARTS_IN_FLIGHT);
 }
 
 /** Creates `StartLimits.isBehind`. Commands also wait for a slow provider, but that leaves the event loop idle. */

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { LoadedSystem } from '@tradewind/core/systems/load.ts';
 import { partnersOf } from '@tradewind/core/systems/partners.ts';
 import { readPartitions } from '@tradewind/host/config.ts';
-import { closeAll } from '../os/close-all.ts';
+import { closeAll } from '@tradewind/chassis/close-all.ts';
 import { lockDataFolder } from '../running-system/data-folder.ts';
 import { assertGatewayPortAvailable } from '../running-system/gateway-port.ts';
 import type { Platform } from '../running-system/platform.ts';

@@ -92,7 +92,7 @@ async function startLater(
     id,
     async started(withinMs = STARTED_WITHIN_MS) {
       const end = clock.elapsed() + withinMs;
-      for (let looks = 0; ; looks++) {
+      for (let polls = 0; ; polls++) {
         const written = await ask<Written | undefined>('look');
         if (written) return written;
         if (clock.elapsed() >= end)
@@ -100,7 +100,7 @@ async function startLater(
             'start-pending',
             `${id} has not started within ${withinMs} ms: its transaction is open or rolled back, or see \`tradewind dead-letters\``,
           );
-        await clock.sleep(backoffMs(looks, FIRST_PAUSE_MS, MAX_PAUSE_MS));
+        await clock.sleep(backoffMs(polls, FIRST_PAUSE_MS, MAX_PAUSE_MS));
       }
     },
   };

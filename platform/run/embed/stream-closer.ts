@@ -3,7 +3,7 @@ import type { Server } from 'node:net';
 import type { Readable } from 'node:stream';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 
-const LOOK_EVERY_MS = 500;
+const POLL_EVERY_MS = 500;
 
 /**
  * Cuts event streams off once their server is closing. An application's `server.close()` waits for every response, and
@@ -12,7 +12,7 @@ const LOOK_EVERY_MS = 500;
 export class StreamCloser {
   readonly #clock: Clock;
   readonly #servers = new Map<Readable, Server>();
-  #cancelLook: (() => void) | undefined;
+  #cancelPoll: (() => void) | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -23,17 +23,17 @@ export class StreamCloser {
     // An adapter for a serverless platform makes up its requests, and has no server.
     if (!server) return;
     this.#servers.set(stream, server);
-    this.#cancelLook ??= this.#clock.after(LOOK_EVERY_MS, () => this.#look());
+    this.#cancelPoll ??= this.#clock.after(POLL_EVERY_MS, () => this.#poll());
     stream.once('close', () => {
       this.#servers.delete(stream);
       if (this.#servers.size > 0) return;
-      this.#cancelLook?.();
-      this.#cancelLook = undefined;
+      this.#cancelPoll?.();
+      this.#cancelPoll = undefined;
     });
   }
 
-  #look(): void {
-    this.#cancelLook = this.#clock.after(LOOK_EVERY_MS, () => this.#look());
+  #poll(): void {
+    this.#cancelPoll = this.#clock.after(POLL_EVERY_MS, () => this.#poll());
     for (const [stream, server] of this.#servers) if (!server.listening) stream.destroy();
   }
 }

@@ -25,7 +25,7 @@ export function createEnqueue({ schema, session, reach }: OneDatabase) {
   const enter = `
     select ${PLACE} as place, pg_catalog.pg_current_xact_id()::text as id,
       pg_catalog.pg_try_advisory_xact_lock_shared(${lockOf(schema, 'fence')})::text as entered`;
-  const look = `
+  const poll = `
     select ${PLACE} as place, (select id::text from ${tasks}.queues where name = $1) as queue,
       exists (select from platform where moved is not null) as moved`;
   // Outside a transaction each statement has an id of its own, and nothing is inserted. The lateral join sets the pass first.
@@ -41,7 +41,7 @@ export function createEnqueue({ schema, session, reach }: OneDatabase) {
     const [theirs] = await rowsOf<{ place: string; id: string; entered: string }>(send, enter, []);
     // The mark of a move is read after the lock is held, and outside the transaction, whose snapshot may be old.
     const [ours] = await session
-      .query<{ place: string; queue: string; moved: boolean }>(look, [queue])
+      .query<{ place: string; queue: string; moved: boolean }>(poll, [queue])
       .catch((cause: unknown) => Promise.reject(unavailable('The database does not answer.', cause)));
     if (!ours || !theirs || theirs.place !== ours.place)
       throw embedErrors.error('transaction-invalid', "the transaction is on another database than the system's");

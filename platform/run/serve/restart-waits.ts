@@ -3,7 +3,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { Supervisor } from './supervisor.ts';
 import type { Watch } from './watch.ts';
 
-const LOOK_EVERY_MS = 100;
+const POLL_EVERY_MS = 100;
 
 interface Options {
   supervisor: Supervisor;
@@ -26,7 +26,7 @@ export function withRestartWaits(handler: Handler, { supervisor, watch, mayWait,
   const untilBack = async (end: number, signal: AbortSignal | undefined) => {
     const goesOn = () => clock.elapsed() < end && !signal?.aborted;
     waiting += 1;
-    while (goesOn() && isAway()) await clock.sleep(LOOK_EVERY_MS);
+    while (goesOn() && isAway()) await clock.sleep(POLL_EVERY_MS);
     waiting -= 1;
     return goesOn();
   };

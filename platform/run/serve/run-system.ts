@@ -18,7 +18,7 @@ import { processConfig, readLogLayout, readPartitions } from '@tradewind/host/co
 import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { readStartLimits } from '../assembly/start-limits.ts';
-import { closeAll } from '../os/close-all.ts';
+import { closeAll } from '@tradewind/chassis/close-all.ts';
 import type { Environment } from '../running-system/local-config.ts';
 import { answerAdminCalls } from '../running-system/one-database/admin-calls.ts';
 import { readOneDatabaseConfig } from '../running-system/one-database/config.ts';

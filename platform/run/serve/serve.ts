@@ -15,7 +15,7 @@ import { frontOf, graceOf } from '@tradewind/gateway/express/front.ts';
 import { createTokenVerifier } from '@tradewind/gateway/tokens/system/open.ts';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
-import { closeAll, type Closing } from '../os/close-all.ts';
+import { closeAll, type Closing } from '@tradewind/chassis/close-all.ts';
 import { assertPortAvailable } from '../os/ports.ts';
 import type { Environment } from '../running-system/local-config.ts';
 import { serveSchema, type ServeConfig } from './config.ts';

@@ -42,9 +42,7 @@ export class Supervisor {
   async stop(callsWithinMs: number): Promise<void> {
     this.#order = 'stopping';
     await this.#changing;
-    await Promise.all(
-      this.#services?.services.flatMap(({ service }) => service.finishCalls?.(callsWithinMs) ?? []) ?? [],
-    );
+    await this.#services?.finishCalls(callsWithinMs);
     await this.#stopServices().finally(() => this.#watch.stop());
     this.#first.reject(new Error('the process has stopped before its services started'));
   }
@@ -60,7 +58,7 @@ export class Supervisor {
     this.#changing = this.#change(shouldRun).finally(() => (this.#changing = undefined));
   }
 
-  /** Makes one change. If it fails, or the order has changed meanwhile, the next look leads to another. */
+  /** Makes one change. If it fails, or the order has changed meanwhile, the next poll leads to another. */
   async #change(shouldRun: boolean): Promise<void> {
     try {
       if (shouldRun) {

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { closeAll } from '../os/close-all.ts';
+import { closeAll } from '@tradewind/chassis/close-all.ts';
 import { lockDataFolder, type DataFolderLock } from '../running-system/data-folder.ts';
 import { assertGatewayPortAvailable } from '../running-system/gateway-port.ts';
 import { checkLeftDatabases, nameOnServer } from './postgres/left-databases.ts';

@@ -6,7 +6,6 @@ import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { createMultiIssuerVerifier } from '@tradewind/chassis/jose/multi-issuer.ts';
 import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
@@ -24,7 +23,7 @@ import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { assemble } from '../assembly/assemble.ts';
 import { readStatusOf } from '../assembly/status.ts';
-import { openStoppable, type Closing } from '../os/close-all.ts';
+import { openStoppable, type Closing } from '@tradewind/chassis/close-all.ts';
 import { operatorName } from '../os/operator-name.ts';
 import { requireDatabaseUrl } from '../running-system/brokers.ts';
 import { openConsoleSecret } from '../running-system/console-secret.ts';
@@ -88,10 +87,7 @@ async function start(options: OneProcessOptions, logger: Logger, closing: Closin
     createTokenVerifier(readConfig(z.object(identityConfig), given), { clock, logger }, system);
   const tokens = provider ? createMultiIssuerVerifier(provider, { [tokenIdentity.issuer]: own }) : own;
   const [traces, metrics] = [new TraceStore(), new Registry()];
-  const manner =
-    config.RUN_LIKE === 'serve'
-      ? { rest: new Rest(clock) }
-      : { rest: new Rest(clock, { holdsBelowMs: 0, keepsLeases: true }), openCalls: createSocketCalls };
+  const manner = config.RUN_LIKE === 'serve' ? {} : ({ restsLike: 'pods', openCalls: createSocketCalls } as const);
   const collect = traces.add.bind(traces);
   const starting = assemble({ system, env, databases, tokens, logger, metrics, collect, ...manner });
   closing.push(async () => (await starting.catch(() => undefined))?.stop());

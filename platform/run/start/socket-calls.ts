@@ -3,8 +3,8 @@ import { openServicesClient } from '@tradewind/balancer/undici/services-client.t
 import { bodyRulesOf } from '@tradewind/chassis/http/body-rules.ts';
 import { signCallers, verifyCallers } from '@tradewind/chassis/http/caller-proof.ts';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
-import type { ServiceCalls } from '../assembly/calls.ts';
-import type { Closing } from '../os/close-all.ts';
+import type { ServiceCalls } from '@tradewind/host/calls.ts';
+import type { Closing } from '@tradewind/chassis/close-all.ts';
 
 /** Gives each service a port behind the balancer, as separate services have. Anybody can reach a port, so callers are signed. */
 export function createSocketCalls(closing: Closing): ServiceCalls {

@@ -1,4 +1,4 @@
-import { closeAll } from '../os/close-all.ts';
+import { closeAll } from '@tradewind/chassis/close-all.ts';
 import { embeddedDatabasesOf } from '../running-system/databases.ts';
 import type { Platform } from '../running-system/platform.ts';
 import { disposableDatabasesOf } from './disposable-databases.ts';

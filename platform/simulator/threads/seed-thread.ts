@@ -13,7 +13,7 @@ export class SeedThread {
   readonly #worker: Worker;
   readonly #timeoutMs: number;
   #dead: ((seed: number) => string) | undefined;
-  #waiting: { seed: number; patience: NodeJS.Timeout; result: PromiseWithResolvers<unknown> } | undefined;
+  #waiting: { seed: number; timeout: NodeJS.Timeout; result: PromiseWithResolvers<unknown> } | undefined;
 
   constructor(setup: ThreadSetup, timeoutMs = SEED_TIMEOUT_MS) {
     this.#timeoutMs = timeoutMs;
@@ -48,14 +48,14 @@ export class SeedThread {
   async #ask(seed: number, job: keyof Jobs, input: unknown): Promise<unknown> {
     const result = Promise.withResolvers<unknown>();
     const tooLong = () => `seed ${seed}: not over after ${this.#timeoutMs / 1_000} s; does some code loop for ever?`;
-    const patience = setTimeout(() => this.#die(tooLong), this.#timeoutMs);
-    this.#waiting = { seed, patience, result };
+    const timeout = setTimeout(() => this.#die(tooLong), this.#timeoutMs);
+    this.#waiting = { seed, timeout, result };
     if (this.#dead) this.#die(this.#dead);
     this.#worker.postMessage({ job, input });
     try {
       return await result.promise;
     } finally {
-      clearTimeout(patience);
+      clearTimeout(timeout);
       this.#waiting = undefined;
     }
   }
@@ -66,7 +66,7 @@ export class SeedThread {
         this.escapes = message.escapes;
         return this.#waiting?.result.resolve(message.output);
       case 'shrinking':
-        this.#waiting?.patience.refresh();
+        this.#waiting?.timeout.refresh();
         return this.onShrinking(message.tried);
       case 'refused':
         return this.#die(() => message.message);

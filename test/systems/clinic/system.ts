@@ -62,14 +62,14 @@ const noteTreatment = on(clinic.Treated, { from: 'beginning' }).send(clinic.Note
   patientId,
   by: visitId,
 }));
-const checkUp = schedule('check-up', {
+const checkUp = schedule('look-up', {
   key: 'patientId',
   startOn: clinic.Admitted,
   every: 'year',
   atStart: true,
   missed: 'all',
   send: clinic.Note,
-  data: (_, { patientId }) => ({ patientId, by: 'check-up' }),
+  data: (_, { patientId }) => ({ patientId, by: 'look-up' }),
 });
 
 export const list = view('patients', {

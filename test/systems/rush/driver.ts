@@ -41,7 +41,8 @@ class Rush implements DriverRun {
   }
 
   setUp(): void {
-    if (this.#simulation.pods) this.#clients.start(() => this.#checkTimes().then(() => this.#checkBacklog()));
+    if (this.#simulation.oneDatabase) this.#clients.start(() => this.#checkRests());
+    else this.#clients.start(() => this.#checkTimes().then(() => this.#checkBacklog()));
   }
 
   perform(): void {
@@ -76,6 +77,27 @@ class Rush implements DriverRun {
     const detail = `${this.#commands} commands were sent for ${CROWD} guests`;
     if (this.#commands !== CROWD)
       this.#clients.report({ invariant: 'unread-answers-are-awaited', subject: 'rooms.hold', detail });
+  }
+
+  /** Sends single guests to processes that rest. Only the process that has written a record is told of it, as if it were not urgent. */
+  async #checkRests(): Promise<void> {
+    const { clock, durable, wakeups } = this.#simulation;
+    const listHolders = () =>
+      [...durable.log.groups].flatMap(([group, { leases }]) =>
+        [...leases].map(([partition, { holder }]) => `${group} ${partition} at ${holder}`),
+      );
+    await clock.sleep(5_000);
+    const before = new Set(listHolders());
+    wakeups.loses = (hint) => hint.startsWith('log:');
+    for (let guests = 0; guests < 3; guests += 1) await clock.sleep(10_000).then(() => this.#crowd(1));
+    await clock.sleep(3_000);
+    wakeups.loses = () => false;
+    for (const subject of listHolders().filter((each) => !before.has(each)))
+      this.#clients.report({
+        invariant: 'the-living-keep-their-partitions',
+        subject,
+        detail: 'was taken after a rest',
+      });
   }
 
   #crowd(size: number): Promise<unknown> {
@@ -117,7 +139,6 @@ class Rush implements DriverRun {
 
 export default {
   kind: 'driver',
-  signalsAsPods: true,
   settings: { STEP_TIMEOUT_MS: String(STEP_TIMEOUT_MS) },
   plan: () => ({ steps: BURSTS_AT_MS.map((at) => ({ at })) }),
   begin: (simulation, clients) => new Rush(simulation, clients),

@@ -11,9 +11,9 @@ const ALWAYS_READABLE = /^(access-control-.*|cache-control|content-(type|length)
 /**
  * Writes a response.
  * @param last closes the connection afterwards
- * @param patienceMs a client that reads nothing of a large response for this long is cut off
+ * @param maxWaitMs a client that reads nothing of a large response for this long is cut off
  */
-export function sendResponse(response: ServerResponse, answer: RawResponse, last: boolean, patienceMs = 60_000): void {
+export function sendResponse(response: ServerResponse, answer: RawResponse, last: boolean, maxWaitMs = 60_000): void {
   const { status, body, rest } = answer;
   if (response.destroyed || response.headersSent) return void rest?.destroy();
   // An application's middleware may have set cookies of its own.
@@ -21,7 +21,7 @@ export function sendResponse(response: ServerResponse, answer: RawResponse, last
   if (status === 101 && rest instanceof Duplex) return switchToWebSocket(response, answer.headers, rest);
   response.writeHead(status, toLines(toHeaders(response, answer, last), answer.repeated));
   if (rest) {
-    response.setTimeout(patienceMs, () => response.destroy());
+    response.setTimeout(maxWaitMs, () => response.destroy());
     sendPieces(response, body, rest);
   } else sendWhole(response, body);
 }

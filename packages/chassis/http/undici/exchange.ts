@@ -23,7 +23,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
   #headers: Record<string, string> = {};
   #cookies: string[] | undefined;
   #repeated: Record<string, string[]> | undefined;
-  #patience: NodeJS.Timeout | undefined;
+  #timeout: NodeJS.Timeout | undefined;
   #controller: Controller | undefined;
   #rest: Readable | undefined;
   #failure: Error | undefined;
@@ -45,7 +45,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
   }
 
   expire(): void {
-    if (this.#patience) this.#continueInPieces();
+    if (this.#timeout) this.#continueInPieces();
     if (this.#rest) return;
     this.#abandon(httpErrors.error('http-timeout', `${this.#request.service} did not answer in time`));
   }
@@ -65,7 +65,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
     if (status < 200) return; // The headers of an interim response are not those of the final one (RFC 9110, 15.2).
     this.#noteHead(status, headers);
     if (this.#isStream) this.#continueInPieces();
-    else if (this.#request.streamsAtOnce) this.#patience = setTimeout(() => this.#continueInPieces(), WHOLE_WITHIN_MS);
+    else if (this.#request.streamsAtOnce) this.#timeout = setTimeout(() => this.#continueInPieces(), WHOLE_WITHIN_MS);
   }
 
   onRequestUpgrade(_: Controller, status: number, headers: Headers, socket: Duplex): void {
@@ -152,7 +152,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
 
   #settle(how: () => void): void {
     this.#request.signal?.removeEventListener('abort', this);
-    clearTimeout(this.#patience);
+    clearTimeout(this.#timeout);
     this.#onSettled();
     how();
   }

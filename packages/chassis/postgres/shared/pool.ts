@@ -38,7 +38,7 @@ const PING_LASTS_MS = 1_000;
 /** The user's transactions leave this many connections to the platform, whose statements they may wait for. */
 const KEPT_FROM_USER_CODE = 2;
 const TOO_MANY_CONNECTIONS = '53300';
-const FULL_SERVER = { retryMs: 100, patienceMs: 10_000 };
+const FULL_SERVER = { retryMs: 100, maxWaitMs: 10_000 };
 /** The SQLSTATEs that adapters get in normal operation: wrong data, conflicts, and those that our functions raise. */
 const EXPECTED_ERRORS = ['22', '23', '54', 'TW', ...CONFLICTS];
 
@@ -159,7 +159,7 @@ export class SharedPool {
           return result;
         });
       } catch (error) {
-        if (sqlstate(error) !== TOO_MANY_CONNECTIONS || waitedMs >= FULL_SERVER.patienceMs) throw error;
+        if (sqlstate(error) !== TOO_MANY_CONNECTIONS || waitedMs >= FULL_SERVER.maxWaitMs) throw error;
         await sleep(FULL_SERVER.retryMs);
       }
     }

@@ -2,9 +2,10 @@ import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { toExecutedStep } from '../../commands/runtime/answers.ts';
 import type { Delivered, DispatchContext } from '../../commands/runtime/delivered.ts';
+import { commit } from '../../commands/runtime/receipt-protocol.ts';
 import { NO_RECEIPT, receiptLevels } from '../../commands/runtime/receipt-store.ts';
-import { Draft, type Step } from '../../commands/runtime/shared-commits/draft.ts';
-import type { AggregateExecutor } from './executor.ts';
+import { Draft } from '../../commands/runtime/shared-commits/draft.ts';
+import type { AggregateDecider } from './decider.ts';
 
 /**
  * Decides the commands that have waited for one aggregate in a row, each on the state that the one before leaves, and
@@ -14,9 +15,8 @@ import type { AggregateExecutor } from './executor.ts';
  */
 export async function handleBatch(
   service: DispatchContext,
-  executor: AggregateExecutor,
+  decider: AggregateDecider,
   waiting: Delivered[],
-  commit: (step: Step) => Promise<void>,
 ): Promise<number> {
   const { runtime, store } = service.context;
   const attempt = async (fresh: boolean) => {
@@ -28,27 +28,23 @@ export async function handleBatch(
         )
       : [];
     const repeated = receipts.findIndex(({ revision }) => revision > 0);
-    const draft = await decideInRow(service, executor, repeated < 0 ? waiting : waiting.slice(0, repeated), fresh);
+    const draft = await decideInRow(service, decider, repeated < 0 ? waiting : waiting.slice(0, repeated), fresh);
     const [append] = draft.toAppends();
-    if (append) await commit({ ...append, committed: () => draft.steps.forEach((step) => step.committed?.()) });
+    if (append)
+      await commit(service, { ...append, committed: () => draft.steps.forEach((step) => step.committed?.()) });
     return draft.steps.length;
   };
   return Number(await retryOnConflict(runtime, attempt));
 }
 
-async function decideInRow(
-  service: DispatchContext,
-  executor: AggregateExecutor,
-  commands: Delivered[],
-  fresh: boolean,
-) {
+async function decideInRow(service: DispatchContext, decider: AggregateDecider, commands: Delivered[], fresh: boolean) {
   const draft = new Draft();
   let latest: VersionedState<unknown> | undefined;
   for (const delivered of commands) {
     const { command, lineage } = delivered;
-    const loaded = await executor.loadFor(command, { lineage, fresh }, latest);
+    const loaded = await decider.loadFor(command, { lineage, fresh }, latest);
     // A command whose decision throws does so again when it is handled alone, and is reported then.
-    const execution = await executor.decide(command, loaded, lineage).catch(() => undefined);
+    const execution = await decider.decide(command, loaded, lineage).catch(() => undefined);
     if (!execution || !draft.add(toExecutedStep(service, delivered, NO_RECEIPT, execution))) break;
     latest = execution.after ?? execution.before;
   }

@@ -1,13 +1,13 @@
 import { withLevels } from '@tradewind/event-store/joint-append.ts';
 import type { StreamWrite } from '@tradewind/event-store/port.ts';
 import { EventWriter } from '../../parts/own-events.ts';
-import { withoutEndedCalls } from '../../workers/runtime/outside-calls.ts';
 import { CommandAnswered, toDetail, type UndidAttribute } from '../engine-events.ts';
 import type { Execution } from '../execution.ts';
 import type { Delivered, DispatchContext } from './delivered.ts';
-import type { Executor } from './executor.ts';
+import type { ExecutorTraits } from './executor.ts';
 import type { StoredReceipt } from './receipt-store.ts';
 import { recordAnswer, type Answer, type RecordedAnswer } from './receipt.ts';
+import { withoutEndedCalls } from './runners.ts';
 import type { Step } from './shared-commits/draft.ts';
 
 type Answered = Pick<
@@ -51,13 +51,13 @@ export function toExecutedStep(
 }
 
 function toStep(
-  { calls, receipts }: DispatchContext,
+  service: DispatchContext,
   { receiptId, compensation, inbox, isInInbox }: Answered,
   stored: StoredReceipt,
   { answer, writes }: { answer: RecordedAnswer; writes: StreamWrite[] },
 ): Step {
-  const receipt = withoutEndedCalls(calls, receiptId, recordAnswer(stored.receipt, answer, compensation));
-  const append = receipts.toAppend(
+  const receipt = withoutEndedCalls(service, receiptId, recordAnswer(stored.receipt, answer, compensation));
+  const append = service.receipts.toAppend(
     receiptId,
     stored,
     receipt,
@@ -75,7 +75,7 @@ function answerWrite({ context }: DispatchContext, { lineage }: Answered, answer
   return { stream: `answers:${lineage.correlationid}`, expected: 'any', events: [event] };
 }
 
-function toEventlessAnswer({ refusal }: Execution, { actsOutside }: Executor): Answer {
+function toEventlessAnswer({ refusal }: Execution, { actsOutside }: ExecutorTraits): Answer {
   if (refusal) return { outcome: 'rejected', detail: toDetail(`${refusal.code}: ${refusal.message}`) };
   return { outcome: actsOutside ? 'accepted' : 'done' };
 }

@@ -51,6 +51,6 @@ export function isUntouched({ begun, answer, undone }: Receipt): boolean {
 }
 
 function effectIn({ answer, begun, confined }: Receipt, unless: string[]): LeftEffect | undefined {
-  if (answer) return hadEffect(answer, unless) ? 'done' : undefined;
+  if (answer) return hadEffect(answer, { unless }) ? 'done' : undefined;
   return begun && !confined ? 'begun' : undefined;
 }

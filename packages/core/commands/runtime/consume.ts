@@ -7,30 +7,23 @@ import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { commandSettings, commandDecoder, lineageOf, type CommandContext, type Handle } from '../handler.ts';
 import { CommandWithdrawn, type Withdrawal } from '../withdrawal.ts';
-import { HandlerReceipts } from './handler-receipts.ts';
 import { LeftEffects } from './left-effects.ts';
-import { superviseHandler, type Supervisor } from './supervise.ts';
-import { Withdrawals } from './withdrawals.ts';
+import type { Withdrawals } from './withdrawals.ts';
 
-type Keeper = Partial<Pick<Withdrawals, 'record' | 'cancel'> & Pick<HandlerReceipts, 'covers'>>;
+/** Keeps the commands whose steps an operator has ended, or whose sagas are cancelled. A service without a store cannot keep them. */
+export interface Keeper extends Partial<Pick<Withdrawals, 'record' | 'cancel'>> {
+  /** Whether a delivery must not run, since its command is withdrawn. */
+  covers?(delivery: Delivery): Promise<boolean> | boolean;
+}
+
+/** Decides when the commands of one part run, and what follows their failures. */
+export interface Supervisor {
+  /** Turns a delivery away before it costs a statement. @throws OutcomeError that sends the command back to its queue */
+  check?(delivery: Delivery): Promise<void> | undefined;
+  run(delivery: Delivery, handle: () => Promise<unknown>): Promise<unknown>;
+}
 
 const notices = new Decoder([CommandWithdrawn]);
-
-/**
- * Starts the consumers of a hand-written handler.
- * @param withdrawals keeps the commands whose steps an operator has ended, or whose sagas are cancelled. A service without a store cannot keep them.
- */
-export function consumeCommands<Command extends CommandType>(
-  context: PartContext,
-  commands: readonly Command[],
-  handle: Handle<Command>,
-  withdrawals: Keeper = receiptsOfHandler(context),
-): Promise<Consumer[]> {
-  return startConsumers(context, commands, handle, {
-    withdrawals,
-    supervisor: superviseHandler(context, commands, hasStore(context)),
-  });
-}
 
 /** Starts a consumer on the queue of each command. It decodes each message, and settles it by what `handle` does. */
 export function startConsumers<Command extends CommandType>(
@@ -61,7 +54,7 @@ export function startConsumers<Command extends CommandType>(
     commandHandler(
       decode,
       async (command, envelope) => {
-        await supervisor.gates.get(delivery.queue)?.check(envelope);
+        await supervisor.check?.(delivery);
         if (withdrawals.covers && (await withdrawals.covers(delivery))) return;
         await supervisor.run(delivery, () =>
           inTenant(envelope.tenant, () => handle(command, contextOf(delivery, envelope), envelope)),
@@ -77,20 +70,6 @@ export function startConsumers<Command extends CommandType>(
     context.sharedProcess?.noticeTakers.set(queue, (withdrawal) => withdraw(queue, withdrawal));
   }
   return Promise.all(commands.map(({ queue }) => tasks.consume(queue, { prefetch }, consume)));
-}
-
-function receiptsOfHandler(context: PartContext): Keeper {
-  if (!hasStore(context)) return {};
-  const [withdrawals, receipts] = [new Withdrawals(context), new HandlerReceipts(context)];
-  return {
-    record: (withdrawal) => withdrawals.record(withdrawal),
-    cancel: (...notice) => (receipts.noteCancellation(), withdrawals.cancel(...notice)),
-    covers: (delivery) => receipts.covers(delivery),
-  };
-}
-
-function hasStore({ contract, parts }: PartContext): boolean {
-  return Object.keys(contract.events).length > 0 || parts.some((each) => each.needs?.(contract).store);
 }
 
 function contextOf({ queue, attempt, redelivered, retriedUncounted }: Delivery, envelope: Envelope): CommandContext {

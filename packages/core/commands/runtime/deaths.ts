@@ -1,5 +1,5 @@
 import { backoffMs } from '@tradewind/chassis/backoff.ts';
-import { HEARTBEAT_LASTS_MS, isRecent, type SlowCalls } from '../../workers/runtime/slow-calls.ts';
+import { HEARTBEAT_LASTS_MS } from '../../parts/runtime/process-registry.ts';
 
 // This file decides whether a command kills its processes. A call that began and never ended counts as a death.
 
@@ -52,7 +52,13 @@ export interface Judge {
   process: string;
   now: number;
   livedMs: number;
-  heartbeats: SlowCalls;
+  /** The other processes that are alive and have slow calls. */
+  busy: string[];
+}
+
+/** Whether a call began so lately that its process may not have sent a heartbeat yet. A time far ahead comes from a wrong clock. */
+export function isRecent(at: number, now: number): boolean {
+  return Math.abs(now - at) < HEARTBEAT_LASTS_MS;
 }
 
 /** Whether the calls that have not ended are enough for a suspicion, so that the heartbeats must be read. */
@@ -61,8 +67,8 @@ export function mayBeSuspect(begins: Begins, deaths: Deaths, process: string): b
 }
 
 /** @param begins the `runners` of a command, or the `undoing` of a compensation */
-export function judge(begins: Begins, deaths: Deaths, { process, now, livedMs, heartbeats }: Judge): Verdict {
-  const isAlive = ([other]: [string, number]) => isRecent(heartbeats[other]?.at, now);
+export function judge(begins: Begins, deaths: Deaths, { process, now, livedMs, busy }: Judge): Verdict {
+  const isAlive = ([other]: [string, number]) => busy.includes(other);
   const silent = unended(begins, deaths, process).filter((each) => !isAlive(each));
   if (silent.length < DEATHS_OF_A_SUSPECT) return { type: 'run' };
   const alone = unended(deaths.alone ?? {}, deaths, process);

@@ -5,37 +5,21 @@ import type { Lineage, Envelope } from '@tradewind/messages/envelope.ts';
 import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { isOld, type CausedAt } from '../../retention/runtime/late-messages.ts';
-import type { WorkerCalls } from '../../workers/runtime/calls.ts';
-import { LimitedCall } from '../../workers/runtime/limited-call.ts';
-import type { Trial } from '../../workers/runtime/trial.ts';
 import type { UndoAttributes } from '../engine-events.ts';
 import type { Execution } from '../execution.ts';
 import { replacesHandler, type Handling } from '../handling.ts';
 import type { Copy } from './deaths.ts';
-import type { Executor, Executors } from './executor.ts';
-import { toWire, type ReceiptStore, type StoredReceipt } from './receipt-store.ts';
+import type { Executors, ExecutorTraits } from './executor.ts';
+import { toWire, type ReceiptStore } from './receipt-store.ts';
 import type { Compensation } from './receipt.ts';
 
 export type InboxRow = NonNullable<AppendEffects['inbox']>;
 
-/** What this process holds for one delivery of a worker's command. */
-export interface Watch {
-  /** Set for a suspect: how long it may keep other calls out. */
-  aloneForMs?: number | undefined;
-  /** Takes an ordinary call off the count of the gate. */
-  uncount?: () => void;
-  trial?: Trial;
-  /** Whether the receipt has a record of this call besides `runners`. */
-  isRecorded?: boolean;
-  /** Whether the worker's code was called. */
-  wasCalled?: boolean;
-}
-
-/** A command on its way through handle-command.ts. */
+/** A command on its way from its queue to its answer. */
 export interface Delivered {
   command: Named;
   wire: WireMessage;
-  executor: Executor;
+  executor: ExecutorTraits;
   /** Names the executor's part, unless that is written by hand. */
   handling?: Handling | undefined;
   /** For a part that replaces a handler: the message's inbox row, and whether that was found. */
@@ -53,27 +37,50 @@ export interface Delivered {
   executed?: Execution;
   /** Whether the call for `executed` was confined, so that its result can still be rolled back whole. */
   confined?: boolean;
-  /** The receipt in which the sender's commit has recorded that this process begins the call. */
-  begun?: StoredReceipt | undefined;
   /** When the delivered message was sent. */
   time: string;
   /** The time by which retention judges the message, if it is so old that its receipt may be gone. */
   oldSince?: string | undefined;
   /** The delivered message and its queue. For a command that runs only to be undone, those are its compensation's. */
   copy: Copy & { queue: string };
-  watch: Watch;
-  /** Set for a worker with limits. */
-  limit: LimitedCall | undefined;
+}
+
+/** Takes the commands of one aggregate or worker to their answers. */
+export interface Executor extends ExecutorTraits {
+  /** If it returns, the message is acknowledged. If it throws, the queue delivers the message again. */
+  handle(delivered: Delivered): Promise<void>;
+  /**
+   * Runs a command that its compensation has found begun, so that it can be undone.
+   * @returns false if that cannot be done now
+   */
+  finish(begun: Delivered): Promise<boolean>;
+}
+
+/** The workers of a service, as the commands of any of its parts see them. */
+export interface Workers {
+  readonly calls: {
+    /** The id by which a receipt names this process. */
+    readonly process: string;
+    isRunning(commandId: string): boolean;
+    mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean>;
+  };
+  /** Takes back the record of a call that has not begun, so that a command is not run only to be undone. */
+  withdrawEarlyBegin(commandId: string): Promise<void>;
+  start(): void;
+  /** Sends the commands back to their queues whose calls have not begun. */
+  stopWaiting(): void;
+  /** Limits the wait for the running calls. A call is aborted once it is `abortAtAgeMs` old. */
+  stop(abortAtAgeMs?: number): void;
 }
 
 /** What all commands of one service share. */
-export interface DispatchContext {
+export interface DispatchContext<Pool extends Workers = Workers> {
   context: PartContext;
-  executors: Executors;
+  executors: Executors<Executor>;
   /** The parts of the service's commands, by wire type. */
   handlings: ReadonlyMap<string, Handling>;
   receipts: ReceiptStore;
-  calls: WorkerCalls;
+  workers: Pool;
 }
 
 /** Describes a message of a queue, which has been decoded as `command`. */
@@ -106,7 +113,7 @@ export function begunCommandOf(
   service: DispatchContext,
   { receiptId, lineage, time, copy }: Delivered,
   wire: WireMessage,
-): Delivered {
+): Delivered & { executor: Executor } {
   const all = [...service.executors.values()];
   const command = new Decoder(all.map((each) => each.command)).check(wire);
   const found = all.find((each) => each.command.type === command.type);
@@ -138,16 +145,12 @@ export function inboxRowOf({ executors }: DispatchContext, type: string, message
 }
 
 /** Adds what follows from the command's part. */
-function complete(service: DispatchContext, delivered: Omit<Delivered, 'limit' | 'watch'>): Delivered {
-  const { calls, context, handlings } = service;
-  const { limited } = delivered.executor;
+function complete<Given extends Delivered>(service: DispatchContext, delivered: Given): Given {
   const { type } = parseWireType(delivered.wire.type);
-  const handling = handlings.get(type);
+  const handling = service.handlings.get(type);
   return {
     ...delivered,
     handling,
-    watch: {},
     ...(replacesHandler(handling) && { inbox: inboxRowOf(service, type, delivered.lineage.causationid) }),
-    limit: limited && new LimitedCall(limited, delivered, calls, context.runtime),
   };
 }

@@ -3,7 +3,7 @@ import type { Delivered, DispatchContext } from './delivered.ts';
 import { assumeLostReceipt } from './lost-receipts.ts';
 import type { StoredReceipt } from './receipt-store.ts';
 
-// Retention and restores can each take a receipt away. This file allows for that, so that handle-command.ts need not.
+// Retention and restores can each take a receipt away. This file allows for that, so that receipt-protocol.ts need not.
 
 /** Whether a command is so old that the lack of a receipt does not show it to be new. */
 export function mayHaveLostReceipt({ oldSince }: Delivered): boolean {

@@ -1,9 +1,9 @@
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
-import { workerErrors } from '../../workers/runtime/errors.ts';
 import { isUntouched } from './cancellation.ts';
 import type { Delivered, DispatchContext } from './delivered.ts';
+import { workerErrors } from './errors.ts';
 import type { Receipt } from './receipt.ts';
 
 /** Says that a restore may have lost the receipts of commands that workers have run. */

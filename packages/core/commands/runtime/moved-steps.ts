@@ -27,9 +27,9 @@ export function explainUnseenStep(receipt: Receipt, compensation: Compensation, 
   return `the step was ${begun ? 'begun' : 'done'} by the ${by.part}, and the ${ofUndo.part} never saw it. Undo it by hand and skip this undo, or take the release back`;
 }
 
-function isLeftToUndo({ begun, confined, answer, undone }: Receipt, { id, unless }: Compensation): boolean {
-  if (confined || undone?.[id]) return false;
-  return begun !== undefined || (answer !== undefined && hadEffect(answer, unless));
+function isLeftToUndo({ begun, confined, answer, undone }: Receipt, compensation: Compensation): boolean {
+  if (confined || undone?.[compensation.id]) return false;
+  return begun !== undefined || (answer !== undefined && hadEffect(answer, compensation));
 }
 
 /**

@@ -70,23 +70,21 @@ export function decideCommand({ answer, undone }: Receipt): ReceiptDecision {
 
 export function decideCompensation(
   { begun, confined, answer, undone }: Receipt,
-  { id, unless, inert = [] }: Compensation,
+  compensation: Compensation,
 ): ReceiptDecision {
+  const { id } = compensation;
   const earlier = undone?.[id];
   if (earlier) return { type: 'answer', answer: earlier };
   if (confined) return { type: 'answer', answer: { outcome: 'done' } };
   if (begun) return { type: 'finish', command: begun };
-  const needsUndo = answer && hadEffect(answer, unless) && !isInert(answer, inert);
+  const needsUndo = answer && hadEffect(answer, compensation);
   return needsUndo ? { type: 'execute' } : { type: 'answer', answer: { outcome: 'done' } };
 }
 
-/** Such an answer is usually a rejection that its step has forgotten to list. An undo would then take what another has got. */
-function isInert(answer: Answer, inert: string[]): boolean {
-  return answer.outcome === 'events' && answer.events.every(({ type }) => inert.includes(parseWireType(type).type));
-}
-
-export function hadEffect(answer: Answer, unless: string[]): boolean {
+export function hadEffect(answer: Answer, { unless, inert }: Pick<Compensation, 'unless' | 'inert'>): boolean {
   if (answer.outcome !== 'events') return answer.outcome === 'accepted';
+  // Such an answer is usually a rejection that its step has forgotten to list. An undo would then take what another has got.
+  if (inert && answer.events.every(({ type }) => inert.includes(parseWireType(type).type))) return false;
   return !answer.events.some(({ type }) => unless.includes(parseWireType(type).type));
 }
 

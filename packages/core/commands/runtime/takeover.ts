@@ -1,5 +1,4 @@
 import { storeErrors } from '@tradewind/event-store/port.ts';
-import { AggregateExecutor } from '../../aggregates/runtime/executor.ts';
 import { BY_HANDLER, replacesHandler, type Handling } from '../handling.ts';
 import { inboxRowOf, type Delivered, type DispatchContext, type InboxRow } from './delivered.ts';
 import type { StoredReceipt } from './receipt-store.ts';
@@ -79,7 +78,7 @@ async function findAnswer(
   { executor, command, lineage, receiptId }: Delivered,
   isHandled: boolean,
 ): Promise<RecordedAnswer | undefined> {
-  if (!(executor instanceof AggregateExecutor)) return isHandled ? ACCEPTED : undefined;
+  if (!executor.findWriteOf) return isHandled ? ACCEPTED : undefined;
   const write = await executor.findWriteOf(receiptId, command, lineage);
   return write && receipts.toRecorded(write);
 }

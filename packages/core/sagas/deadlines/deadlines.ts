@@ -11,13 +11,13 @@ import { UnreadEvents, type HasUnread } from './unread-events.ts';
 const RELAYS_CATCH_UP_MS = 30_000;
 /** A deadline that nobody has looked at for this long was hidden by an outage of the log or of this service. */
 const UNSEEN_MS = 2_000;
-/** Other timers wait this long at most for a look that does not return. */
-const LOOK_WITHIN_MS = 2_000;
-const LOOK_AGAIN_MS = 1_000;
+/** Other timers wait this long at most for a check that does not return. */
+const POLL_WITHIN_MS = 2_000;
+const POLL_AGAIN_MS = 1_000;
 
 /** What may still reach the sagas of one kind. Times are in epoch milliseconds. */
-interface Look {
-  /** When the look began. */
+interface Check {
+  /** When the check began. */
   at: number;
   /** For each service whose outbox can be seen here: the time before which it has published all its events. */
   publishedUntil: Map<string, number>;
@@ -39,9 +39,9 @@ export class Deadlines {
   readonly #group: string;
   readonly #sources: string[];
   readonly #unread: UnreadEvents;
-  #last: Look | undefined;
+  #last: Check | undefined;
   /** Resolves when the current look has ended, or has taken too long. */
-  #looking: Promise<void> | undefined;
+  #checking: Promise<void> | undefined;
   #failedAt: number | undefined;
   /** When the log was first read again after an outage. */
   #backAt = -Infinity;
@@ -58,14 +58,17 @@ export class Deadlines {
   /** Whether steps must wait before they give up. They also wait while the log cannot be read. */
   async mustWait({ id, at, steps }: Deadline): Promise<boolean> {
     const now = this.#context.runtime.clock.now();
-    // After the clock has been set back, a look of before would seem to cover later deadlines.
+    // After the clock has been set back, a check of before would seem to cover later deadlines.
     if (this.#last && this.#last.at > now) this.#last = undefined;
-    if (this.#backAt > now || (now - at > UNSEEN_MS && !this.#hasLookedSince(at))) this.#backAt = now;
-    const isOpen = (look: Look | undefined) =>
-      !look || look.at < at || look.hasUnread(id, at) || sourcesOf(steps).some((each) => this.#mayHold(look, each, at));
+    if (this.#backAt > now || (now - at > UNSEEN_MS && !this.#hasPolledSince(at))) this.#backAt = now;
+    const isOpen = (check: Check | undefined) =>
+      !check ||
+      check.at < at ||
+      check.hasUnread(id, at) ||
+      sourcesOf(steps).some((each) => this.#mayHold(check, each, at));
     if (!isOpen(this.#last)) return false;
-    if (this.#isTimeToLook(at)) this.#look();
-    await this.#looking;
+    if (this.#isTimeToPoll(at)) this.#check();
+    await this.#checking;
     return isOpen(this.#last);
   }
 
@@ -74,49 +77,49 @@ export class Deadlines {
    * @throws CodedError `log-unavailable`
    */
   async hasUnread(id: string, until: number, step: string): Promise<boolean> {
-    await this.#looking;
-    if (this.#isTimeToLook(until)) this.#look();
-    await this.#looking;
+    await this.#checking;
+    if (this.#isTimeToPoll(until)) this.#check();
+    await this.#checking;
     if (!this.#last || this.#last.at < until)
       throw logErrors.error('log-unavailable', `the unread events of ${this.#group} are unknown`);
     return this.#last.hasUnread(id, until, step);
   }
 
   /** Whether the outbox of a service may hold an event of before a deadline. */
-  #mayHold({ at: lookedAt, publishedUntil }: Look, service: string, deadline: number): boolean {
+  #mayHold({ at: polledAt, publishedUntil }: Check, service: string, deadline: number): boolean {
     const until = publishedUntil.get(service);
-    return until === undefined ? lookedAt < this.#backAt + RELAYS_CATCH_UP_MS : until < deadline;
+    return until === undefined ? polledAt < this.#backAt + RELAYS_CATCH_UP_MS : until < deadline;
   }
 
-  #hasLookedSince(time: number): boolean {
+  #hasPolledSince(time: number): boolean {
     return this.#last !== undefined && this.#last.at >= time;
   }
 
-  #isTimeToLook(deadline: number): boolean {
-    const isStale = (at: number) => Math.abs(this.#context.runtime.clock.now() - at) >= LOOK_AGAIN_MS;
+  #isTimeToPoll(deadline: number): boolean {
+    const isStale = (at: number) => Math.abs(this.#context.runtime.clock.now() - at) >= POLL_AGAIN_MS;
     if (this.#failedAt !== undefined) return isStale(this.#failedAt);
     return !this.#last || this.#last.at < deadline || isStale(this.#last.at);
   }
 
-  #look(): void {
-    if (this.#looking) return;
+  #check(): void {
+    if (this.#checking) return;
     const { promise, resolve } = Promise.withResolvers<void>();
-    const cancel = this.#context.runtime.clock.after(LOOK_WITHIN_MS, resolve);
-    this.#looking = promise;
-    void this.#lookNow().finally(() => {
-      this.#looking = undefined;
+    const cancel = this.#context.runtime.clock.after(POLL_WITHIN_MS, resolve);
+    this.#checking = promise;
+    void this.#pollNow().finally(() => {
+      this.#checking = undefined;
       cancel();
       resolve();
     });
   }
 
-  async #lookNow(): Promise<void> {
+  async #pollNow(): Promise<void> {
     const { clock, logger } = this.#context.runtime;
     const at = clock.now();
     try {
       // An event goes from its outbox to the log, so the outboxes are read first.
       const publishedUntil = await this.#readOutboxes(at);
-      this.#last = { at, publishedUntil, hasUnread: await this.#unread.look() };
+      this.#last = { at, publishedUntil, hasUnread: await this.#unread.check() };
       if (this.#failedAt !== undefined) this.#backAt = clock.now();
       this.#failedAt = undefined;
     } catch (err) {

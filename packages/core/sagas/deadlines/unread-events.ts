@@ -47,7 +47,7 @@ export class UnreadEvents {
   }
 
   /** Looks at all that the log has now. Two looks must not overlap. */
-  async look(): Promise<HasUnread> {
+  async check(): Promise<HasUnread> {
     const { context, group, topics } = this.#parts;
     const positions = new Map((await context.log.lag(group)).map((each) => [partitionName(each), each.committed]));
     const read = async (topic: string) => {
@@ -78,7 +78,7 @@ export class UnreadEvents {
     return { found: tail.found, isWhole: tail.to >= next };
   }
 
-  /** Keeps what an earlier look has read after the group's position, unless the group or the log has gone back since. */
+  /** Keeps what an earlier check has read after the group's position, unless the group or the log has gone back since. */
   #tailFrom(name: string, from: number, next: number): Tail {
     const known = this.#tails.get(name);
     const tail =

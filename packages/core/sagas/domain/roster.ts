@@ -11,25 +11,13 @@ export type Abilities = Record<
 >;
 
 export interface RosterEntry {
-  /** When the process started, and when it last renewed this entry, in epoch milliseconds. */
+  /** When the process started, in epoch milliseconds. */
   since: number;
-  at: number;
   sagas: Abilities;
 }
 
 /** The running processes of a service, keyed by a unique id. */
 export type Roster = Record<string, RosterEntry>;
-
-/** A process that has not renewed its entry for this long counts as ended. */
-export const ROSTER_TTL_MS = 15_000;
-
-/**
- * Drops expired entries from the roster, and entries from the future, which a clock that was ahead wrote and which
- * would otherwise linger.
- */
-export function withoutEnded(roster: Roster, now: number): Roster {
-  return Object.fromEntries(Object.entries(roster).filter(([, { at }]) => Math.abs(now - at) < ROSTER_TTL_MS));
-}
 
 /**
  * Chooses the plan of steps for new sagas: the newest process's plan among those whose steps all processes know. It is

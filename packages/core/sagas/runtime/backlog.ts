@@ -10,7 +10,7 @@ import type { TimerData } from '../timer.ts';
 
 /** Fewer unread records than this are ordinary traffic. */
 const BACKLOG_FROM = 20;
-const LOOK_EVERY_MS = 1_000;
+const POLL_EVERY_MS = 1_000;
 /** If the log does not tell the lag within this time, nothing waits for it. */
 const ANSWERS_WITHIN_MS = 2_000;
 
@@ -32,8 +32,8 @@ export class Backlog {
   #ends: { at: number; lags: GroupLag[] }[] = [];
   /** The sagas have read all that the log had at this time. */
   #readUntil = -Infinity;
-  #looking = Promise.resolve(false);
-  #nextLookAt = -Infinity;
+  #polling = Promise.resolve(false);
+  #nextPollAt = -Infinity;
 
   constructor(definition: SagaDefinition, parts: Parts) {
     this.#definition = definition;
@@ -52,17 +52,17 @@ export class Backlog {
 
   #isBehind(): Promise<boolean> {
     const { clock } = this.#parts;
-    if (clock.elapsed() < this.#nextLookAt) return this.#looking;
-    this.#nextLookAt = Infinity;
-    return (this.#looking = new Promise((resolve) => {
+    if (clock.elapsed() < this.#nextPollAt) return this.#polling;
+    this.#nextPollAt = Infinity;
+    return (this.#polling = new Promise((resolve) => {
       const cancel = clock.after(ANSWERS_WITHIN_MS, () => resolve(false));
-      void this.#look()
+      void this.#poll()
         .then(resolve, () => resolve(false))
-        .finally(() => (cancel(), (this.#nextLookAt = clock.elapsed() + LOOK_EVERY_MS)));
+        .finally(() => (cancel(), (this.#nextPollAt = clock.elapsed() + POLL_EVERY_MS)));
     }));
   }
 
-  async #look(): Promise<boolean> {
+  async #poll(): Promise<boolean> {
     const { log, clock, mostMs } = this.#parts;
     const at = clock.now();
     const lags = await lagIn(log, qualifiedName(this.#definition), topicsOfEvents(eventsReadBy(this.#definition)));

@@ -1,11 +1,11 @@
-import { pollingClock } from '@tradewind/chassis/clock.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { SagaDefinition } from '../definition.ts';
 import { qualifiedName } from '../needs.ts';
 
-const LOOK_INTERVAL_MS = 5_000;
+const POLL_EVERY_MS = 5_000;
 
 interface Parts extends Pick<ServiceRuntime, 'clock' | 'logger'> {
   isInUse(): Promise<boolean>;
@@ -24,23 +24,20 @@ export async function isInUse(saga: SagaDefinition, { store, log }: { store: Eve
  * in flight are never left without a consumer.
  */
 export function startWhenInUse({ isInUse, start, clock, logger }: Parts): Stoppable {
-  const stopping = new AbortController();
-  const watch = async (): Promise<Stoppable[]> => {
-    while (!stopping.signal.aborted) {
-      try {
-        if (await isInUse()) return await start();
-      } catch (error) {
-        logger.info({ err: error }, 'a dormant saga cannot tell whether it must read the log');
-      }
-      await pollingClock(clock).sleep(LOOK_INTERVAL_MS, stopping.signal);
-    }
-    return [];
-  };
-  const started = watch();
+  let started: Stoppable[] = [];
+  const job = startJob(clock, {
+    everyMs: POLL_EVERY_MS,
+    async run() {
+      if (!(await isInUse())) return;
+      started = await start();
+      job.cancel();
+    },
+    onError: (err) => logger.info({ err }, 'a dormant saga cannot tell whether it must read the log'),
+  });
   return {
     async stop() {
-      stopping.abort();
-      for (const each of (await started).reverse()) await each.stop();
+      await job.stop();
+      for (const each of started.reverse()) await each.stop();
     },
   };
 }

@@ -1,9 +1,9 @@
-import { restingPart } from '@tradewind/chassis/clock.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { ProcessRegistry, type Entries } from '../../parts/runtime/process-registry.ts';
 import type { Plan } from '../domain/events.ts';
 import {
   areAlike,
@@ -11,14 +11,14 @@ import {
   findClash,
   isInputKnown,
   knowsLess,
-  withoutEnded,
   type Abilities,
   type Roster,
+  type RosterEntry,
 } from '../domain/roster.ts';
 import { sagaErrors } from '../errors.ts';
 import { findStranded, type LoadSaga } from './stranded.ts';
 
-const rosterLevel = new TypedLevels<Roster>('roster', {});
+const levels = new TypedLevels<Entries<RosterEntry>>('roster', {});
 const READ_INTERVAL_MS = 2_000;
 const RENEW_AFTER_MS = 4_000;
 /** How long a starting process waits for others to finish the sagas that it could not continue. */
@@ -33,7 +33,8 @@ export class Presence {
   readonly #runtime: ServiceRuntime;
   readonly #sagas: Abilities;
   readonly #load: LoadSaga | undefined;
-  #self = { id: '', since: 0 };
+  readonly #registry: ProcessRegistry<RosterEntry>;
+  #since = 0;
   #others: Roster = {};
   readonly #plans = new Map<string, Plan | undefined>();
 
@@ -42,6 +43,7 @@ export class Presence {
     this.#runtime = runtime;
     this.#sagas = sagas;
     this.#load = load;
+    this.#registry = new ProcessRegistry(store, runtime, { levels, renewAfterMs: RENEW_AFTER_MS });
   }
 
   /**
@@ -60,8 +62,8 @@ export class Presence {
    * @throws CodedError `declaration-invalid` if that does not come about
    */
   async start(): Promise<Stoppable> {
-    const { clock, random } = this.#runtime;
-    this.#self = { id: random.id(), since: clock.now() };
+    const { clock } = this.#runtime;
+    this.#since = clock.now();
     await this.#waitUntilSolved(() => this.#findClash());
     await this.#renew();
     const renewing = this.#keepRenewing();
@@ -93,7 +95,7 @@ export class Presence {
   }
 
   async #findClash(): Promise<string | undefined> {
-    await this.#read();
+    this.#learn((await this.#registry.read()).others);
     const clash = findClash(this.#others, this.#entry());
     return (
       clash && `other processes still give the saga ${clash.saga} the step ${clash.step}: keep it, with retired: true`
@@ -102,59 +104,37 @@ export class Presence {
 
   #keepRenewing(): Stoppable {
     const { clock, logger } = this.#runtime;
-    const stopping = new AbortController();
-    const loop = async (): Promise<void> => {
-      for (;;) {
-        // Entries expire during a rest, so processes that must know of each other's differences do not rest.
-        const timers = areAlike(this.#others, this.#sagas) ? restingPart(clock, 'roster').clock : clock;
-        await timers.sleep(READ_INTERVAL_MS, stopping.signal);
-        if (stopping.signal.aborted) return;
-        await this.#renew().catch((error: unknown) =>
-          logger.info({ err: error }, 'this process cannot renew its entry in the list of processes that run sagas'),
-        );
-      }
-    };
-    const ended = loop();
+    const job = startJob(clock, {
+      kind: 'roster',
+      pausesFirst: true,
+      everyMs: READ_INTERVAL_MS,
+      // Entries expire during a rest, so processes that must know of each other's differences do not rest.
+      rests: () => areAlike(this.#others, this.#sagas),
+      run: () => this.#renew(),
+      onError: (err) =>
+        logger.info({ err }, 'this process cannot renew its entry in the list of processes that run sagas'),
+    });
     return {
       stop: async () => {
-        stopping.abort();
-        await ended;
+        await job.stop();
         // A failed removal is ignored, since the entry expires anyway.
-        await this.#change(() => this.#others).catch(() => undefined);
+        await this.#registry.announce(undefined).catch(() => undefined);
       },
     };
   }
 
-  #renew(): Promise<void> {
-    return this.#change((ownAt) => {
-      const entry = this.#entry();
-      return Math.abs(entry.at - ownAt) < RENEW_AFTER_MS ? undefined : { ...this.#others, [this.#self.id]: entry };
-    });
+  async #renew(): Promise<void> {
+    this.#learn(await this.#registry.announce(this.#entry()));
   }
 
-  /**
-   * Updates the stored roster.
-   * @param next gets the time of this process's stored entry, and returns the roster to store, if any.
-   */
-  async #change(next: (ownAt: number) => Roster | undefined): Promise<void> {
-    await retryOnConflict(this.#runtime, async () => {
-      const { revision, ownAt } = await this.#read();
-      const data = next(ownAt);
-      if (data) await rosterLevel.write(this.#store, revision, data);
-    });
-  }
-
-  async #read(): Promise<{ revision: number; ownAt: number }> {
-    const { revision, data } = await rosterLevel.read(this.#store);
-    const { [this.#self.id]: own, ...others } = withoutEnded(data, this.#runtime.clock.now());
+  #learn(others: Roster): void {
     this.#others = others;
-    const roster = { [this.#self.id]: this.#entry(), ...others };
+    const roster = { [this.#registry.id]: this.#entry(), ...others };
     for (const [saga, { inputVersion, writtenInput = inputVersion }] of Object.entries(this.#sagas))
       this.#plans.set(saga, isInputKnown(roster, saga, writtenInput) ? choosePlan(roster, saga) : undefined);
-    return { revision, ownAt: own?.at ?? -Infinity };
   }
 
-  #entry(): Roster[string] {
-    return { since: this.#self.since, at: this.#runtime.clock.now(), sagas: this.#sagas };
+  #entry(): RosterEntry {
+    return { since: this.#since, sagas: this.#sagas };
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Rest } from '@tradewind/chassis/rest.ts';
+import { Scheduler } from '@tradewind/chassis/scheduler/scheduler.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { pino } from 'pino';
 import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
@@ -7,14 +7,14 @@ import { startTimerPoller } from './timer-poller.ts';
 
 test('a timer that a clock has set a year ahead is brought forward during a rest too', async () => {
   const real = new VirtualClock();
-  const rest = new Rest(real);
+  const scheduler = new Scheduler(real);
   const store = memoryEventStore({ topic: 'test', name: 'test', clock: real });
   const duration = { usuallyMs: 10_000, mostMs: 900_000 };
-  const parts = { store, clock: rest.clock, logger: pino({ level: 'silent' }), intervalMs: 250, duration };
+  const parts = { store, clock: scheduler.clock, logger: pino({ level: 'silent' }), intervalMs: 250, duration };
   const poller = startTimerPoller(parts, async () => undefined);
   await real.sleep(1_000);
   await store.append([], { timers: { set: [{ id: 'ahead', dueAt: real.now() + 365 * 86_400_000, data: {} }] } });
-  rest.beginAfter(0);
+  scheduler.restAfter(0);
   await real.sleep(61_000);
   expect(await store.dueTimers(real.now() + duration.usuallyMs, 10)).toHaveLength(1);
   await poller.stop();
@@ -37,4 +37,38 @@ test.each([
   await clock.sleep(1_100);
   await poller.stop();
   expect(told).toEqual([{ startedAt: now, databaseBackAt: now + backInMs }]);
+});
+
+/** Starts a poller whose handler takes 50 ms for a timer, and then clears it. `handled` has the time at which each was handled. */
+async function pollOver(timers: (now: number) => { id: string; dueAt: number }[], { clears = true } = {}) {
+  const clock = new VirtualClock();
+  const [began, store] = [clock.now(), memoryEventStore({ topic: 'test', name: 'test', clock })];
+  await store.append([], { timers: { set: timers(began).map((each) => ({ ...each, data: {} })) } });
+  const duration = { usuallyMs: 10_000, mostMs: 900_000 };
+  const handled: [id: string, afterMs: number][] = [];
+  const poller = startTimerPoller(
+    { store, clock, logger: pino({ level: 'silent' }), intervalMs: 250, duration },
+    async ({ id }) => {
+      await clock.sleep(50);
+      handled.push([id, clock.now() - began]);
+      if (clears) await store.append([], { timers: { clear: [id] } });
+    },
+  );
+  await clock.sleep(3_000);
+  await poller.stop();
+  return handled;
+}
+
+const ticks = (count: number, dueAt: number) => Array.from({ length: count }, (_, at) => ({ id: `tick-${at}`, dueAt }));
+
+test('3,000 timers of one moment are worked off without a pause, and take turns with a later one', async () => {
+  const handled = await pollOver((now) => [...ticks(3_000, now), { id: 'date', dueAt: now + 300 }]);
+  expect(handled).toHaveLength(3_001);
+  expect(new Map(handled).get('date')).toBe(400);
+  expect(handled.at(-1)?.[1]).toBe(31 * 50);
+});
+
+test('timers that stay due although they were handled are not polled in a tight loop', async () => {
+  const handled = await pollOver((now) => ticks(100, now), { clears: false });
+  expect(handled.length).toBeLessThanOrEqual(100 * 12);
 });

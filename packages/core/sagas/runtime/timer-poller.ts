@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import { sleepPolling } from '@tradewind/chassis/rest.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
@@ -26,7 +26,7 @@ interface Parts {
 
 const BATCH_SIZE = 100;
 const RESCHEDULE_INTERVAL_MS = 10_000;
-/** No look for work finds a timer that is due too late, so there is a round this often even during a rest. */
+/** No scan for work finds a timer that is due too late, so there is a round this often even during a rest. */
 const RESTING_INTERVAL_MS = 60_000;
 /** How long a timer is skipped after its handling failed, and the most timers that are skipped. */
 const PASS_OVER_MS = 30_000;
@@ -45,7 +45,6 @@ export function startTimerPoller(
   { store, continuity, clock, logger, intervalMs, duration }: Parts,
   handle: (timer: Timer, outage: OwnOutage | undefined) => Promise<void | 'later'>,
 ): Stoppable {
-  const stopping = new AbortController();
   let hastenAt = -Infinity;
   /** Until when a timer is skipped, by its id. */
   const passedOver = new Map<string, number>();
@@ -53,15 +52,16 @@ export function startTimerPoller(
   let knowsOfRestart = false;
   /** When the first read began that has not succeeded since, on the monotonic clock. */
   let askingSince: number | undefined;
+  /** The timers that the last round has handled, each with its time. */
+  let handledBefore = new Set<string>();
 
-  async function readDue(): Promise<Timer[]> {
-    const now = clock.now();
+  async function readDue(now: number, after: number | undefined): Promise<Timer[]> {
     const since = (askingSince ??= clock.elapsed());
     if (clock.elapsed() >= hastenAt) {
       await store.rescheduleTimersAfter(now + duration.mostMs, now + duration.usuallyMs);
       hastenAt = clock.elapsed() + RESCHEDULE_INTERVAL_MS;
     }
-    const due = await store.dueTimers(now, BATCH_SIZE + passedOver.size);
+    const due = await store.dueTimers(now, BATCH_SIZE + passedOver.size, after);
     askingSince = undefined;
     outage ??= { startedAt: clock.now(), databaseBackAt: -Infinity };
     if (clock.elapsed() - since >= OUTAGE_FROM_MS) outage.databaseBackAt = clock.now();
@@ -77,19 +77,37 @@ export function startTimerPoller(
     knowsOfRestart = true;
   }
 
-  async function round(): Promise<void> {
-    const due = await readDue();
-    const ids = new Set(due.map(({ id }) => id));
-    for (const id of passedOver.keys()) if (!ids.has(id)) passedOver.delete(id);
-    const fresh = due.filter(({ id }) => !passedOver.has(id));
-    const again = due.filter(({ id }) => (passedOver.get(id) ?? Infinity) <= clock.elapsed());
-    await Promise.all([...fresh, ...again].slice(0, BATCH_SIZE).map(attempt));
+  /**
+   * Goes once through the due timers, a page at a time. A full page is followed by the timers of later times, so thousands that
+   * are due at one moment, as the ticks of a schedule are, take turns with the others.
+   * @returns `again` if timers are left, and this round has made progress
+   */
+  async function round(signal: AbortSignal): Promise<'again' | undefined> {
+    const [now, seen, handled] = [clock.now(), new Set<string>(), new Set<string>()];
+    let after: number | undefined;
+    while (!signal.aborted) {
+      const due = await readDue(now, after);
+      for (const { id } of due) seen.add(id);
+      const fresh = due.filter(({ id }) => !passedOver.has(id));
+      const again = due.filter(({ id }) => (passedOver.get(id) ?? Infinity) <= clock.elapsed());
+      const page = [...fresh, ...again].slice(0, BATCH_SIZE);
+      const done = (await Promise.all(page.map(attempt))).flat();
+      for (const { id, dueAt } of done) handled.add(`${dueAt} ${id}`);
+      const isOutOfService = done.length === 0 && !page.some(({ id }) => passedOver.has(id));
+      if (page.length < BATCH_SIZE || isOutOfService) break;
+      after = Math.max(...page.map(({ dueAt }) => dueAt));
+    }
+    for (const id of passedOver.keys()) if (!seen.has(id)) passedOver.delete(id);
+    const hasProgressed = [...handled].some((each) => !handledBefore.has(each));
+    handledBefore = handled;
+    return after !== undefined && hasProgressed ? 'again' : undefined;
   }
 
-  async function attempt(timer: Timer): Promise<void> {
+  /** @returns the timer, if it was handled */
+  async function attempt(timer: Timer): Promise<Timer[]> {
     try {
-      if ((await handle(timer, outage)) === 'later') passOver(timer, LATER_MS);
-      else passedOver.delete(timer.id);
+      if ((await handle(timer, outage)) !== 'later') return (passedOver.delete(timer.id), [timer]);
+      passOver(timer, LATER_MS);
     } catch (error) {
       logger.warn(
         { err: error, timer: timer.id, ...describeTimer(timer) },
@@ -98,28 +116,21 @@ export function startTimerPoller(
       const isOwnFault = !isOutage(error) || sagaErrors.is(error, 'saga-step-unknown');
       if (isOwnFault) passOver(timer, PASS_OVER_MS);
     }
+    return [];
   }
 
   function passOver({ id }: Timer, ms: number): void {
     if (passedOver.has(id) || passedOver.size < MAX_PASSED_OVER) passedOver.set(id, clock.elapsed() + ms);
   }
 
-  async function loop(): Promise<void> {
-    while (!stopping.signal.aborted) {
-      await round().catch((error: unknown) => logger.warn({ err: error }, 'due timers cannot be read'));
-      // Each round reads the skipped timers again.
-      const usuallyMs = passedOver.size > MANY_PASSED_OVER ? Math.max(intervalMs, LATER_MS) : intervalMs;
-      await sleepPolling(clock, { usuallyMs, atMostMs: RESTING_INTERVAL_MS, kind: 'timers' }, stopping.signal);
-    }
-  }
-
-  const ended = loop();
-  return {
-    async stop() {
-      stopping.abort();
-      await ended;
-    },
-  };
+  return startJob(clock, {
+    kind: 'timers',
+    // Each round reads the skipped timers again.
+    everyMs: () => (passedOver.size > MANY_PASSED_OVER ? Math.max(intervalMs, LATER_MS) : intervalMs),
+    restsAtMostMs: RESTING_INTERVAL_MS,
+    run: round,
+    onError: (err) => logger.warn({ err }, 'due timers cannot be read'),
+  });
 }
 
 function describeTimer({ id, data }: Timer): object {

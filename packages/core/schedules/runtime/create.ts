@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -19,6 +20,7 @@ import { ScheduleRuns } from './runs.ts';
 const PAGE = 200;
 /** The wait after the first review of the stored rules, and after one that could not change them all. */
 const FIRST_REVIEW_MS = 15_000;
+const LAST_REVIEW_MS = 7 * 86_400_000;
 
 export function createSchedule(definition: ScheduleDefinition, context: PartContext): CreatedPart<undefined> {
   const { name, each, retired } = definition;
@@ -92,18 +94,19 @@ function forEachId(definition: ScheduleDefinition, context: PartContext, runs: S
  */
 function startReviews(definition: ScheduleDefinition, context: PartContext, runs: ScheduleRuns): Stoppable {
   const { clock, logger } = context.runtime;
-  const stopping = new AbortController();
-  const loop = async () => {
-    for (let waitMs = FIRST_REVIEW_MS; !stopping.signal.aborted; waitMs = Math.min(4 * waitMs, 7 * 86_400_000)) {
-      const isDone = await review(definition, context, runs, stopping.signal).catch((error: unknown) =>
-        logger.warn({ err: error, schedule: definition.name }, 'the stored rules of a schedule cannot be reviewed'),
-      );
-      if (!isDone) waitMs = FIRST_REVIEW_MS;
-      await clock.sleep(waitMs, stopping.signal);
-    }
-  };
-  const ended = loop();
-  return { stop: () => (stopping.abort(), ended) };
+  let waitMs = 0;
+  return startJob(clock, {
+    everyMs: () => waitMs,
+    rests: false,
+    async run(signal) {
+      const isDone = await review(definition, context, runs, signal);
+      waitMs = isDone ? Math.min(4 * waitMs || FIRST_REVIEW_MS, LAST_REVIEW_MS) : FIRST_REVIEW_MS;
+    },
+    onError(err) {
+      logger.warn({ err, schedule: definition.name }, 'the stored rules of a schedule cannot be reviewed');
+      waitMs = FIRST_REVIEW_MS;
+    },
+  });
 }
 
 /** @returns whether all stored schedules have the declared rule now. */

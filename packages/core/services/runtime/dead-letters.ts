@@ -1,5 +1,5 @@
-import { pollingClock } from '@tradewind/chassis/clock.ts';
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { isStorableText } from '@tradewind/messages/storable-text.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
@@ -58,24 +58,16 @@ export function createDeadLetters(
 /** Several processes may sweep at once. */
 function startSweeping(ports: DeadLetterPorts, queues: string[]): Stoppable {
   const { clock, logger } = ports.runtime;
-  const stopping = new AbortController();
-  const run = async () => {
-    for (let read = 0; ;) {
-      await pollingClock(clock).sleep(SWEEP_INTERVAL_MS + read * PAUSE_FOR_EACH_MS, stopping.signal);
-      if (stopping.signal.aborted) return;
-      read = await sweep(ports, queues, stopping.signal).catch((err: unknown) => {
-        logger.info({ err }, 'superseded dead letters stay until the next round');
-        return 0;
-      });
-    }
-  };
-  const loop = run();
-  return {
-    async stop() {
-      stopping.abort();
-      await loop;
+  let read = 0;
+  return startJob(clock, {
+    pausesFirst: true,
+    everyMs: () => SWEEP_INTERVAL_MS + read * PAUSE_FOR_EACH_MS,
+    async run(signal) {
+      read = 0;
+      read = await sweep(ports, queues, signal);
     },
-  };
+    onError: (err) => logger.info({ err }, 'superseded dead letters stay until the next round'),
+  });
 }
 
 /**

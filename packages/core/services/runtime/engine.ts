@@ -1,8 +1,8 @@
 import { createAggregate } from '../../aggregates/runtime/create.ts';
 import { createStateRoute, createCommandRoute } from '../../aggregates/runtime/routes.ts';
-import { consumeCommands } from '../../commands/runtime/consume.ts';
 import { createDispatcher } from '../../commands/runtime/dispatcher.ts';
 import { createIdentify } from '../../identify/runtime/create.ts';
+import type { PartContext } from '../../parts/part.ts';
 import { createCounter } from '../../parts/runtime/counter.ts';
 import { readOwnEvent } from '../../programs/runtime/messages.ts';
 import { openRemote } from '../../programs/runtime/open.ts';
@@ -24,10 +24,12 @@ import { ViewMetrics } from '../../views/metrics.ts';
 import { createViewRoute, createTotalsRoute } from '../../views/reading/routes.ts';
 import { createWebhook } from '../../webhooks/runtime/create.ts';
 import { createWorker } from '../../workers/runtime/create.ts';
+import { consumeCommands } from '../../workers/runtime/hand-written.ts';
+import { WorkerPool } from '../../workers/runtime/pool.ts';
 
 /** The code that runs each kind of part. A declaration's `create` calls it through `engine()`. */
 export const partsEngine = {
-  createDispatcher,
+  createDispatcher: (context: PartContext) => createDispatcher(context, (...given) => new WorkerPool(...given)),
   consumeCommands,
   createAggregate,
   createStateRoute,

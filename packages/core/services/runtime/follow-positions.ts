@@ -1,10 +1,10 @@
-import { pollingClock } from '@tradewind/chassis/clock.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { partitionName } from '@tradewind/log/group/store.ts';
 import type { Log, SubscribeOptions, Subscription } from '@tradewind/log/port.ts';
 import { Reopenable } from '../../parts/runtime/reopenable.ts';
 
-export const LOOK_INTERVAL_MS = 15_000;
+export const POLL_EVERY_MS = 15_000;
 
 type LoadPosition = NonNullable<SubscribeOptions['loadPosition']>;
 
@@ -26,25 +26,21 @@ export function followStoredPositions(log: Log, runtime: ServiceRuntime): Log['s
     const subscription = new Reopenable(subscribe, runtime);
     await subscription.open();
     const assigned = () => subscription.running?.assigned() ?? [];
-    let isStopped = false;
-    const look = async (): Promise<void> => {
-      const wentBack = await progress.wentBack(assigned()).catch(() => false);
-      if (isStopped) return;
-      cancelNext = pollingClock(runtime.clock).after(LOOK_INTERVAL_MS, () => void look());
-      if (!wentBack) return;
-      runtime.logger.warn({ group }, 'the stored positions of a consumer went back: it reads the log again from there');
-      subscription.pause();
-      subscription.resume();
-    };
-    let cancelNext = pollingClock(runtime.clock).after(LOOK_INTERVAL_MS, () => void look());
-    return {
-      assigned,
-      stop() {
-        isStopped = true;
-        cancelNext();
-        return subscription.stop();
+    const job = startJob(runtime.clock, {
+      pausesFirst: true,
+      everyMs: POLL_EVERY_MS,
+      async run(signal) {
+        if (!(await progress.wentBack(assigned())) || signal.aborted) return;
+        runtime.logger.warn(
+          { group },
+          'the stored positions of a consumer went back: it reads the log again from there',
+        );
+        subscription.pause();
+        subscription.resume();
       },
-    };
+      onError: (err) => runtime.logger.debug({ err, group }, 'the stored positions of a consumer cannot be read'),
+    });
+    return { assigned, stop: () => (job.cancel(), subscription.stop()) };
   };
 }
 

@@ -47,20 +47,20 @@ describe.each(['its own pool', 'the pool of one database'])('on %s', (pool) => {
   afterAll(() => bed.close());
 
   test.each(SESSION_STATE)('%s does not outlive its call', async (_, leave, probe) => {
-    const look = async (db: pg.Pool) => [
+    const poll = async (db: pg.Pool) => [
       (await db.query('select pg_backend_pid()')).rows,
       await db.query(probe).then(({ rows }) => rows, String),
     ];
-    const clean = await bed.run('south', look);
+    const clean = await bed.run('south', poll);
     const inBatch = await bed.store.transact('write', async (each) => {
       await each.runFor('north', (db) => db.query(leave));
-      return each.runFor('north', look);
+      return each.runFor('north', poll);
     });
-    expect([inBatch, await bed.run('south', look)]).toEqual([clean, clean]);
+    expect([inBatch, await bed.run('south', poll)]).toEqual([clean, clean]);
     await expect(bed.run('north', (db) => db.query(leave).then(() => db.query('fail')))).rejects.toThrow('syntax');
-    expect(await bed.run('south', look)).toEqual(clean);
+    expect(await bed.run('south', poll)).toEqual(clean);
     await bed.run('north', (db) => sendAll(db, leave), 'read');
-    expect(await bed.run('south', look)).toEqual(clean);
+    expect(await bed.run('south', poll)).toEqual(clean);
   });
 
   test('neither does the seed of random(), and the settings of the platform stay', async () => {

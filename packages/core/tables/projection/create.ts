@@ -50,7 +50,7 @@ export function createProjection(projection: Projection, context: PartContext): 
   const follower = running && new Follower(running);
   const described = {
     routes: [
-      ...projectionRoutes({ service, projection, operation, running, onAsked: () => follower?.lookSoon() }),
+      ...projectionRoutes({ service, projection, operation, running, onAsked: () => follower?.pollSoon() }),
       ...parkingRoutes({ lot, group, operation, ...runtime }),
     ],
     problems: { ...viewProblems, ...projectionProblems },
@@ -86,7 +86,7 @@ function freshnessOf(
     topics,
     clock: runtime.clock,
     firstTenant: firstOf(context.tenants),
-    patienceMs: context.use(viewSettings).VIEW_PATIENCE_MS,
+    maxWaitMs: context.use(viewSettings).VIEW_PATIENCE_MS,
     onWaited: (outcome: 'arrived' | 'behind', ms: number) => context.use(viewMetrics).waited(name, outcome, ms),
     versionOf: async (stream: string) => (await progress.versionsOf([stream])).get(stream) ?? 0,
   };

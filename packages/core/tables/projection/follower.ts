@@ -1,5 +1,5 @@
-import { pollingClock } from '@tradewind/chassis/clock.ts';
 import { inBatchSpans } from '@tradewind/chassis/message-spans.ts';
+import { startJob, type RunningJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { noTracer } from '@tradewind/chassis/tracer.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
@@ -19,7 +19,7 @@ import { ProjectionWriter, redrive, type RunningProjection } from './writer.ts';
 /** The most records in one commit. */
 const BATCH_SIZE = 200;
 const GATHER_MS = 50;
-const LOOK_EVERY_MS = 2_000;
+const POLL_EVERY_MS = 2_000;
 /** A process that has lost a commit to another waits, so that it does not read the same records again and again. */
 const YIELD_MS = { first: 10, most: 500 };
 /** It leaves a long backlog to the other process altogether, until that has made no commit for this long. */
@@ -35,6 +35,7 @@ const TAKE_BACK_AFTER_MS = 30_000;
 export class Follower {
   readonly #running: RunningProjection;
   readonly #stopping = new AbortController();
+  #job: RunningJob | undefined;
   #pass: Promise<StoredState | undefined> | undefined;
   /** The revision up to which this process knows the parked records. */
   #known = -1;
@@ -75,46 +76,40 @@ export class Follower {
       unread: 'skip',
       handle: (record) => redrive(this.#running, record),
     });
-    const looking = this.#lookRepeatedly();
+    const job = (this.#job = this.#startPolling());
     return {
       stop: async () => {
         this.#stopping.abort();
-        await Promise.all([redriver.stop(), subscription.stop(), looking]);
+        await Promise.all([redriver.stop(), subscription.stop(), job.stop()]);
         await this.#pass?.catch(() => undefined);
       },
     };
   }
 
-  /** Looks again once the pass that is under way has ended, since that may have read an older state. */
-  lookSoon(): void {
-    void Promise.allSettled([this.#pass]).then(() => this.#look());
+  /** Polls again once the pass that is under way has ended, since that may have read an older state. */
+  pollSoon(): void {
+    void Promise.allSettled([this.#pass]).then(() => this.#job?.runSoon());
   }
 
-  /** Does the work that no new record announces, such as a rebuild. It never rejects. */
-  async #look(): Promise<void> {
+  /** Starts the job for the work that no new record announces, such as a rebuild. It rests only while the tables are whole. */
+  #startPolling(): RunningJob {
     const { runtime, parking } = this.#running;
-    const { signal } = this.#stopping;
-    // A process without requests stops its polls, so a rebuild must not rely on them.
-    while (!signal.aborted) {
-      const stored = await this.#catchUp().catch((err: unknown) => {
-        runtime.logger[isOutage(err) ? 'info' : 'warn']({ err, group: parking.group }, 'a projection cannot go on yet');
-      });
-      if (stored?.state.phase.type === 'whole') return;
-      await runtime.clock.sleep(YIELD_MS.most, signal);
-    }
+    let isWhole = false;
+    return startJob(runtime.clock, {
+      everyMs: () => (isWhole ? POLL_EVERY_MS : YIELD_MS.most),
+      rests: () => isWhole,
+      run: async () => {
+        isWhole = false;
+        isWhole = (await this.#catchUp())?.state.phase.type === 'whole';
+      },
+      onError: (err) =>
+        runtime.logger[isOutage(err) ? 'info' : 'warn']({ err, group: parking.group }, 'a projection cannot go on yet'),
+    });
   }
 
   #adopt(): Promise<void> {
     const { runtime } = this.#running;
     return adoptTables(this.#running, runtime.clock.now(), async () => !(await findLoss(this.#running)));
-  }
-
-  async #lookRepeatedly(): Promise<void> {
-    const { signal } = this.#stopping;
-    while (!signal.aborted) {
-      await this.#look();
-      await pollingClock(this.#running.runtime.clock).sleep(LOOK_EVERY_MS, signal);
-    }
   }
 
   /** Resolves once some process has committed these records. */

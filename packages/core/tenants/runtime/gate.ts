@@ -10,7 +10,7 @@ import { firstOf, type Tenants } from '../tenants.ts';
 /** A process that has work reads the closures this often. Its work waits only for a reading that is twice as late. */
 const READ_EVERY_MS = 1_000;
 /** If the database is slower than this, the work goes on with the last reading. */
-const PATIENCE_MS = 1_000;
+const MAX_WAIT_MS = 1_000;
 /** Each process whose database answers acts on a new closure within this time. */
 export const CLOSED_WITHIN_MS = 2 * READ_EVERY_MS + 500;
 
@@ -64,7 +64,7 @@ export class TenantGate {
   /** Resolves when the other methods give recent answers. It never rejects. */
   async refresh(): Promise<void> {
     const ageMs = this.#runtime.clock.elapsed() - this.#readAt;
-    if (ageMs >= READ_EVERY_MS) this.#reading ??= this.#readPatiently();
+    if (ageMs >= READ_EVERY_MS) this.#reading ??= this.#readWithinLimit();
     await (ageMs >= 2 * READ_EVERY_MS ? this.#reading : undefined);
   }
 
@@ -87,11 +87,11 @@ export class TenantGate {
     return this.#deleted.size > 0 && this.#deleted.has(ownerOf(message, this.#tenants) ?? '');
   }
 
-  #readPatiently(): Promise<void> {
+  #readWithinLimit(): Promise<void> {
     const { clock, logger } = this.#runtime;
     if (!this.#hasJournal) void this.#readJournal();
     return new Promise((resolve) => {
-      const cancel = clock.after(PATIENCE_MS, resolve);
+      const cancel = clock.after(MAX_WAIT_MS, resolve);
       void this.#read()
         .catch((err: unknown) => logger.debug({ err }, 'the closed tenants cannot be read'))
         .finally(() => {

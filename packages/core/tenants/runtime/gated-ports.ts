@@ -65,9 +65,9 @@ function gateStore(store: EventStore, gate: TenantGate): Pick<EventStore, 'appen
       if (loaded.every(({ events: [last] }) => last && !gate.hides(last))) await store.saveSnapshot(stream, snapshot);
     },
     // The timers of a deleted tenant stay due until they are deleted, and must not fill the page.
-    async dueTimers(now, limit) {
+    async dueTimers(now, limit, after) {
       for (let asked = limit; ; asked *= 4) {
-        const due = await store.dueTimers(now, asked);
+        const due = await store.dueTimers(now, asked, after);
         if (due.length > 0) await gate.refresh();
         const live = due.filter((timer) => isLiveTimer(timer, gate));
         if (live.length >= limit || due.length < asked) return live.slice(0, limit);

@@ -1,4 +1,4 @@
-import { pollingClock } from '@tradewind/chassis/clock.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { findLastEvent } from '@tradewind/event-store/last-event.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
@@ -92,13 +92,12 @@ export class Follower {
 
   follow(): Stoppable {
     const { clock, logger } = this.#context.runtime;
-    const stopping = new AbortController();
-    const pause = () => pollingClock(clock).sleep(POLL_MS, stopping.signal);
-    const report = (err: unknown) => logger.info({ err }, 'the unique values of new events cannot be looked up');
-    const ended = (async () => {
-      for (await pause(); !stopping.signal.aborted; await pause()) await this.#catchUpOnce().catch(report);
-    })();
-    return { stop: () => (stopping.abort(), ended) };
+    return startJob(clock, {
+      pausesFirst: true,
+      everyMs: POLL_MS,
+      run: () => this.#catchUpOnce(),
+      onError: (err) => logger.info({ err }, 'the unique values of new events cannot be looked up'),
+    });
   }
 
   #catchUpOnce(): Promise<unknown> {

@@ -24,18 +24,18 @@ export function withPersonalData(view: string, schema: z.ZodType, plain: PlainFo
     stepOf,
     personal,
     blank: blankRow,
-    get blind() {
-      return blind;
+    get withoutKeys() {
+      return withoutKeys;
     },
   });
-  const blindStepOf: Fold['stepOf'] = (envelope) => {
+  const sealedStepOf: Fold['stepOf'] = (envelope) => {
     const step = plain.stepOf(messages.blank(envelope));
     return step && { key: step.key, apply: (row) => blankAny(step.apply(blankAny(row))) };
   };
-  const blind = foldWith(messages.fields.length > 0 ? blindStepOf : plain.stepOf);
-  if (messages.fields.length === 0) return blind;
+  const withoutKeys = foldWith(messages.fields.length > 0 ? sealedStepOf : plain.stepOf);
+  if (messages.fields.length === 0) return withoutKeys;
   return foldWith((envelope): Step | undefined => {
-    const [step, shadow] = [plain.stepOf(envelope), blindStepOf(envelope)];
+    const [step, shadow] = [plain.stepOf(envelope), sealedStepOf(envelope)];
     if (step?.key !== shadow?.key)
       throw viewErrors.error(
         'view-key-invalid',

@@ -26,7 +26,7 @@ export interface Fold {
   /**
    * The same fold with placeholders for all personal values. It takes events as stored, and needs no decryption key.
    */
-  readonly blind: Fold;
+  readonly withoutKeys: Fold;
 }
 
 /** The effect of one event on one row. */

@@ -12,7 +12,7 @@ import { planWait, ReadPending } from './pending.ts';
 
 export interface Waiting {
   arrivals: Arrivals;
-  patienceMs: number;
+  maxWaitMs: number;
   onWaited(outcome: 'arrived' | 'behind', ms: number): void;
 }
 
@@ -35,14 +35,14 @@ export function readWrites(after: string | undefined): Write[] {
  * @throws CodedError `view-behind`; ReadPending if the gateway is to go on waiting
  */
 export async function awaitWrites(writes: Write[], { deadline, wait }: ReadOptions, model: ReadModel): Promise<void> {
-  const { arrivals, patienceMs, clock, topics } = model;
-  const { until, end } = planWait({ deadline, wait }, patienceMs, clock.now());
+  const { arrivals, maxWaitMs, clock, topics } = model;
+  const { until, end } = planWait({ deadline, wait }, maxWaitMs, clock.now());
   const shown = writes.filter((each) => !isOfAnotherTenant(currentTenant() ?? model.firstTenant, each));
   for (const write of shown.filter(({ service }) => topics.includes(topicOf(service)))) {
     const stream = streamOf(topicOf(write.service), write.stream, currentTenant());
     const hasArrived = async () => (await model.versionOf(stream)) >= write.version;
     const [channel, began] = [arrivals.channelOf(stream), clock.elapsed()];
-    const arrived = await arrivals.waitFor(channel, Math.min(patienceMs, until - clock.now()), hasArrived);
+    const arrived = await arrivals.waitFor(channel, Math.min(maxWaitMs, until - clock.now()), hasArrived);
     if (!arrived && until < end) throw new ReadPending(channel, end - clock.now());
     model.onWaited(arrived ? 'arrived' : 'behind', clock.elapsed() - began);
     if (!arrived) throw viewErrors.error('view-behind');
@@ -56,9 +56,9 @@ export async function awaitWrites(writes: Write[], { deadline, wait }: ReadOptio
 export async function readUntil<Result>(
   read: () => Promise<Result>,
   { until, deadline }: Required<Until<Result>> & Pick<ReadOptions, 'deadline'>,
-  { arrivals, patienceMs, clock, ...model }: Waiting & { clock: Clock },
+  { arrivals, maxWaitMs, clock, ...model }: Waiting & { clock: Clock },
 ): Promise<Result> {
-  const [began, { end }] = [clock.elapsed(), planWait({ deadline, wait: undefined }, patienceMs, clock.now())];
+  const [began, { end }] = [clock.elapsed(), planWait({ deadline, wait: undefined }, maxWaitMs, clock.now())];
   let result = await read();
   const passes = async () => until((result = await read()));
   const arrived = until(result) || (await arrivals.waitFor(arrivals.commits, end - clock.now(), passes));

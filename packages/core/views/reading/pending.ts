@@ -1,5 +1,5 @@
 import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
-import { READ_PATIENCE, READ_PENDING, READ_WAIT, READ_WAITS, type ReadWait } from '../../http/pending-read.ts';
+import { READ_MAX_WAIT, READ_PENDING, READ_WAIT, READ_WAITS, type ReadWait } from '../../http/pending-read.ts';
 
 /** A read stops waiting this long before its deadline, so that the response still reaches the caller. */
 const DEADLINE_MARGIN_MS = 50;
@@ -9,10 +9,10 @@ const BRIEF_WAIT_MS = 100;
 /** @returns `until` when a read waits at its service, and the `end` of its patience, in epoch milliseconds. */
 export function planWait(
   { deadline = Infinity, wait }: { deadline: number | undefined; wait: ReadWait | undefined },
-  patienceMs: number,
+  maxWaitMs: number,
   now: number,
 ): { until: number; end: number } {
-  const end = wait === 'over' ? now : Math.min(now + patienceMs, deadline - DEADLINE_MARGIN_MS);
+  const end = wait === 'over' ? now : Math.min(now + maxWaitMs, deadline - DEADLINE_MARGIN_MS);
   if (wait === undefined) return { until: end, end };
   return { until: Math.min(end, now + (wait === 'briefly' ? BRIEF_WAIT_MS : 0)), end };
 }
@@ -36,6 +36,6 @@ export function readWaitOf(headers: Record<string, string>): ReadWait | undefine
 
 export function answerPending(error: unknown): RouteResponse {
   if (!(error instanceof ReadPending)) throw error;
-  const patience = String(Math.max(Math.ceil(error.leftMs), 0));
-  return { status: 202, headers: { [READ_PENDING]: error.channel, [READ_PATIENCE]: patience } };
+  const timeout = String(Math.max(Math.ceil(error.leftMs), 0));
+  return { status: 202, headers: { [READ_PENDING]: error.channel, [READ_MAX_WAIT]: timeout } };
 }

@@ -1,6 +1,7 @@
-import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { startJob, type RunningJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import type { Log } from '@tradewind/log/port.ts';
@@ -30,9 +31,8 @@ interface WorkerParts {
 export class RebuildWorker<C extends Verdict> {
   readonly #generations: Rebuildable<C>;
   readonly #parts: WorkerParts;
-  #stopping = new AbortController();
-  #wake = new AbortController();
-  #loop: Promise<void> | undefined;
+  #stopping = AbortSignal.abort();
+  #job: RunningJob | undefined;
   #builds = false;
 
   constructor(generations: Rebuildable<C>, parts: WorkerParts) {
@@ -46,15 +46,13 @@ export class RebuildWorker<C extends Verdict> {
   }
 
   start(): void {
-    this.#loop ??= this.#run();
+    this.#job ??= this.#startJob();
   }
 
   /** Interrupts a build. It continues in another replica, or after the next start. */
   async stop(): Promise<void> {
-    this.#stopping.abort();
-    this.#wake.abort();
-    await this.#loop;
-    this.#loop = undefined;
+    await this.#job?.stop();
+    this.#job = undefined;
   }
 
   /** Stores a request for a rebuild. @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired` */
@@ -74,23 +72,25 @@ export class RebuildWorker<C extends Verdict> {
 
   async #wakeAfter<Result>(storing: Promise<Result>): Promise<Result> {
     const stored = await storing;
-    this.#wake.abort();
+    this.#job?.runSoon();
     return stored;
   }
 
-  async #run(): Promise<void> {
+  #startJob(): RunningJob {
     const { clock, logger, group } = this.#parts;
-    const { signal } = (this.#stopping = new AbortController());
-    const work = () => this.#work();
-    while (!signal.aborted) {
-      this.#wake = new AbortController();
-      const pace = await this.#generations.reconcile(work, signal).catch((error: unknown): Pace => {
-        logger.warn({ err: error, group }, 'rebuild not looked after');
-        return 'watchful';
-      });
-      const timer = pace === 'settled' ? pollingClock(clock) : clock;
-      await timer.sleep(pace === 'busy' ? BUSY_POLL_MS : IDLE_POLL_MS, this.#wake.signal);
-    }
+    let pace: Pace;
+    return startJob(clock, {
+      everyMs: () => (pace === 'busy' ? BUSY_POLL_MS : IDLE_POLL_MS),
+      rests: () => pace === 'settled',
+      run: async (signal) => {
+        this.#stopping = signal;
+        pace = await this.#generations.reconcile(() => this.#work(), signal);
+      },
+      onError(err) {
+        logger.warn({ err, group }, 'rebuild not looked after');
+        pace = 'watchful';
+      },
+    });
   }
 
   /** Carries out the requested build or discard, unless another process has the lease. */
@@ -102,8 +102,8 @@ export class RebuildWorker<C extends Verdict> {
       if (lease.state === 'discarding') await lease.discard(this.#parts.clock.now());
       if (lease.state === 'running') await this.#build(lease);
     } catch (error) {
-      if (error instanceof BuildInterrupted) this.#wake.abort();
-      else if (!this.#stopping.signal.aborted) await this.#recordFailure(lease, error);
+      if (error instanceof BuildInterrupted) this.#job?.runSoon();
+      else if (!this.#stopping.aborted) await this.#recordFailure(lease, error);
     } finally {
       this.#builds = false;
       await lease.release();
@@ -112,7 +112,7 @@ export class RebuildWorker<C extends Verdict> {
 
   async #build(lease: RebuildLease<C>): Promise<void> {
     const { log, lot, group, clock, logger } = this.#parts;
-    const parts = { log, clock, change: lease.change.bind(lease), signal: this.#stopping.signal };
+    const parts = { log, clock, change: lease.change.bind(lease), signal: this.#stopping };
     if (lease.isFirst) return void (await lease.build(new Attempt(parts)));
     const { departed, wanted } = await lot.standing(group);
     if (wanted) return; // A pending redrive goes first, since the candidate would lack its records.

@@ -12,7 +12,7 @@ import { CodedError } from '@tradewind/messages/errors.ts';
 import { listRoundings } from '@tradewind/messages/large-integers.ts';
 import { scopedId, tenantField } from '@tradewind/messages/tenant.ts';
 import { findAggregate } from '../../aggregates/runtime/routes.ts';
-import type { Executor } from '../../commands/runtime/executor.ts';
+import type { Execution, ExecutionContext, RunningAggregate } from '../../commands/execution.ts';
 import { NO_RECEIPT, ReceiptStore } from '../../commands/runtime/receipt-store.ts';
 import { commitStep } from '../../commands/runtime/shared-commits/shared-commits.ts';
 import { checkEvents, checkMadeData, EventWriter, type Decided } from '../../parts/own-events.ts';
@@ -52,7 +52,9 @@ interface Inlet {
 interface Addressed {
   message: Named;
   id: string;
-  executor: Pick<Executor, 'inTurn' | 'execute'>;
+  executor: Pick<RunningAggregate, 'inTurn'> & {
+    execute(message: Named, context: ExecutionContext): Promise<Execution>;
+  };
 }
 
 /**

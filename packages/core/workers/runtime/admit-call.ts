@@ -1,5 +1,6 @@
-import type { Delivered, DispatchContext } from '../../commands/runtime/delivered.ts';
 import type { Receipt } from '../../commands/runtime/receipt.ts';
+import type { Call } from './call.ts';
+import type { WorkerContext } from './pool.ts';
 import { backoffFor, checkWaitIsOver, postponedFor, type Backoff } from './retries.ts';
 
 /**
@@ -8,28 +9,28 @@ import { backoffFor, checkWaitIsOver, postponedFor, type Backoff } from './retri
  * @throws OutcomeError that sends the command back to its queue
  */
 export async function admitCall(
-  { context, calls }: DispatchContext,
-  delivered: Delivered,
+  { context, workers: { calls } }: WorkerContext,
+  call: Call,
   receipt: Receipt,
 ): Promise<'admitted' | 'waited'> {
-  const { executor, lineage, limit, time } = delivered;
+  const { worker, lineage, limit, time } = call;
   const { clock, random } = context.runtime;
   const backoff = backoffFor(receipt.backoff, time);
   if (backoff) checkWaitIsOver(backoff, clock.now());
   if (limit && (await limit.admit(receipt)) === 'waited') return 'waited';
-  if (receipt.runners && mayBeCopy(delivered) && (await calls.isCalledElsewhere(receipt.runners, receipt.backoff?.at)))
+  if (receipt.runners && mayBeCopy(call) && (await calls.isCalledElsewhere(receipt.runners, receipt.backoff?.at)))
     throw postponedFor('its call in another process', clock.now() - Date.parse(time), random);
-  await executor.gate?.admit({ id: lineage.causationid, time }, hasFailed(delivered, backoff));
+  await worker.gate.admit({ id: lineage.causationid, time }, hasFailed(call, backoff));
   return 'admitted';
 }
 
 /** A wait that the provider has asked for is no failure, unless the gate has taken it for one. */
-function hasFailed({ executor, lineage }: Delivered, backoff: Backoff | undefined): boolean {
+function hasFailed({ worker, lineage }: Call, backoff: Backoff | undefined): boolean {
   if (!backoff) return false;
-  return backoff.failed + (backoff.outages ?? 0) > 0 || executor.gate?.hasFailed(lineage.causationid) === true;
+  return backoff.failed + (backoff.outages ?? 0) > 0 || worker.gate.hasFailed(lineage.causationid);
 }
 
 /** A limit and a compensation have waited for the other calls already, and a queue redelivers only what a dead process has had. */
-function mayBeCopy({ limit, compensation, isBeingUndone, copy }: Delivered): boolean {
+function mayBeCopy({ limit, compensation, isBeingUndone, copy }: Call): boolean {
   return !limit && !compensation && !isBeingUndone && !copy.redelivered;
 }

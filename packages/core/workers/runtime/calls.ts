@@ -1,11 +1,12 @@
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
-import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { Gauge } from 'prom-client';
+import { workerErrors } from '../../commands/runtime/errors.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { CallGate } from '../../parts/runtime/call-gate.ts';
-import { workerErrors } from './errors.ts';
-import { isRecent, joinByWorker, slowCallsLevel, type OverdueWorker } from './slow-calls.ts';
+import { ProcessRegistry } from '../../parts/runtime/process-registry.ts';
+import { isRecent } from '../../commands/runtime/deaths.ts';
+import { joinByWorker, slowCallsLevel, type OverdueWorker } from './slow-calls.ts';
 
 /** How often a process with slow calls sends a heartbeat. */
 const HEARTBEAT_EVERY_MS = 5_000;
@@ -16,7 +17,7 @@ const DEFAULT_DEADLINE_MS = 300_000;
 /** A call without a declared deadline is overdue after this time, or sooner if its saga sends the command again. */
 const OVERDUE_AFTER_MS = 30_000;
 /** A service that stops without `finishCalls`, as for a pause, waits for a call until the call is this old. */
-const STOP_PATIENCE_MS = 10_000;
+const STOP_AT_AGE_MS = 10_000;
 
 export interface CallRequest {
   /** The worker's queue. */
@@ -47,23 +48,29 @@ interface Call extends CallRequest {
 export class WorkerCalls {
   /** Counts the calls of all services in this process. */
   readonly gate: CallGate;
-  readonly #context: Pick<PartContext, 'runtime' | 'store'>;
+  readonly #context: Pick<PartContext, 'runtime'>;
   readonly #workers = new Set<string>();
   readonly #calls = new Map<string, Set<Call>>();
-  #process: string | undefined;
+  readonly #registry: ProcessRegistry<{ overdue: OverdueWorker[] }>;
   #cancelHeartbeat: (() => void) | undefined;
   #hasHeartbeat = false;
   #isStopping = false;
-  #patienceMs = STOP_PATIENCE_MS;
+  #abortAtAgeMs = STOP_AT_AGE_MS;
 
   constructor(context: Pick<PartContext, 'runtime' | 'store' | 'sharedProcess'>) {
     this.gate = context.sharedProcess?.calls ?? new CallGate();
     this.#context = context;
+    this.#registry = new ProcessRegistry(context.store, context.runtime, { levels: slowCallsLevel });
   }
 
   /** The id by which a receipt names this process. */
   get process(): string {
-    return (this.#process ??= this.#context.runtime.random.id());
+    return this.#registry.id;
+  }
+
+  /** Lists the other processes that are alive and have slow calls. */
+  async listBusyProcesses(): Promise<string[]> {
+    return Object.keys((await this.#registry.read()).others);
   }
 
   /** Adds a worker to the metrics. */
@@ -124,13 +131,12 @@ export class WorkerCalls {
 
   /** Whether another of these processes may still run a call that it began after `since`. */
   async mayRunElsewhere(runners: Record<string, number> = {}, since = 0, graceMs = Infinity): Promise<boolean> {
-    const { runtime, store } = this.#context;
-    const others = Object.entries(runners).filter(([process, at]) => process !== this.#process && at > since);
-    const now = runtime.clock.now();
+    const others = Object.entries(runners).filter(([process, at]) => process !== this.process && at > since);
+    const now = this.#context.runtime.clock.now();
     if (others.some(([, at]) => isRecent(at, now) && now - at < graceMs)) return true;
     if (others.length === 0) return false;
-    const { data: heartbeats } = await slowCallsLevel.read(store);
-    return others.some(([process]) => isRecent(heartbeats[process]?.at, runtime.clock.now()));
+    const busy = await this.listBusyProcesses();
+    return others.some(([process]) => busy.includes(process));
   }
 
   /**
@@ -150,11 +156,11 @@ export class WorkerCalls {
     this.#isStopping = false;
   }
 
-  /** Limits the wait for all calls, so that the consumers can stop. A call is aborted once it is `patienceMs` old. */
-  stop(patienceMs = STOP_PATIENCE_MS): void {
+  /** Limits the wait for all calls, so that the consumers can stop. A call is aborted once it is `abortAtAgeMs` old. */
+  stop(abortAtAgeMs = STOP_AT_AGE_MS): void {
     if (this.#isStopping) return;
     this.#isStopping = true;
-    this.#patienceMs = patienceMs;
+    this.#abortAtAgeMs = abortAtAgeMs;
     this.#cancelHeartbeat?.();
     this.#cancelHeartbeat = undefined;
     for (const call of this.#all()) this.#giveUpSoon(call);
@@ -166,7 +172,7 @@ export class WorkerCalls {
       call.timers.forEach((cancel) => cancel());
       call.giveUp(workerErrors.error('worker-unavailable', `the process of the worker ${call.worker} stops`));
     };
-    call.timers.push(clock.after(call.isOverdue ? 0 : this.#patienceMs - (clock.elapsed() - call.began), giveUp));
+    call.timers.push(clock.after(call.isOverdue ? 0 : this.#abortAtAgeMs - (clock.elapsed() - call.began), giveUp));
   }
 
   #end(call: Call, isLate: boolean): void {
@@ -217,21 +223,9 @@ export class WorkerCalls {
     this.#cancelHeartbeat = goesOn ? clock.after(HEARTBEAT_EVERY_MS, () => void this.#heartbeat()) : undefined;
     if (!hasSlow && !this.#hasHeartbeat) return;
     this.#hasHeartbeat = hasSlow;
-    await retryOnConflict(this.#context.runtime, () => this.#writeHeartbeat(hasSlow)).catch((err: unknown) =>
-      logger.info({ err }, 'the slow calls of workers were not recorded'),
-    );
-  }
-
-  async #writeHeartbeat(hasSlow: boolean): Promise<void> {
-    const { runtime, store } = this.#context;
-    const { revision, data: heartbeats } = await slowCallsLevel.read(store);
-    const now = runtime.clock.now();
-    const others = Object.entries(heartbeats).filter(
-      ([process, { at }]) => process !== this.process && isRecent(at, now),
-    );
-    const own = hasSlow ? { [this.process]: { at: now, overdue: this.#overdue() } } : {};
-    const data = { ...Object.fromEntries(others), ...own };
-    await slowCallsLevel.write(store, revision, data);
+    await this.#registry
+      .announce(hasSlow ? { overdue: this.#overdue() } : undefined)
+      .catch((err: unknown) => logger.info({ err }, 'the slow calls of workers were not recorded'));
   }
 
   #overdue(): OverdueWorker[] {

@@ -1,6 +1,6 @@
+import { workerErrors } from '../../commands/runtime/errors.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { staysConfined, type Confinable, type Uncommitted } from '../transactional.ts';
-import { workerErrors } from './errors.ts';
 
 type Reach = Pick<PartContext, 'use' | 'http'>;
 

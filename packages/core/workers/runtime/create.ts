@@ -6,32 +6,35 @@ import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { scopedText } from '@tradewind/messages/tenant.ts';
+import { dispatcher } from '../../commands/dispatcher.ts';
 import type { Execution } from '../../commands/execution.ts';
 import { commandSettings } from '../../commands/handler.ts';
-import { dispatcherPart } from '../../commands/runtime/dispatcher.ts';
-import type { Executor } from '../../commands/runtime/executor.ts';
+import type { CommandDispatcher } from '../../commands/runtime/dispatcher.ts';
 import { checkEvents, EventWriter } from '../../parts/own-events.ts';
 import type { PartContext, CreatedPart } from '../../parts/part.ts';
 import type { PartRecovery } from '../../parts/recovery.ts';
 import { firstOf } from '../../tenants/tenants.ts';
 import type { Uncommitted } from '../transactional.ts';
 import type { WorkContext, Worked, WorkerDefinition, DeclaredWorker } from '../worker.ts';
+import type { RunningWorker } from './call.ts';
 import { Confinement } from './confinement.ts';
 import { Gate } from './gate.ts';
 import { Limiter } from './limiter.ts';
+import type { WorkerPool } from './pool.ts';
+import { registerWorker } from './register.ts';
 import { decideReport, readReport } from './reports.ts';
 
-/** Creates the executor that calls a worker's code, and turns its result into the write of its answer. */
+/** Creates what calls a worker's code, and turns its result into the write of its answer. */
 export function createWorker<Command extends CommandType, Db, StandIn>(
   { name, storedAs, command, definition, deadlineMs, keyIn, retry }: DeclaredWorker<Command, Db, StandIn>,
   context: PartContext,
 ): CreatedPart<undefined> {
   const { contract, runtime, http, use } = context;
-  const { calls, states } = use(dispatcherPart);
+  const commands = use(dispatcher) as CommandDispatcher<WorkerPool>;
+  const { calls, states } = commands.service.workers;
   const { limits } = definition;
   const keyOf = ({ data }: Pick<Named, 'data'>, { tenant }: Lineage) =>
     keyIn ? scopedText(tenant, keyIn(data), context.tenants !== undefined) : '';
-  calls.add(command.queue);
   const limited = limits && {
     limiter: new Limiter(context, { worker: command.queue, limits, prefetch: use(commandSettings).PREFETCH }),
     keyOf,
@@ -47,15 +50,13 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     const events = new EventWriter(context, correlationid, lineage).events(checkEvents(contract, result ?? undefined));
     return { write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events }, transaction };
   };
-  const executor: Executor = {
-    actsOutside: true,
+  const worker: RunningWorker = {
     isConfined: () => confinement.holds,
     limited,
     retry,
-    isPatient: definition.retries?.attempts === undefined,
+    hasNoAttemptLimit: definition.retries?.attempts === undefined,
     gate: new Gate(context, states, command.queue),
-    inTurn: (_command, _lineage, work) => work(),
-    async execute({ data }, { lineage, undoes, confined, onLateEnd }) {
+    async run({ data }, { lineage, undoes, confined, onLateEnd }) {
       const { causationid: key, tenant = firstOf(context.tenants) } = lineage;
       const noteEnd = limits && context.watchCall?.({ worker: command.queue, limits, key: keyOf({ data }, lineage) });
       let worked: Uncommitted<Worked> | undefined;
@@ -85,7 +86,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     },
   };
   const recovery = definition.transaction && lostWritesOf(name, storedAs, command.definition.type);
-  return { start: use(dispatcherPart).register([command], executor), ...(recovery && { recovery }) };
+  return { start: registerWorker(commands, command, worker), ...(recovery && { recovery }) };
 }
 
 /** Returns the runtime with a logger whose lines name the command's saga and trace. */

@@ -1,10 +1,10 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Handling } from '../../commands/handling.ts';
-import type { Delivered, DispatchContext } from '../../commands/runtime/delivered.ts';
 import { NO_RECEIPT, toWire, type StoredReceipt } from '../../commands/runtime/receipt-store.ts';
 import { recordBegun } from '../../commands/runtime/receipt.ts';
+import { recordEnd, type RunnersContext } from '../../commands/runtime/runners.ts';
 import type { Step } from '../../commands/runtime/shared-commits/draft.ts';
-import { recordEnd } from './outside-calls.ts';
+import type { WorkerCalls } from './calls.ts';
 
 /** A call is recorded early only if its worker's queue is at most this far behind. */
 const MAX_DELAY_MS = 100;
@@ -12,6 +12,8 @@ const MAX_DELAY_MS = 100;
 const WITHDRAW_AFTER_MS = 400;
 /** A call must begin this soon after its recorded time. Its first heartbeat then comes long before others stop waiting for it. */
 const VALID_MS = 3_000;
+
+type Parts = RunnersContext & { workers: { calls: WorkerCalls } };
 
 interface EarlyBegin {
   /** The receipt, once it is committed; undefined if it may not be. */
@@ -25,10 +27,10 @@ interface EarlyBegin {
  * does not reach this process in time, the record is taken back, so that its compensation need not wait.
  */
 export class EarlyBegins {
-  readonly #parts: DispatchContext;
+  readonly #parts: Parts;
   readonly #begins = new Map<string, EarlyBegin>();
 
-  constructor(parts: DispatchContext) {
+  constructor(parts: Parts) {
     this.#parts = parts;
   }
 
@@ -38,7 +40,11 @@ export class EarlyBegins {
     delayMs: number,
     worker: { isConfined: boolean | undefined; by: Handling | undefined },
   ): Step | undefined {
-    const { context, receipts, calls } = this.#parts;
+    const {
+      context,
+      receipts,
+      workers: { calls },
+    } = this.#parts;
     const [{ clock }, { id }] = [context.runtime, command];
     if (delayMs > MAX_DELAY_MS || this.#begins.has(id) || calls.gate.closedAt !== undefined) return undefined;
     const receipt = recordBegun({}, toWire(command), { process: calls.process, at: clock.now(), ...worker });
@@ -48,7 +54,7 @@ export class EarlyBegins {
     const settle = (outcome?: StoredReceipt) => {
       resolve(outcome);
       if (this.#begins.get(id) === begin)
-        begin.cancelExpiry = clock.after(WITHDRAW_AFTER_MS, () => void this.#withdraw(id));
+        begin.cancelExpiry = clock.after(WITHDRAW_AFTER_MS, () => void this.withdraw(id));
     };
     return {
       ...receipts.toAppend(id, NO_RECEIPT, receipt),
@@ -57,12 +63,8 @@ export class EarlyBegins {
     };
   }
 
-  /**
-   * Returns the receipt that lets this process call the worker now, if it has one. Each is given out once. A compensation
-   * takes the record back instead, so that a command that still waits is not called only to be undone.
-   */
-  async settleFor({ receiptId: id, compensation }: Delivered): Promise<StoredReceipt | undefined> {
-    if (compensation) return void (await this.#withdraw(id));
+  /** Returns the receipt that lets this process call the worker now, if it has one. Each is given out once. */
+  async take(id: string): Promise<StoredReceipt | undefined> {
     const begin = this.forget(id);
     const stored = await begin?.stored;
     return begin && this.#parts.context.runtime.clock.elapsed() < begin.until ? stored : undefined;
@@ -77,14 +79,14 @@ export class EarlyBegins {
 
   /** Takes back all records, since no further command will be delivered. */
   async stop(): Promise<void> {
-    await Promise.all([...this.#begins.keys()].map((id) => this.#withdraw(id)));
+    await Promise.all([...this.#begins.keys()].map((id) => this.withdraw(id)));
   }
 
   /**
    * Takes a record back, if it was not given out. An unchanged receipt has had no call, and is emptied. From a receipt that
    * has changed since, only this process's call is removed.
    */
-  async #withdraw(id: string): Promise<void> {
+  async withdraw(id: string): Promise<void> {
     const begin = this.#begins.get(id);
     if (!begin) return;
     // A delivery that comes meanwhile waits, so that its own record is not the one that is taken off.

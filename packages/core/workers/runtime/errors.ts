@@ -1,14 +1,5 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { errorCatalogue } from '@tradewind/messages/errors.ts';
 import { RetryAfter } from '../retries.ts';
-
-export const workerErrors = errorCatalogue('workers', {
-  'worker-deadline-passed': {
-    title: 'A call of a worker has passed its deadline, so its outcome is unknown',
-    canRetry: false,
-  },
-  'worker-unavailable': { title: 'A worker still runs for this command, or its process is stopping', canRetry: true },
-});
 
 const AFTER_EFFECT = Symbol('after effect');
 

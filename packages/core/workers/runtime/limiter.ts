@@ -2,17 +2,18 @@ import { createHash } from 'node:crypto';
 import { storeErrors } from '@tradewind/event-store/port.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { workerErrors } from '../../commands/runtime/errors.ts';
 import type { PartContext } from '../../parts/part.ts';
+import type { ProcessRegistry } from '../../parts/runtime/process-registry.ts';
 import type { AllBounds } from '../limits.ts';
-import { workerErrors } from './errors.ts';
 import { deal, sum, WINDOW_MS, type Line } from './lines.ts';
-import { RENEW_EVERY_MS, Shares } from './shares.ts';
+import { linesOf, openShares, RENEW_EVERY_MS, type Share } from './shares.ts';
 
 /** While commands wait, the shares are read at intervals that double between these two. */
 const POLL_MS = { first: 10, longest: 100 };
 const AFTER_FAILURE_MS = 500;
 /** A command waits in the process for this long at most, since a broker takes back a delivery that seems to hang. */
-const PATIENCE_MS = 300_000;
+const MAX_WAIT_MS = 300_000;
 
 /** The right to make one call. */
 export interface Permit {
@@ -50,7 +51,7 @@ interface LimiterOptions {
 export class Limiter {
   readonly #runtime: PartContext['runtime'];
   readonly #options: LimiterOptions;
-  readonly #shares: Shares;
+  readonly #shares: ProcessRegistry<Share>;
   /** The lines of this process by key. Their `waiting` is counted anew in each round. */
   readonly #lines = new Map<string, Line>();
   readonly #waiters = new Set<Waiter>();
@@ -63,7 +64,7 @@ export class Limiter {
   constructor(context: Pick<PartContext, 'runtime' | 'store'>, options: LimiterOptions) {
     this.#runtime = context.runtime;
     this.#options = options;
-    this.#shares = new Shares(context, options.worker);
+    this.#shares = openShares(context, options.worker);
   }
 
   /**
@@ -137,24 +138,23 @@ export class Limiter {
       this.#hasChanged = true;
       return void (await clock.sleep(random.next() * POLL_MS.first));
     }
-    this.#shares.forgetSilence();
     logger.info({ err, worker: this.#options.worker }, 'the limits of a worker were not read or recorded');
     return this.#isStopping ? undefined : AFTER_FAILURE_MS;
   }
 
   async #round(): Promise<void> {
-    const { revision, others, joinedWith, save } = await this.#shares.read();
+    const { revision, others, save } = await this.#shares.read();
     const own = this.#countLines(revision);
     const admitted: Waiter[] = [];
-    for (const line of deal(joinedWith(own), this.#options.limits)) {
+    for (const line of deal(linesOf({ ...others, [this.#shares.id]: { lines: own } }), this.#options.limits)) {
       const waiter = own.includes(line) && [...this.#waiters].find((w) => w.key === line.key && !admitted.includes(w));
       if (!waiter) continue;
       admitted.push(waiter);
       this.#take(line, revision);
       line.waiting -= 1;
     }
-    this.#makeRoom(own, others, admitted);
-    await save(own.filter(isInUse));
+    this.#makeRoom(own, linesOf(others), admitted);
+    await save(own.some(isInUse) ? { lines: own.filter(isInUse) } : undefined);
     for (const waiter of admitted) if (this.#waiters.delete(waiter)) waiter.resolve(this.#permit(waiter.key, revision));
   }
 
@@ -200,7 +200,7 @@ export class Limiter {
       this.#waiters.delete(waiter);
       waiter.resolve(undefined);
     };
-    for (const waiter of left()) if (this.#runtime.clock.elapsed() - waiter.since > PATIENCE_MS) turnAway(waiter);
+    for (const waiter of left()) if (this.#runtime.clock.elapsed() - waiter.since > MAX_WAIT_MS) turnAway(waiter);
     const isBusy = ({ key, waiting }: Line) =>
       waiting > 1 || (waiting > 0 && [...own, ...others].some((l) => l.key === key && l.running + l.recent > 0));
     const room = Math.min(prefetch / 2, prefetch - 1 - sum(own, 'running'));

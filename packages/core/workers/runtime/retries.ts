@@ -3,7 +3,7 @@ import { readDuration } from '@tradewind/messages/duration.ts';
 import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
 import { DEFAULT_RETRY, type RetryPolicy } from '@tradewind/tasks/port.ts';
 import { retryDelay } from '@tradewind/tasks/routing.ts';
-import { isSentOnce } from '../../commands/runtime/senders.ts';
+import { isWorthTrying, waitByAge } from '../../commands/runtime/retry-by-age.ts';
 import { LONGEST_WAIT_MS, RetryAfter } from '../retries.ts';
 import { RetryAfterOutage } from './errors.ts';
 
@@ -11,8 +11,6 @@ import { RetryAfterOutage } from './errors.ts';
 const SHORTEST_WAIT_MS = 100;
 /** A wait that seems to begin this far in the future was timed by a wrong clock. */
 const MOST_SKEW_MS = 60_000;
-/** A command that nothing sends again is tried for this long. */
-const PATIENCE_MS = 86_400_000;
 /** Matches the reasons of failures in the runtime and its servers, which say nothing about a worker's provider. */
 const OWN_FAILURE = /^(worker-unavailable|(store|tasks|log)-[a-z-]+|stream-conflict):/;
 
@@ -38,7 +36,7 @@ interface Circumstances {
   /** The worker's own retries. Without them, the queue counts the attempts too. */
   policy: RetryPolicy | undefined;
   /** Whether the worker declares no attempts. */
-  isPatient: boolean | undefined;
+  hasNoAttemptLimit: boolean | undefined;
   copy: Copy;
   now: number;
   random: Random;
@@ -82,36 +80,20 @@ function afterAttempt(
     since,
     dead,
   }: { cause: unknown; reason: string; failed: number; since: number; dead?: string },
-  { policy, isPatient, copy, now, random }: Circumstances,
+  { policy, hasNoAttemptLimit, copy, now, random }: Circumstances,
   again: (waitMs: number, counts: Partial<Backoff>, uncounted: boolean) => Next,
 ): Next {
   const retry = policy ?? DEFAULT_RETRY;
-  if (isPatient ? isWorthTrying(copy.id, now - since) : failed < retry.attempts)
-    return again(Math.ceil(retryDelay(retry, failed, random)), { failed, since }, Boolean(isPatient || policy));
+  if (hasNoAttemptLimit ? isWorthTrying(copy.id, now - since) : failed < retry.attempts)
+    return again(Math.ceil(retryDelay(retry, failed, random)), { failed, since }, Boolean(hasNoAttemptLimit || policy));
   const declared = policy ? `attempt ${failed} of ${policy.attempts} failed: ` : '';
   return {
     error: new OutcomeError(
-      { type: 'dead', reason: (isPatient ? 'it has failed for a day: ' : declared) + reason },
+      { type: 'dead', reason: (hasNoAttemptLimit ? 'it has failed for a day: ' : declared) + reason },
       { cause },
     ),
     backoff: { failed: 0, at: now, waitMs: 0, dead: dead ?? copy.time },
   };
-}
-
-function isWorthTrying(commandId: string, failingMs: number): boolean {
-  return !isSentOnce(commandId) || failingMs < PATIENCE_MS;
-}
-
-/**
- * Returns the error of a command that has no backoff in a receipt. The wait grows with the command's
- * age. Once a command that nothing sends again is a day old, its queue counts the attempts.
- */
-export function withPatience(cause: unknown, { id, time }: Copy, now: number, random: Random): unknown {
-  const [outcome, ageMs] = [outcomeOfError(cause), now - Date.parse(time)];
-  if (outcome.type !== 'retry' || outcome.postponed || !isWorthTrying(id, ageMs)) return cause;
-  const { delayMs = waitByAge(ageMs, DEFAULT_RETRY.delayMs, random) } = outcome;
-  const options = cause instanceof OutcomeError ? 'cause' in cause && { cause: cause.cause } : { cause };
-  return new OutcomeError({ ...outcome, delayMs, uncounted: true }, options || undefined);
 }
 
 /** Whether the error of a call suggests that the provider is down. One that names a wait is there, and is obeyed. */
@@ -133,11 +115,6 @@ export function checkWaitIsOver({ at, waitMs }: Backoff, now: number): void {
  */
 export function postponedFor(what: string, ageMs: number, random: Random): OutcomeError {
   return postponed(what, waitByAge(ageMs / 2, 500, random));
-}
-
-function waitByAge(ageMs: number, leastMs: number, random: Random): number {
-  const longestMs = Math.min(Math.max(ageMs || 0, leastMs), DEFAULT_RETRY.maxDelayMs);
-  return Math.ceil(longestMs * (0.5 + random.next() / 2));
 }
 
 /** Returns the milliseconds that an error asks to wait, or NaN. */

@@ -1,4 +1,4 @@
-import { workerErrors } from './errors.ts';
+import { workerErrors } from '../../commands/runtime/errors.ts';
 
 /**
  * Keeps the slots of a service's queues for deliveries that have work to do. A delivery that would only wait for a
@@ -39,14 +39,15 @@ export class Slots {
   /**
    * Runs a worker's command in the slot of its compensation. Half of a queue's slots may be lent in this way, so that a
    * worker that hangs does not starve the one that undoes it.
-   * @returns false if no slot can be lent now, or the command is being handled already.
+   * @returns what `handle` returns; false if no slot can be lent now, or the command is being handled already.
    */
-  async lend(queue: string, id: string, handle: () => Promise<void>): Promise<boolean> {
+  async lend(queue: string, id: string, handle: () => Promise<boolean>): Promise<boolean> {
     const change = (by: number) => this.#lent.set(queue, (this.#lent.get(queue) ?? 0) + by);
     if (this.#handled.has(id) || (this.#lent.get(queue) ?? 0) >= Math.max(1, Math.floor(this.#prefetch / 2)))
       return false;
     change(1);
-    await this.take({ id }, handle).finally(() => change(-1));
-    return true;
+    let result = false;
+    await this.take({ id }, async () => void (result = await handle())).finally(() => change(-1));
+    return result;
   }
 }

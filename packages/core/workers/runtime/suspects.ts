@@ -12,13 +12,12 @@ import {
   without,
   type Deaths,
 } from '../../commands/runtime/deaths.ts';
-import type { Delivered, Watch } from '../../commands/runtime/delivered.ts';
 import type { ReceiptStore, StoredReceipt } from '../../commands/runtime/receipt-store.ts';
 import type { Receipt } from '../../commands/runtime/receipt.ts';
 import type { PartContext } from '../../parts/part.ts';
 import type { CallGate } from '../../parts/runtime/call-gate.ts';
+import type { Call, Watch } from './call.ts';
 import type { WorkerCalls } from './calls.ts';
-import { slowCallsLevel } from './slow-calls.ts';
 import { Trial } from './trial.ts';
 
 /** A command that cannot begin now goes back to its queue for a time between these two. */
@@ -70,14 +69,14 @@ export class Suspects {
    * @returns the receipt as it is stored now; undefined if another message is the command's dead letter
    * @throws OutcomeError that postpones the message, or makes it the dead letter
    */
-  async screen(delivered: Delivered, found: StoredReceipt): Promise<StoredReceipt | undefined> {
+  async screen(call: Call, found: StoredReceipt): Promise<StoredReceipt | undefined> {
     const { setAside } = found.receipt.deaths ?? {};
-    if (!setAside) return this.#judge(delivered, found).then(() => found);
-    const copy = classifyCopy(setAside, delivered.copy);
+    if (!setAside) return this.#judge(call, found).then(() => found);
+    const copy = classifyCopy(setAside, call.copy);
     if (copy === 'other') return undefined;
-    if (copy === 'unsettled') throw deadLetter(delivered);
-    const stored = await this.#save(delivered, found, afterRedrive(found.receipt.deaths ?? {}, this.#calls.process));
-    return this.#judge(delivered, stored).then(() => stored);
+    if (copy === 'unsettled') throw deadLetter(call);
+    const stored = await this.#save(call, found, afterRedrive(found.receipt.deaths ?? {}, this.#calls.process));
+    return this.#judge(call, stored).then(() => stored);
   }
 
   /**
@@ -85,16 +84,15 @@ export class Suspects {
    * @returns the receipt as it is stored now
    * @throws OutcomeError that postpones the message
    */
-  async admit(delivered: Delivered, stored: StoredReceipt): Promise<StoredReceipt> {
-    const { watch, compensation, copy } = delivered;
-    const isAlone =
-      watch.aloneForMs === undefined ? this.#count(watch) : await this.#isolate(delivered, watch.aloneForMs);
+  async admit(call: Call, stored: StoredReceipt): Promise<StoredReceipt> {
+    const { watch, compensation, copy } = call;
+    const isAlone = watch.aloneForMs === undefined ? this.#count(watch) : await this.#isolate(call, watch.aloneForMs);
     const { deaths } = stored.receipt;
     const isUndoInDoubt = compensation !== undefined && (copy.redelivered || deaths !== undefined);
     if (!isAlone && !isUndoInDoubt) return stored;
     const own = { [this.#calls.process]: this.#context.runtime.clock.now() };
     watch.isRecorded = true;
-    return this.#save(delivered, stored, {
+    return this.#save(call, stored, {
       ...deaths,
       ...(isAlone && { alone: { ...deaths?.alone, ...own } }),
       ...(isUndoInDoubt && { undoing: { ...deaths?.undoing, ...own } }),
@@ -102,35 +100,35 @@ export class Suspects {
   }
 
   /** Ends the watch when a delivery has been handled. A call that runs on past its deadline stays watched. */
-  async release(delivered: Delivered): Promise<void> {
-    const { watch, lineage } = delivered;
-    delivered.watch = {};
+  async release(call: Call): Promise<void> {
+    const { watch, lineage } = call;
+    call.watch = {};
     watch.uncount?.();
     const runsOn = watch.wasCalled === true && this.#calls.isRunning(lineage.causationid);
-    if (runsOn && this.#isStopping) await this.#amend(delivered, ({ deaths }) => this.#excuseSelf(deaths));
-    else if (runsOn) return void this.#awaitLateEnd(delivered, watch);
-    else await this.#recordEnd(delivered, watch);
+    if (runsOn && this.#isStopping) await this.#amend(call, ({ deaths }) => this.#excuseSelf(deaths));
+    else if (runsOn) return void this.#awaitLateEnd(call, watch);
+    else await this.#recordEnd(call, watch);
     watch.trial?.end();
   }
 
-  async #judge(delivered: Delivered, stored: StoredReceipt): Promise<void> {
-    const { runtime, store } = this.#context;
+  async #judge(call: Call, stored: StoredReceipt): Promise<void> {
+    const { runtime } = this.#context;
     const { deaths = {}, runners } = stored.receipt;
-    const [begins = {}, { process }] = [delivered.compensation ? deaths.undoing : runners, this.#calls];
-    delivered.watch.aloneForMs = undefined;
+    const [begins = {}, { process }] = [call.compensation ? deaths.undoing : runners, this.#calls];
+    call.watch.aloneForMs = undefined;
     if (!mayBeSuspect(begins, deaths, process)) return;
-    const { data: heartbeats } = await slowCallsLevel.read(store);
+    const busy = await this.#calls.listBusyProcesses();
     const [now, livedMs] = [runtime.clock.now(), runtime.clock.elapsed() - this.#startedAt];
-    const verdict = judge(begins, deaths, { process, now, livedMs, heartbeats });
+    const verdict = judge(begins, deaths, { process, now, livedMs, busy });
     if (verdict.type === 'wait')
       throw this.#postponed('its next call, since processes died during earlier ones', verdict.ms);
-    if (verdict.type === 'run-alone') delivered.watch.aloneForMs = verdict.forMs;
+    if (verdict.type === 'run-alone') call.watch.aloneForMs = verdict.forMs;
     if (verdict.type !== 'set-aside') return;
-    const { id, time } = delivered.copy;
-    await this.#save(delivered, stored, { ...deaths, setAside: { id, time } });
-    this.#setAside.inc({ queue: delivered.copy.queue });
-    this.#log('error', SET_ASIDE, delivered, explainSettingAside(delivered.lineage.causationid));
-    throw deadLetter(delivered);
+    const { id, time } = call.copy;
+    await this.#save(call, stored, { ...deaths, setAside: { id, time } });
+    this.#setAside.inc({ queue: call.copy.queue });
+    this.#log('error', SET_ASIDE, call, explainSettingAside(call.lineage.causationid));
+    throw deadLetter(call);
   }
 
   #count(watch: Watch): false {
@@ -140,45 +138,45 @@ export class Suspects {
   }
 
   /** @returns whether the suspect is still alone, which it may not be when its record is tried again after a conflict */
-  async #isolate(delivered: Delivered, forMs: number): Promise<boolean> {
-    const { watch } = delivered;
+  async #isolate(call: Call, forMs: number): Promise<boolean> {
+    const { watch } = call;
     watch.uncount?.();
-    const trial = (watch.trial ??= this.#openTrial(delivered));
+    const trial = (watch.trial ??= this.#openTrial(call));
     await trial.begin(forMs);
     if (this.#isStopping) throw this.#postponed('another process, since this one stops', 0);
     return !trial.isOver;
   }
 
-  #openTrial(delivered: Delivered): Trial {
-    const [{ clock }, { watch, lineage }, gate] = [this.#context.runtime, delivered, this.#gate];
+  #openTrial(call: Call): Trial {
+    const [{ clock }, { watch, lineage }, gate] = [this.#context.runtime, call, this.#gate];
     const closure = this.#isStopping ? undefined : gate.close(clock.elapsed());
     if (!closure) throw this.#postponedForGate();
     const text = `processes have died during calls for ${lineage.causationid}, so its next call runs alone in this process`;
-    this.#log('warn', 'command-suspected', delivered, text);
+    this.#log('warn', 'command-suspected', call, text);
     const onEnd = () => {
       this.#trials.delete(trial);
       if (watch.isRecorded)
-        void this.#amend(delivered, ({ deaths }) => deaths && without(deaths, 'alone', this.#calls.process));
+        void this.#amend(call, ({ deaths }) => deaths && without(deaths, 'alone', this.#calls.process));
     };
     const trial = new Trial({ clock, gate, closure, onEnd });
     this.#trials.add(trial);
     return trial;
   }
 
-  async #awaitLateEnd(delivered: Delivered, watch: Watch): Promise<void> {
+  async #awaitLateEnd(call: Call, watch: Watch): Promise<void> {
     if (!watch.isRecorded && !watch.trial) return;
-    await this.#calls.untilEnded(delivered.lineage.causationid);
-    await this.#recordEnd(delivered, watch);
+    await this.#calls.untilEnded(call.lineage.causationid);
+    await this.#recordEnd(call, watch);
     watch.trial?.end();
   }
 
   /** A call that has ended in a living process clears its command of the earlier deaths. */
-  async #recordEnd(delivered: Delivered, watch: Watch): Promise<void> {
+  async #recordEnd(call: Call, watch: Watch): Promise<void> {
     if (!watch.isRecorded && !watch.trial) return;
     watch.isRecorded = false;
     const { process } = this.#calls;
     const isCleared = watch.wasCalled === true && !this.#isStopping;
-    await this.#amend(delivered, ({ deaths, runners, answer }) => {
+    await this.#amend(call, ({ deaths, runners, answer }) => {
       if (!isCleared) return deaths && without(without(deaths, 'alone', process), 'undoing', process);
       return runners && !answer ? { excused: Object.keys(runners).filter((other) => other !== process) } : undefined;
     });
@@ -189,19 +187,19 @@ export class Suspects {
   }
 
   /** Changes the deaths in a receipt. If the database does not answer, that is tried again until the process stops. */
-  async #amend(delivered: Delivered, change: (receipt: Receipt) => Deaths | undefined): Promise<void> {
+  async #amend(call: Call, change: (receipt: Receipt) => Deaths | undefined): Promise<void> {
     const { runtime } = this.#context;
     await retryOnConflict(runtime, async () => {
-      const stored = await this.#receipts.find(delivered.receiptId);
+      const stored = await this.#receipts.find(call.receiptId);
       const deaths = change(stored.receipt);
-      if (JSON.stringify(deaths) !== JSON.stringify(stored.receipt.deaths)) await this.#save(delivered, stored, deaths);
+      if (JSON.stringify(deaths) !== JSON.stringify(stored.receipt.deaths)) await this.#save(call, stored, deaths);
     }).catch(() => {
       if (this.#isStopping) return;
-      runtime.clock.after(RECORD_AGAIN_MS, () => void (this.#isStopping || this.#amend(delivered, change)));
+      runtime.clock.after(RECORD_AGAIN_MS, () => void (this.#isStopping || this.#amend(call, change)));
     });
   }
 
-  #save({ receiptId }: Delivered, stored: StoredReceipt, deaths: Deaths | undefined): Promise<StoredReceipt> {
+  #save({ receiptId }: Call, stored: StoredReceipt, deaths: Deaths | undefined): Promise<StoredReceipt> {
     return this.#receipts.save(receiptId, stored, { ...stored.receipt, deaths });
   }
 
@@ -223,11 +221,11 @@ export class Suspects {
     });
   }
 
-  #log(level: 'warn' | 'error', code: string, { copy, lineage }: Delivered, text: string): void {
+  #log(level: 'warn' | 'error', code: string, { copy, lineage }: Call, text: string): void {
     this.#context.runtime.logger[level]({ code, queue: copy.queue, message: copy.id, ...messageFields(lineage) }, text);
   }
 }
 
-function deadLetter({ lineage }: Delivered): OutcomeError {
+function deadLetter({ lineage }: Call): OutcomeError {
   return new OutcomeError({ type: 'dead', reason: `${SET_ASIDE}: ${explainSettingAside(lineage.causationid)}` });
 }

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { createLook } from '@tradewind/balancer/system/look.ts';
+import { createResolver } from '@tradewind/balancer/system/resolver.ts';
 import { createUndiciHttpClient } from '@tradewind/chassis/http/undici/client.ts';
 import type { PublicRoute } from '@tradewind/core/http/public-route.ts';
 import type { ServiceResources } from '@tradewind/host/resources.ts';
@@ -48,7 +48,7 @@ function listenersInFile(file: string): RouteSource {
  * @param pods `host:port`
  */
 function originsOf(pods: string): () => Promise<string[]> {
-  const look = createLook();
+  const poll = createResolver();
   const [host = '', port = ''] = pods.split(':');
-  return async () => (await look({ type: 'dns', host, port, tier: 0 })).map(({ origin }) => origin);
+  return async () => (await poll({ type: 'dns', host, port, tier: 0 })).map(({ origin }) => origin);
 }

@@ -1,5 +1,5 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
-import { workByPart, type WorkByPart } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { ignoreMissingTable } from '@tradewind/chassis/postgres/errors.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
@@ -33,7 +33,7 @@ export async function openPostgresParkingLot({
   url,
   connections = 1,
   watch,
-}: PostgresParkingLotOptions): Promise<ParkingLot & { pendingWork: WorkByPart }> {
+}: PostgresParkingLotOptions): Promise<ParkingLot & { pendingWork: PendingWork }> {
   await migrate(url);
   const pool = new StandardPool({
     url,
@@ -117,9 +117,9 @@ export async function openPostgresParkingLot({
  * A lot has work while a redrive is wanted, and for a while after a failure, since another process may take that record up. The
  * row of a group changes when a record leaves the lot, and when a process changes the types that the group reads.
  */
-function pendingWorkOfLot(url: string): WorkByPart {
+function pendingWorkOfLot(url: string): PendingWork {
   const parking = schemaNamed(url, 'parking');
-  return workByPart(url, ({ soon }) => [
+  const toClauses: PendingWork['toClauses'] = ({ soon }) => [
     {
       kinds: ['parking'],
       source: `where exists (select from ${parking}.keys where wanted)
@@ -130,7 +130,8 @@ function pendingWorkOfLot(url: string): WorkByPart {
       stamp: `(select string_agg(g::text, '' order by group_name) from ${parking}.groups g)`,
       source: '',
     },
-  ]);
+  ];
+  return { url, toClauses };
 }
 
 type StandingRow = Omit<ParkingStatus, 'dropped'> & { stamp: string | null; dropped: ParkingStatus['dropped'] | null };

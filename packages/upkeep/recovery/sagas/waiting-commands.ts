@@ -3,21 +3,21 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { DEFAULT_RETRY, tasksErrors, type Tasks } from '@tradewind/tasks/port.ts';
 
 const DEAD_LETTERS = 10_000;
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 const GIVE_BACK_AFTER_MS = 1_000;
 const COPIES_WITHIN_MS = 0.9 * GIVE_BACK_AFTER_MS;
 /** Reading a queue ends after this long without a new message. Any delayed retry is delivered within this time. */
 const QUIET_MS = DEFAULT_RETRY.maxDelayMs + 5_000;
 /** A running service gets this long to empty its queue, and the queue is then read for this long at most. */
-const PATIENCE_MS = 2_000;
+const MAX_WAIT_MS = 2_000;
 
 type Watch = { clock: Clock; signal: AbortSignal | undefined };
 type Reading = { messages: Envelope[]; unread: number };
 
 /** Reads the queue of a service that may run. If the service keeps up, its queue is not touched: its answers tell all. */
 export async function readUnlessDrained(tasks: Tasks, queue: string, watch: Watch): Promise<Reading> {
-  if (await waitUntilDrained(tasks, queue, watch, PATIENCE_MS)) return { messages: [], unread: 0 };
-  return readQueue(tasks, queue, watch, PATIENCE_MS);
+  if (await waitUntilDrained(tasks, queue, watch, MAX_WAIT_MS)) return { messages: [], unread: 0 };
+  return readQueue(tasks, queue, watch, MAX_WAIT_MS);
 }
 
 /** @returns whether the queue was empty at some moment within the time. */
@@ -29,7 +29,7 @@ export async function waitUntilDrained(
 ): Promise<boolean> {
   for (const end = clock.elapsed() + withinMs; await countWaiting(tasks, queue); signal?.throwIfAborted()) {
     if (clock.elapsed() >= end) return false;
-    await clock.sleep(LOOK_INTERVAL_MS, signal);
+    await clock.sleep(POLL_INTERVAL_MS, signal);
   }
   return true;
 }
@@ -81,13 +81,13 @@ export async function readQueue(
 
   async function waitForAll(): Promise<Reading> {
     for (;;) {
-      await clock.sleep(LOOK_INTERVAL_MS, signal);
+      await clock.sleep(POLL_INTERVAL_MS, signal);
       signal?.throwIfAborted();
       const quietMs = clock.elapsed() - newsAt;
       const waiting = Math.min(depth ?? 0, (await countWaiting(tasks, queue)) ?? 0);
       const takenMs = clock.elapsed() - begunAt;
       // A queue to which running services send may never fall quiet.
-      const hasAll = read >= waiting && (quietMs >= LOOK_INTERVAL_MS || takenMs >= PATIENCE_MS);
+      const hasAll = read >= waiting && (quietMs >= POLL_INTERVAL_MS || takenMs >= MAX_WAIT_MS);
       if (hasAll || quietMs >= QUIET_MS || takenMs >= withinMs)
         return { messages: [...seen.values()].map(({ envelope }) => envelope), unread: Math.max(0, waiting - read) };
     }

@@ -1,4 +1,5 @@
-import { dispatcherPart, type CommandDispatcher } from '@tradewind/core/commands/runtime/dispatcher.ts';
+import { dispatcher } from '@tradewind/core/commands/dispatcher.ts';
+import type { CommandDispatcher } from '@tradewind/core/commands/runtime/dispatcher.ts';
 import { Withdrawals } from '@tradewind/core/commands/runtime/withdrawals.ts';
 import type { Withdrawal } from '@tradewind/core/commands/withdrawal.ts';
 import { EventWriter } from '@tradewind/core/parts/own-events.ts';
@@ -64,6 +65,6 @@ function participantOf(kind: SagaKind, step: string): string {
 
 /** A service whose commands all go to hand-written handlers has no dispatcher. */
 function withdrawalsOf({ options: { runtime } }: Run, { parts, store }: StoringService): Withdrawals {
-  const dispatcher = parts.get(dispatcherPart)?.value as CommandDispatcher | undefined;
-  return dispatcher?.withdrawals ?? new Withdrawals({ store, runtime });
+  const running = parts.get(dispatcher)?.value as CommandDispatcher | undefined;
+  return running?.withdrawals ?? new Withdrawals({ store, runtime });
 }

@@ -19,10 +19,10 @@ export async function deleteFailedBackups(
   const { name, folder } = place;
   // This is read before the listing, so that a later failure keeps its alert.
   const failedAt = (await readClusters(cluster)).find((each) => each.name === name)?.archive?.failedAt;
-  const patience = { seconds: WITHIN_S, signal };
+  const timeout = { seconds: WITHIN_S, signal };
   show(`Looking for failed base backups of ${name}`);
-  const failed = listFailed(await listFolder(cluster, place, patience));
-  if (failed.length > 0 && (await deleteBackups(cluster, place, patience, failed)).hasLeftParts)
+  const failed = listFailed(await listFolder(cluster, place, timeout));
+  if (failed.length > 0 && (await deleteBackups(cluster, place, timeout, failed)).hasLeftParts)
     say(`Warning: the bucket's user may not list or abort uploads. Abort the unfinished ones of ${name} yourself.`);
   if (failedAt) await forgetFailure(cluster, folder, failedAt);
   return failed;

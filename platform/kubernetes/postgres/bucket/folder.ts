@@ -14,7 +14,7 @@ export interface Place {
   folder: Folder;
 }
 
-interface Patience {
+interface Timeout {
   seconds: number;
   signal?: AbortSignal;
 }
@@ -23,29 +23,29 @@ type Task = { act: 'list' | 'end-hung' } | { act: 'delete'; ids: string[] };
 type Job = Access & Task & { seconds: number };
 
 /** Asks Barman what a folder holds. The plugin's own account takes some failed base backups for good. @throws Error in one line */
-export function listFolder(cluster: Cluster, place: Place, patience: Patience): Promise<Listing> {
-  return runJob(cluster, place, patience, { act: 'list' });
+export function listFolder(cluster: Cluster, place: Place, timeout: Timeout): Promise<Listing> {
+  return runJob(cluster, place, timeout, { act: 'list' });
 }
 
 /** Deletes base backups. `hasLeftParts` says that the bucket's user may not abort their unfinished uploads. @throws Error in one line */
 export function deleteBackups(
   cluster: Cluster,
   place: Place,
-  patience: Patience,
+  timeout: Timeout,
   ids: string[],
 ): Promise<{ hasLeftParts?: true }> {
-  return runJob(cluster, place, patience, { act: 'delete', ids });
+  return runJob(cluster, place, timeout, { act: 'delete', ids });
 }
 
 /** Kills a Barman that hangs after its backup has failed, and so holds up all later ones. @returns why it had failed @throws Error in one line */
-export function endHungBackups(cluster: Cluster, place: Place, patience: Patience): Promise<string[]> {
-  return runJob(cluster, place, patience, { act: 'end-hung' });
+export function endHungBackups(cluster: Cluster, place: Place, timeout: Timeout): Promise<string[]> {
+  return runJob(cluster, place, timeout, { act: 'end-hung' });
 }
 
 async function runJob<Result>(
   cluster: Cluster,
   { name, folder }: Place,
-  { seconds, signal }: Patience,
+  { seconds, signal }: Timeout,
   task: Task,
 ): Promise<Result> {
   const [pod, { spec }] = await Promise.all([

@@ -63,13 +63,13 @@ export async function checkProgram(
     const script = await writeScript(system, service);
     options.say(`Playing ${script.sagas.flat().length} commands at the program, with repeats and copies`);
     const player = new Player({ contract, secret, send });
-    const blind = await play(player, script, restart);
+    const unjudged = await play(player, script, restart);
     const { rules } = player;
     return {
       program: name,
       holds: rules.every(({ broken }) => broken === 0),
       rules,
-      unseen: listUnseen(script, blind, !restart),
+      unseen: listUnseen(script, unjudged, !restart),
     };
   } finally {
     await stop?.();
@@ -89,7 +89,7 @@ async function play(player: Player, { sagas }: Script, restart: Reached['restart
   await mapInBatches(rounds.flat(), SAGAS_AT_ONCE, (calls) => player.playSaga(calls, true));
   await player.repeatAll('repeats');
   if (restart && !player.isBroken('repeats')) await restart().then(() => player.repeatAll('remembers'));
-  return player.findBlind();
+  return player.findUnjudged();
 }
 
 async function reach(system: LoadedSystem, program: Program, { url, env, ...told }: CheckOptions): Promise<Reached> {
@@ -115,11 +115,11 @@ async function reach(system: LoadedSystem, program: Program, { url, env, ...told
   return { url: run.origin, secret: run.secret, restart, stop };
 }
 
-function listUnseen({ unsent }: Script, blind: string[], runsElsewhere: boolean): string[] {
+function listUnseen({ unsent }: Script, unjudged: string[], runsElsewhere: boolean): string[] {
   return [
     'It sees answers, and no effects: a program that acts twice and answers alike passes, and so does an undo that does nothing.',
-    blind.length > 0 &&
-      `A new key gets the same answer for ${blind.join(', ')}, so the rules on repeats say nothing there.`,
+    unjudged.length > 0 &&
+      `A new key gets the same answer for ${unjudged.join(', ')}, so the rules on repeats say nothing there.`,
     unsent.length > 0 &&
       `The workload never sends ${unsent.join(', ')}. Such a command gets data from its schema, and such an undo is left out.`,
     'It cannot kill the program between an effect and the record of its key, and a narrow race may pass by luck.',

@@ -89,12 +89,12 @@ export class Player {
   }
 
   /** Lists the commands whose answer stays the same under a new key, so that it would not show a second effect either. */
-  async findBlind(): Promise<string[]> {
+  async findUnjudged(): Promise<string[]> {
     const done = [...this.#answered.values()].filter(({ call, answer }) => hadEffect(call, answer));
-    const blind = [];
+    const unjudged = [];
     for (const [type, { call, answer }] of new Map(done.map((each) => [each.call.command.type, each])))
-      if (isDeepStrictEqual(answer, await this.#perform({ ...call, key: `${call.key}:anew` }))) blind.push(type);
-    return blind;
+      if (isDeepStrictEqual(answer, await this.#perform({ ...call, key: `${call.key}:anew` }))) unjudged.push(type);
+    return unjudged;
   }
 
   async #playCall(call: ScriptedCall, copies: number): Promise<Answer | undefined> {

@@ -17,8 +17,6 @@ export interface OneDatabase {
   schema: string;
   /** The URL for a connection of its own to that schema. */
   url: string;
-  /** Whether the steps of a saga share commits. */
-  sharesCommits: boolean;
   pool: SharedPool;
   session: PlatformSession;
   close(): Promise<void>;
@@ -64,7 +62,6 @@ export async function connect(system: System, { config, keys, ...options }: Conn
     reach: { topology: 'embedded', databases, personalKeys, acknowledgementsUrl: url },
     schema,
     url,
-    sharesCommits: config.SHARED_COMMITS === 'on',
     pool,
     session,
     close: async () => void (await Promise.all([session.close(), pool.close()])),

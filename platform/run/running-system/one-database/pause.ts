@@ -33,7 +33,7 @@ export function requestPauses({ url, schema, session }: OneDatabase): Pausable {
   const resume = async () => {
     await client?.end();
     client = undefined;
-    // A process that misses the notice finds the locks free at its next look.
+    // A process that misses the notice finds the locks free at its next poll.
     await session.announce('pause').catch(() => undefined);
   };
   const pause = async (own: StandardClient) => {

@@ -8,7 +8,7 @@ import type { System } from '@tradewind/core/systems/system.ts';
 import { isBeingFilled } from '@tradewind/host/postgres/await-move.ts';
 import type { RetentionJob } from '@tradewind/upkeep/retention/job.ts';
 import { startExpiry } from '@tradewind/upkeep/retention/schedule.ts';
-import { openStoppable } from '../../os/close-all.ts';
+import { openStoppable } from '@tradewind/chassis/close-all.ts';
 import { openBrokers, requireDatabaseUrl } from '../brokers.ts';
 import { databasesOf } from '../databases.ts';
 import type { OwnerAccess } from '../recovery.ts';

@@ -1,7 +1,7 @@
 import { accessOf, databaseName } from '@tradewind/core/services/access.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import type { Removed } from '@tradewind/upkeep/retention/job.ts';
-import { openStoppable } from '../../os/close-all.ts';
+import { openStoppable } from '@tradewind/chassis/close-all.ts';
 import { requireDatabaseUrl } from '../brokers.ts';
 import type { OwnerAccess } from '../owner-ports.ts';
 import { createToolResources } from '../stored-ports.ts';

@@ -23,7 +23,7 @@ export interface Sender {
 }
 
 /** Is told of each commit that has more than one step. */
-interface Observer {
+export interface CommitObserver {
   sending?(steps: readonly Step[]): void;
   ended?(outcome: 'committed' | 'refused'): void;
 }
@@ -34,7 +34,7 @@ const MAX_STEPS = 32;
  * The longest time for deciding the steps. If a shared commit fails after this long, a store is held up, so no commit is
  * shared for `PAUSE_MS`.
  */
-const PATIENCE_MS = 1_000;
+const DECIDE_WITHIN_MS = 1_000;
 const PAUSE_MS = 5_000;
 /** After a conflict, the streams of a commit are written by themselves for this long. */
 const CONTENDED_MS = 1_000;
@@ -49,13 +49,13 @@ export class SharedCommits {
   /** With `service`, the queues are not in the database, so a commit cannot claim a worker's command. It keeps it instead. */
   readonly scope: 'system' | 'service';
   readonly #clock: Clock;
-  readonly #observer: Observer;
+  readonly #observer: CommitObserver;
   readonly #receivers = new Map<string, Receiver>();
   readonly #senders = new Map<string, Sender>();
   #contended = { until: -Infinity, streams: new Set<string>() };
   #pausedUntil = -Infinity;
 
-  constructor(clock: Clock, observer: Observer = {}, scope: SharedCommits['scope'] = 'system') {
+  constructor(clock: Clock, observer: CommitObserver = {}, scope: SharedCommits['scope'] = 'system') {
     this.scope = scope;
     this.#observer = observer;
     this.#clock = clock;
@@ -87,7 +87,7 @@ export class SharedCommits {
     let isCommitted = false;
     try {
       await new Promise<void>((resolve) => {
-        const cancel = clock.after(PATIENCE_MS, resolve);
+        const cancel = clock.after(DECIDE_WITHIN_MS, resolve);
         // A step that throws does so again when its message is delivered, and is reported then.
         const end = () => (cancel(), resolve());
         this.#follow(draft).then(end, end);
@@ -178,7 +178,7 @@ export class SharedCommits {
 
   #noteFailure({ steps }: Draft, tookMs: number): void {
     const now = this.#clock.elapsed();
-    if (tookMs >= PATIENCE_MS) this.#pausedUntil = now + PAUSE_MS;
+    if (tookMs >= DECIDE_WITHIN_MS) this.#pausedUntil = now + PAUSE_MS;
     if (steps.length < 2) return;
     if (now >= this.#contended.until) this.#contended = { until: now + CONTENDED_MS, streams: new Set() };
     for (const { writes, abandoned } of steps) {

@@ -50,7 +50,7 @@ export async function prepareTables(definition: TablesDefinition, destination: D
     const keeping = { schema, own, role, isStrict: definition.strict !== false, warn: warnOnce(logger) };
     reportLeftOut(definition, files, keeping);
     const session = { client, keeping, hasTenants: Boolean(tenants), isDatabaseShared: schemaOf(url) !== undefined };
-    await migratePatiently({ ...session, lockTimeoutMs: LOCK_TIMEOUT_MS.first }, files, destination);
+    await migrateWithRetries({ ...session, lockTimeoutMs: LOCK_TIMEOUT_MS.first }, files, destination);
     await guardProgress(client, url, own);
     return keeping;
   } catch (error) {
@@ -67,7 +67,7 @@ async function guardProgress(client: StandardClient, url: string, own: string): 
 }
 
 /** Tries until no lock is in the way. Between two attempts, a process of the running release can start. */
-async function migratePatiently(session: MigrationSession, files: Migration[], { url, signal }: Destination) {
+async function migrateWithRetries(session: MigrationSession, files: Migration[], { url, signal }: Destination) {
   const { client, keeping } = session;
   let migrator: Migrator | undefined;
   const subject = () => (migrator?.current ? `the migration ${migrator.current}` : `the start of ${keeping.schema}`);

@@ -168,7 +168,7 @@ class ViewCheck {
     if (standing === 'folded')
       row.folded = isNotice
         ? null
-        : foldStep(this.#view.fold.blind, envelope, row.folded, (error) => {
+        : foldStep(this.#view.fold.withoutKeys, envelope, row.folded, (error) => {
             row.failure = describeFailure(envelope, error);
           });
     else row[standing] = true;
@@ -206,7 +206,7 @@ class ViewCheck {
     return this.#rows.review((state, key) => {
       const row = this.#inThisRound(state);
       const verdict = differs(row)
-        ? explainRow(this.#view.fold.blind, events.of(key), row.stored, row.start)
+        ? explainRow(this.#view.fold.withoutKeys, events.of(key), row.stored, row.start)
         : 'possible';
       if (verdict === 'impossible')
         breaches.add(
@@ -269,7 +269,7 @@ class ViewCheck {
       for (const record of page) {
         this.#onRecord?.();
         const standing = this.#standingOf(record, parkedKeys);
-        const intent = standing && intentOf(this.#view.fold.blind, record);
+        const intent = standing && intentOf(this.#view.fold.withoutKeys, record);
         if (!intent || intent.version <= (versions.get(intent.stream) ?? 0)) continue;
         if (standing === 'folded') noteFolded(intent, versions);
         keysOfIntent(intent).forEach((key) => show(key, record, standing));

@@ -1,0 +1,36 @@
+import type { Random } from '@tradewind/chassis/random.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
+import { DEFAULT_RETRY } from '@tradewind/tasks/port.ts';
+import { isSentOnce } from './senders.ts';
+
+/** A command that nothing sends again is tried for this long. */
+const TRIED_FOR_MS = 86_400_000;
+
+export function isWorthTrying(commandId: string, failingMs: number): boolean {
+  return !isSentOnce(commandId) || failingMs < TRIED_FOR_MS;
+}
+
+export function waitByAge(ageMs: number, leastMs: number, random: Random): number {
+  const longestMs = Math.min(Math.max(ageMs || 0, leastMs), DEFAULT_RETRY.maxDelayMs);
+  return Math.ceil(longestMs * (0.5 + random.next() / 2));
+}
+
+/**
+ * Handles a command that has no backoff in a receipt. A failure uses up none of the attempts that its queue counts, and the wait
+ * grows with the command's age. Once a command that nothing sends again is a day old, its queue counts the attempts.
+ */
+export function retryByAge<Result>(
+  { clock, random }: ServiceRuntime,
+  { id, time }: Envelope,
+  handle: () => Promise<Result>,
+): Promise<Result> {
+  return handle().catch((cause: unknown) => {
+    const [outcome, ageMs] = [outcomeOfError(cause), clock.now() - Date.parse(time)];
+    if (outcome.type !== 'retry' || outcome.postponed || !isWorthTrying(id, ageMs)) throw cause;
+    const { delayMs = waitByAge(ageMs, DEFAULT_RETRY.delayMs, random) } = outcome;
+    const options = cause instanceof OutcomeError ? 'cause' in cause && { cause: cause.cause } : { cause };
+    throw new OutcomeError({ ...outcome, delayMs, uncounted: true }, options || undefined);
+  });
+}
