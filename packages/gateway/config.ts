@@ -5,6 +5,7 @@ import { removedConfig } from '@tradewind/core/services/removed-settings.ts';
 import { addressesOf, databaseConfig, peersConfig, peerVariable, processConfig } from '@tradewind/host/config.ts';
 import { z } from 'zod';
 import { isProxyList } from './http/client-address.ts';
+import { FAILOVER_WAIT_MS } from './http/database-waits.ts';
 import { parsePathPrefix } from './http/path-prefix.ts';
 import type { GatewaySettings } from './service.ts';
 
@@ -202,9 +203,6 @@ export function gatewayConfigOf({ services }: { services: { name: string }[] }) 
 
 export type IdentityConfig = z.infer<z.ZodObject<typeof identityConfig>>;
 export type AdmissionConfig = z.infer<z.ZodObject<typeof admissionConfig>>;
-
-/** With a last repetition, this stays below the minute after which many proxies give up. */
-const FAILOVER_WAIT_MS = 35_000;
 
 /** Returns how long requests wait for a database. Whoever has set a deadline expects an answer within it. */
 export function databaseWaitOf(config: AdmissionConfig, env: Record<string, string | undefined>): number {

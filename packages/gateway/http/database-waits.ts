@@ -37,6 +37,9 @@ interface Waiter {
  */
 type Outage = 'certain' | 'suspected' | 'aftermath' | 'none';
 
+/** With a last repetition, this stays below the minute after which many proxies give up. */
+export const FAILOVER_WAIT_MS = 35_000;
+
 /** A request that fails although its service says that it is ready is repeated less and less often. */
 const PAUSE = { stepMs: 250, maxMs: 2_000 };
 

@@ -8,6 +8,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { registerProcess } from '@tradewind/core/retention/runtime/processes.ts';
 import { accessOf } from '@tradewind/core/services/access.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
+import { FAILOVER_WAIT_MS } from '@tradewind/gateway/http/database-waits.ts';
 import { ReplicaHints } from '@tradewind/gateway/http/replica-hints.ts';
 import { startLimitsOf } from '@tradewind/gateway/http/starts.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
@@ -130,7 +131,8 @@ class Adapters {
     const http = signCallers(faultyHttp(simulation, process), SECRET);
     const hints = replicas ? wakeup : new ReplicaHints({ http, replicasOf, clock: process.clock });
     const ports = { http: this.#httpOf(process, runtime), tokens: plainTextTokens(process), wakeup: hints };
-    return gateway(system.manifest, ports, runtime, replicas && { starts: startLimitsOf(system.services) });
+    const starts = replicas && { starts: startLimitsOf(system.services) };
+    return gateway(system.manifest, ports, runtime, { ...starts, databaseWaitMs: FAILOVER_WAIT_MS });
   }
 
   scansOf(services: OpenedService[]) {
