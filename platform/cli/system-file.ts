@@ -6,7 +6,7 @@ import type { PlatformTarget } from './target.ts';
 import { UserError, type CommandContext } from './terminal.ts';
 
 const ENDINGS = ['ts', 'mts', 'js', 'mjs'];
-const IMPORTS_SYSTEM = /['"](tradewind|@?tradewind\/declaration\/system\.ts)['"]/;
+const IMPORTS_SYSTEM = /['"](tradewind|tradewind\/declaration\/system\.ts|@tradewind\/core\/systems\/system\.ts)['"]/;
 const IMPORTS_COMMAND_LINE = /['"](tradewind\/cli|tradewind\/\w+\/commands|@tradewind\/cli\/index\.ts)['"]/;
 
 /** Finds the file in a folder that declares a system. */
