@@ -41,10 +41,17 @@ export function findCaller(
 ): Promise<Identified> {
   const isCrossSite = given.headers['cookie'] !== undefined && isForged(given, options.origins);
   const believed = isCrossSite ? withoutCookieHeader(given) : given;
-  const finding = find(options, { entry, given, believed }, sender);
+  const asked = { entry, given, believed };
+  const finding = find(options, asked, sender);
   // An upstream that is open to all may have a login of its own, so a credential that is not ours counts as none.
-  if (entry.upstream?.roles.length !== 0) return finding;
-  return finding.catch((error: unknown) => (isInvalid(error) ? { caller: NOBODY, raw: given } : Promise.reject(error)));
+  if (!isOpenUpstream(entry)) return finding;
+  return finding.catch((error: unknown) =>
+    isInvalid(error) ? { caller: NOBODY, raw: toPassed(asked, options.own?.named) } : Promise.reject(error),
+  );
+}
+
+function isOpenUpstream({ upstream }: FoundRoute): boolean {
+  return upstream?.roles.length === 0;
 }
 
 type Own = NonNullable<CallerOptions['own']>;
@@ -78,6 +85,8 @@ function toIdentified(found: Session, credentials: Credentials, asked: Asked, { 
   if (!caller) {
     // An outdated cookie must not keep its browser from logging in again.
     if (asked.entry.tokenOptional && !credentials.hasHeader) return { caller: NOBODY, raw: toPassed(asked) };
+    // The header may be the upstream's own. It says nothing about a cookie beside it, which may still name a user.
+    if (isOpenUpstream(asked.entry)) return { caller: NOBODY, raw: toPassed(asked, { ...named, headers: [] }) };
     throw new Problem('token-invalid', found.reason);
   }
   return {

@@ -115,6 +115,18 @@ test.each([
   ['a session from another site', { roles: [] }, { cookie, 'sec-fetch-site': 'cross-site' }, { cookie: 'theme=dark' }],
   ['a session, with passToken', { passToken: true }, { cookie }, { 'x-caller-id': 'ada', cookie }],
   ["the program's own session", { roles: [] }, { cookie: 'session=its' }, { cookie: 'session=its' }],
+  [
+    "a session beside the program's own key",
+    { roles: [] },
+    { cookie, 'x-api-key': 'its' },
+    { cookie: 'theme=dark', 'x-api-key': 'its' },
+  ],
+  [
+    "a session and a key beside the program's own token",
+    { roles: [] },
+    { cookie, 'x-api-key': 's1', authorization: 'Bearer its' },
+    { cookie: 'theme=dark', authorization: 'Bearer its' },
+  ],
 ])('of %s, the program gets only what it needs', async (_, options, sent, expected) => {
   const { send, seen } = await open(options);
   await send('POST /claims', sent);
