@@ -64,6 +64,16 @@ test('a command answers with its events and names its write; a repeated key has 
   expect(await balance()).toBe(7);
 });
 
+test('OpenAPI says that an operator must send the owner, which a customer may leave out', async () => {
+  const { body } = await bed.request(replica, 'GET /openapi.json');
+  const { properties, required = [] } =
+    Object(body).paths['/accounts'].post.requestBody.content['application/json'].schema;
+  expect(required).not.toContain(owner);
+  expect(properties[owner].description).toMatch(
+    /^A customer may leave this out.* Required with the token of an operator\.$/,
+  );
+});
+
 test('a key is kept for as long as the setting says, and OpenAPI tells that time', async () => {
   const documentOf = async (to: Replica) => JSON.stringify((await bed.request(to, 'GET /openapi.json')).body);
   expect(await documentOf(replica)).toContain('For 24h,');

@@ -49,7 +49,7 @@ export class WriteRequest {
     if (missing !== undefined) refuseDeclaration(`POST ${path} names ${missing}, which is not a field of its input`);
     const inBody = Object.entries(shape)
       .filter(([field]) => isInBody(route, field))
-      .map(([field, each]) => [field, field === idField || field === owner ? z.optional(each) : each] as const);
+      .map(([field, each]) => [field, toBodyField(each, field === owner, field === idField)] as const);
     const body = z.strictObject(Object.fromEntries(inBody));
     this.schemas = {
       ...(params.length > 0 && {
@@ -105,6 +105,16 @@ export class WriteRequest {
 export function toPathSchema(field: z.ZodType): z.ZodType {
   const { type } = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
   return type === 'string' ? field : fromText(field);
+}
+
+/** The route fills in a missing id, and a customer's own id as the owner. Only a description can say that operators must send that. */
+function toBodyField(field: z.core.$ZodType, isOwner: boolean, isId: boolean): z.core.$ZodType {
+  if (!isOwner) return isId ? z.optional(field) : field;
+  const ofOperator = z.safeParse(field, undefined).success ? '' : ' Required with the token of an operator.';
+  const own = z.globalRegistry.get(field)?.description ?? '';
+  return z
+    .optional(field)
+    .describe(`${own} A customer may leave this out, since it is their own id.${ofOperator}`.trim());
 }
 
 function isInBody({ params, owner, takes, fixed = {} }: RouteSpec, field: string): boolean {
