@@ -7,6 +7,7 @@ import { measureInstallation } from '../../scripts/package/measure.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { row, type BenchmarkRow } from '../result.ts';
 import { installProjects, TSC, type Projects } from './projects.ts';
+import { timeSaves } from './saving.ts';
 import { COMMAND, timeProgram, timeServe, type Timing } from './timing.ts';
 
 type Side = Record<'load' | 'help' | 'serve' | 'call' | 'types' | 'hotel' | 'tickets', Timing>;
@@ -14,6 +15,8 @@ type Turn = { ours: Side; released: Side; dbos: Timing };
 
 const RELEASE = '0.5.0';
 const SEEDS = 20;
+/** A command that finds an older Node.js on the path would first fetch its own. */
+const PATH = [path.dirname(process.execPath), process.env['PATH']].join(path.delimiter);
 const LEAN_GOALS = { megabytes: 40, packages: 80 };
 
 /** Measures how soon the installed package has loaded, and how large it is. */
@@ -30,15 +33,17 @@ export const installed: Benchmark = async ({ short, say }) => {
     const sizes = sizeRows(projects);
     const turns: Turn[] = [];
     for (let turn = 0; turn <= runs; turn += 1) turns.push(await takeTurn(projects, postgres.url('postgres')));
+    const saves = await saveRow(projects, postgres.url('postgres'), runs * 3);
     return {
       title: 'The installed package',
       method:
         `Each side is installed from its tarball into a project with the system that \`tradewind new\` of ${RELEASE} writes, and the \`tsconfig.json\` that its own \`new\` writes. ` +
         'Both simulate the examples of that release, on one thread. ' +
         'The sides take turns, after one turn that migrates the database and fills the caches. Each time includes the start of Node.js. ' +
+        'A save is timed until a route answers with the new code, under `start --watch` and under `node --watch`. ' +
         'A size is the space that `node_modules` takes on the disk, as `du -m` counts it.',
       runs,
-      rows: [...timeRows(turns.slice(1)), ...sizes],
+      rows: [...timeRows(turns.slice(1)), saves, ...sizes],
       limits:
         'Node.js loads each module by itself. The import loads about 150 of ours and 95 of zod. A call adds those of pg, jose and undici, and `serve` the engine. ' +
         '`tsc` spends about half of its time on itself and on the types of Node.js. ' +
@@ -50,9 +55,14 @@ export const installed: Benchmark = async ({ short, say }) => {
   }
 };
 
+async function saveRow(projects: Projects, DATABASE_URL: string, runs: number): Promise<BenchmarkRow> {
+  const shells = { ours: { cwd: projects.ours, env: { PATH } }, dbos: { cwd: projects.dbos, env: { DATABASE_URL } } };
+  const { ours, dbos } = await timeSaves(shells, runs);
+  const peer = { name: 'DBOS', values: dbos };
+  return row({ what: 'a save until it serves', unit: 'ms', better: 'lower', ours, peer, goal: { ratio: 1.5 } });
+}
+
 async function takeTurn(projects: Projects, DATABASE_URL: string): Promise<Turn> {
-  // A command that finds an older Node.js on the path would first fetch its own.
-  const PATH = [path.dirname(process.execPath), process.env['PATH']].join(path.delimiter);
   const env = { PATH, DATABASE_URL, HOST: '127.0.0.1', DRAIN_MS: '0', LOG_LEVEL: 'error' };
   const timeImport = (cwd: string, name: string) =>
     timeProgram({ cwd, env }, process.execPath, '--eval', `import('${name}')`);

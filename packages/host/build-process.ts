@@ -154,7 +154,8 @@ function sharePorts<Opened extends OpenedService>(
       form.isCanary
         ? asCanary({ ...opened.ports, wakeup }, clock)
         : { ...opened.ports, wakeup, sharedCommits: share(opened) };
-  const ofAll = { wakeup, sagaDirectory: new SagaDirectory(), sharedProcess: new SharedProcess() };
+  const sharedProcess = new SharedProcess(form.type === 'laptop' ? form : {});
+  const ofAll = { wakeup, sagaDirectory: new SagaDirectory(), sharedProcess };
   if (form.type === 'laptop')
     return (opened) => ({ ...opened.ports, ...ofAll, sharedCommits: share(opened), rebuildsChanged: true });
   // A commit reaches the queues and the other services only if they are in its database.

@@ -13,7 +13,7 @@ export type ProcessForm =
   /** One service, whose replicas share its database. A canary leaves its failures to the other replicas. */
   | { type: 'pod'; isCanary?: boolean }
   /** All services, each with a database of its own, and no other process: `tradewind start`. It rests as pods or as `serve` does. */
-  | { type: 'laptop'; restsLike: 'pods' | 'serve' }
+  | { type: 'laptop'; restsLike: 'pods' | 'serve'; isDebugged?: boolean | undefined }
   /** All services on one database, beside other such processes: `tradewind serve` and `embed`. */
   | { type: 'one-database'; replicas: Replicas };
 

@@ -9,6 +9,8 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
   ['new', async () => (await import('./commands/new.ts')).newProject],
   ['start', async () => (await import('./commands/start.ts')).start],
   ['serve', async () => (await import('./commands/serve.ts')).serve],
+  ['local', async () => (await import('./commands/local/local.ts')).local],
+  ['outline', async () => (await import('./commands/outline.ts')).outline],
   ['test', async () => (await import('./commands/test.ts')).runTests],
   ['simulate', async () => (await import('./commands/simulate.ts')).simulate],
   ['rehearse', async () => (await import('./commands/rehearse.ts')).rehearse],
@@ -39,6 +41,7 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
   ['log-level', async () => (await import('./commands/log-level.ts')).logLevel],
   ['token', async () => (await import('./commands/token.ts')).token],
   ['asyncapi', async () => (await import('./commands/asyncapi.ts')).asyncApi],
+  ['mcp', async () => (await import('./commands/mcp/mcp.ts')).mcp],
   ['completion', async () => (await import('./commands/completion.ts')).completion],
 ]);
 

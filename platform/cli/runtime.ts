@@ -23,6 +23,7 @@ await runCommandLine({
   lacks: [
     'new',
     'start',
+    'local',
     'test',
     'simulate',
     'rehearse',
@@ -34,5 +35,6 @@ await runCommandLine({
     'move',
     'backup',
     'restore',
+    'mcp',
   ],
 });

@@ -4,7 +4,10 @@ import { toRuntime, type Manifest } from './manifests.ts';
 
 const CODE = 'dist/{packages,platform}/**/*.js';
 /** The code of the commands that platform/cli/runtime.ts leaves out. */
-const OF_TOOLS = ['dist/platform/{deploy,simulator,run/{compose,loader/stand-ins,move,programs,start}}'];
+const OF_TOOLS = [
+  'dist/platform/{deploy,simulator,run/{compose,loader/stand-ins,move,programs,start}}',
+  'dist/platform/cli/commands/{local,mcp}',
+];
 const OTHER_FILES = [
   'LICENSE',
   'dist/packages/package.json',

@@ -14,9 +14,10 @@ export class DyingProcess {
   readonly clock: Clock;
   isDead = false;
   readonly #bed: SystemTestBed;
-  readonly #shared = new SharedProcess();
+  readonly #shared: SharedProcess;
 
-  constructor(bed: SystemTestBed) {
+  constructor(bed: SystemTestBed, { isDebugged = false } = {}) {
+    this.#shared = new SharedProcess({ isDebugged });
     this.#bed = bed;
     const { clock } = bed;
     this.clock = {

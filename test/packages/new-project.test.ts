@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { InstallFolder } from './install-folder.ts';
-import { expectJestToPass, prepareForJest } from './new-project.ts';
+import { expectJestToPass, importTestFrom, prepareForJest } from './new-project.ts';
 
 let project: InstallFolder;
 beforeEach(() => {
@@ -38,4 +38,12 @@ test('tradewind test ends with 1 after a failure, which names its line, and with
 test('Jest runs its tests with the preset', () => {
   prepareForJest(project);
   expectJestToPass(project);
+});
+
+test('Vitest runs its tests without a configuration', () => {
+  importTestFrom(project, 'vitest');
+  // The project's own node_modules is shared with other tests.
+  project.runSync('npm', 'install', '--prefix', '.runner', '--prefer-offline', '--no-audit', 'vitest@5.1.2');
+  const vitest = ['.runner/node_modules/vitest/vitest.mjs', 'run', '--test-timeout=120000', '--reporter=tap-flat'];
+  expect(project.runSync(process.execPath, ...vitest).match(/^ok /gm)).toHaveLength(5);
 });

@@ -27,15 +27,19 @@ export function expectTransferToWork(project: InstallFolder, command: string): v
 
 /** Rewrites the project's tests as a user of Jest would write them. */
 export function prepareForJest(project: InstallFolder): void {
+  importTestFrom(project, '@jest/globals');
+  project.runSync('npm', 'pkg', 'set', 'jest.preset=tradewind');
+}
+
+export function importTestFrom(project: InstallFolder, runner: string): void {
   for (const file of ['accounts.test.ts', 'transfers.test.ts', 'system.test.ts'])
     project.write(
       file,
       project
         .read(file)
-        .replace("'node:test'", "'@jest/globals'")
+        .replace("'node:test'", `'${runner}'`)
         .replace(/seeds: \d+/, 'seeds: 2'),
     );
-  project.runSync('npm', 'pkg', 'set', 'jest.preset=tradewind');
 }
 
 /** Runs this repository's Jest in the project, on the first Node.js of the project's PATH. */

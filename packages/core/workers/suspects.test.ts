@@ -18,6 +18,7 @@ let front: Replica;
 let current: DyingProcess;
 let running: Service[];
 let deaths: number;
+let isDebugged: boolean;
 /** The calls that have begun, such as `render huge`. */
 let calls: string[];
 /** What a call does before it returns. */
@@ -48,14 +49,14 @@ const printer = service(prints, [
 const mailer = service(posts, [worker(posts.Send, { run: async (data) => posts.Sent(await perform('send', data)) })]);
 
 beforeEach(async () => {
-  [bed, deaths, calls] = [new SystemTestBed(), 0, []];
+  [bed, deaths, calls, isDebugged] = [new SystemTestBed(), 0, [], false];
   await startProcess();
   front = await bed.start(office);
 });
 afterEach(() => (void current.kill(), bed.stop()));
 
 async function startProcess() {
-  current = new DyingProcess(bed);
+  current = new DyingProcess(bed, { isDebugged });
   running = [await current.start(printer, {}), await current.start(mailer, {})];
 }
 
@@ -151,6 +152,15 @@ test('a call that hangs neither keeps other work out for long, nor hides the com
   await start('/mails', 'well');
   await supervise(300_000, () => calls.includes('send well'));
   expect(await outcomeOf('/mails/well')).toBe('confirmed');
+});
+
+test('processes that end at a breakpoint in a call make no suspect of its command', async () => {
+  isDebugged = true;
+  behave = () => (deaths < 7 ? killsAfter(20_000) : undefined);
+  await start('/mails', 'studied');
+  await supervise(900_000, () => calls.length > 7);
+  expect([deaths, deadLetters(), await outcomeOf('/mails/studied')]).toEqual([7, [], 'confirmed']);
+  expect(bed.logged.filter((line) => line.includes('command-suspected'))).toEqual([]);
 });
 
 test('processes that are killed every 25 s set no slow command aside', async () => {

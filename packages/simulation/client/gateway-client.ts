@@ -10,6 +10,7 @@ import { sendToAny } from '../ports/http.ts';
 import type { PreparedSystem, Simulation } from '../runtime/simulation.ts';
 import { clientSource } from '../runtime/trace.ts';
 import type { RequestMoment } from '../story/moment.ts';
+import { toAnswer } from '../workload/requests.ts';
 
 export interface GatewayRequest {
   method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -36,7 +37,7 @@ export interface GatewayReply {
 
 const REQUEST_TIMEOUT_MS = 10_000;
 /** HTTP statuses after which the same request may succeed later. */
-const RETRYABLE_STATUSES = new Set([429, 503, 504]);
+export const RETRYABLE_STATUSES = new Set([429, 503, 504]);
 
 /** A simulated external client, which sends requests to the gateway and retries them until they are answered. */
 export class GatewayClient {
@@ -140,9 +141,7 @@ export class GatewayClient {
         subject: path,
         detail: `${status}: ${text.slice(0, 300)}`,
       });
-    const json = (headers['content-type'] ?? '').includes('json') && text !== '';
-    const cookie = cookies.map((each) => each.split(';', 1)).join('; ');
-    return { status, headers, text, cookie, body: json ? (JSON.parse(text) as Record<string, unknown>) : {} };
+    return toAnswer(status, headers, text, cookies);
   }
 
   #note(what: string, text = ''): void {
@@ -162,7 +161,7 @@ function inLowerCase(headers: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
 }
 
-function toContent({
+export function toContent({
   as,
   key,
   body,

@@ -7,13 +7,14 @@ import { toSimulated, type SimulatedSystem } from '../simulated-system.ts';
 
 /** Loads the workload that a system names. @throws CodedError `declaration-invalid`, or what its file throws */
 export async function withWorkload(system: LoadedSystem): Promise<SimulatedSystem> {
-  const { name, file, workload } = system;
+  return toSimulated(system, await loadWorkload(system));
+}
+
+/** @returns undefined if the system names none. @throws as `withWorkload` */
+export async function loadWorkload({ name, file, workload }: LoadedSystem): Promise<Workload | Driver | undefined> {
   if (typeof workload === 'string')
-    return toSimulated(
-      system,
-      await loadDefault<Workload | Driver>(path.resolve(path.dirname(file), workload), 'workload', 'driver'),
-    );
+    return loadDefault<Workload | Driver>(path.resolve(path.dirname(file), workload), 'workload', 'driver');
   if (workload !== undefined && workload?.kind !== 'workload')
     refuseDeclaration(`the workload of ${name} must be made by workload(…), or be the path of a file that exports one`);
-  return toSimulated(system, workload);
+  return workload;
 }

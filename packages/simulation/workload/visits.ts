@@ -2,7 +2,6 @@ import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Port } from '@tradewind/core/parts/part.ts';
 import type { Answer, Inspector, RequestOptions, Visitor, Workload } from '@tradewind/core/systems/workload.ts';
-import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds } from '@tradewind/messages/duration.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
@@ -22,6 +21,7 @@ import type { DriverRun } from '../runtime/driver-run.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { firstLineOf } from '../story/format.ts';
 import { choicesOf } from './choices.ts';
+import { describeRefusal, encodePath, toKey } from './requests.ts';
 
 interface Visit extends Step {
   name: string;
@@ -199,7 +199,7 @@ class WorkloadRun implements DriverRun<Visit> {
       const request = { method, path: encodePath(path), who: scopedId(tenant, id), ...content(name) };
       const { status, headers, body: answered, text, cookie } = await this.#send(request, tenant);
       if (id === SET_UP && status >= 400 && !this.#workload.isGuessed)
-        throw new Error(`${method} ${path} is answered with ${status}: ${describeProblem(asRecord(answered), text)}`);
+        throw new Error(describeRefusal(method, path, { status, body: answered, text }));
       return { status, headers, body: answered, text, cookie };
     };
     const send = (method: GatewayRequest['method'], path: string, body?: object, options?: RequestOptions) =>
@@ -257,19 +257,4 @@ function callerOf(tenant: string | undefined, { customer, roles }: RequestOption
   if (roles && customer === undefined) throw new TypeError('a request with roles needs customer, the id of the user');
   const user = customer === undefined ? OPERATOR : `customer:${subjectToId(customer)}`;
   return { as: user + (tenant ? `;tenant=${tenant}` : '') + (roles ? `;roles=${roles.join(',')}` : '') };
-}
-
-function toKey(name: string): string {
-  return encodeURIComponent(name.toWellFormed());
-}
-
-/** Percent-encodes a path as a client would: spaces and all non-ASCII characters. */
-function encodePath(path: string): string {
-  if (!String(path).startsWith('/')) throw new TypeError(`a path starts with a slash, and this is ${String(path)}`);
-  return path.toWellFormed().replaceAll(/[^!-~]+/g, encodeURIComponent);
-}
-
-function describeProblem({ detail, errors }: Record<string, unknown>, text: string): string {
-  const [first] = Array.isArray(errors) ? (errors as { pointer?: string; detail?: string }[]) : [];
-  return first ? `${first.pointer}: ${first.detail}` : String(detail ?? text);
 }

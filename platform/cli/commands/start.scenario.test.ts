@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
 import { createFolder } from '../../../test/bed/bed.ts';
 import { consoleHeaders } from '../../../test/console/headers.ts';
@@ -221,4 +222,61 @@ test('--watch goes on serving through a broken save, and restarts on the same po
   watching.child.kill('SIGKILL');
   await watching.ended; // The services' child process shares the standard error, so the test waits for it to close.
   await expect(greeting(address)).rejects.toThrow();
+});
+
+test('.env gives what the shell does not set, apart from DATA, and --watch follows it', async () => {
+  save('desk.ts', DESK.replace("'first'", 'process.env.WORD'));
+  save('.env', 'GREETING="ahoy" # A comment.\nWORD=file\nDATA=elsewhere\n');
+  const plain = start();
+  await plain.says(/does not use the DATA of \.env.*platform\.log\n/s);
+  expect(await greeting()).toBe('ahoy file');
+  plain.child.kill();
+  await plain.ended;
+
+  const watching = start(['--watch'], { WORD: 'shell' });
+  await watching.says(/Watching/);
+  expect(await greeting()).toBe('ahoy shell');
+  rmSync(inProject('.env'));
+  await watching.says(/Restarted/);
+  expect(await greeting()).toBe('hello shell');
+});
+
+/** Attaches as a debugger does, and sets a breakpoint in the route `/greeting`. */
+async function breakInGreeting(port: number) {
+  const [target] = (await (await fetch(`http://127.0.0.1:${port}/json`)).json()) as { webSocketDebuggerUrl: string }[];
+  const socket = new WebSocket(target!.webSocketDebuggerUrl);
+  let heard = '';
+  socket.addEventListener('message', ({ data }) => (heard += String(data)));
+  await once(socket, 'open');
+  const columnNumber = DESK.split('\n')[9]!.indexOf('use(words)');
+  const params = { urlRegex: 'desk\\.ts$', lineNumber: 9, columnNumber };
+  socket.send(JSON.stringify({ id: 1, method: 'Debugger.enable' }));
+  socket.send(JSON.stringify({ id: 2, method: 'Debugger.setBreakpointByUrl', params }));
+  const hears = (text: string) => waitUntil(text, () => heard.includes(text), { withinMs: 60_000 });
+  await hears('"breakpointId"');
+  return { hears, resume: () => socket.send(JSON.stringify({ id: 3, method: 'Debugger.resume' })) };
+}
+
+test('--inspect breaks in the code that serves, also after a save during a pause', async () => {
+  const [port = 0] = await findFreePorts(1);
+  const watching = start(['--watch', `--inspect=${port}`]);
+  await watching.says(/Watching/);
+  const first = await breakInGreeting(port);
+  const abandoned = greeting().catch(() => 'cut off');
+  await first.hears('Debugger.paused');
+
+  save('desk.ts', DESK.replace('first', 'second'));
+  await watching.says(/Restarted/);
+  expect(await abandoned).toBe('cut off');
+  const second = await breakInGreeting(port);
+  const answered = greeting();
+  await second.hears('Debugger.paused');
+  second.resume();
+  expect(await answered).toBe('hello second');
+
+  watching.child.kill('SIGINT');
+  expect(await watching.ended).toMatchObject({
+    code: 0,
+    said: expect.not.stringContaining('Waiting for the debugger'),
+  });
 });

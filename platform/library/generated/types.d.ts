@@ -2635,6 +2635,11 @@ declare module 'tradewind/internal/core/parts/runtime/shared-process.ts' {
     readonly calls: CallGate;
     /** By queue: the consumer's way to take a notice at once, which in the queue would wait behind a backlog. */
     readonly noticeTakers: Map<string, (withdrawal: Withdrawal) => Promise<void>>;
+    /** Whether a debugger may pause the process. A call that never ends then says nothing about its command. */
+    readonly isDebugged: boolean;
+    constructor({ isDebugged }?: {
+      isDebugged?: boolean | undefined;
+    });
   }
 }
 

@@ -51,6 +51,8 @@ export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
   metrics: Registry;
   /** How a process rests that has no others beside it. Default `serve`. */
   restsLike?: 'pods' | 'serve';
+  /** Whether a debugger may pause such a process. */
+  isDebugged?: boolean | undefined;
   /** Opens the way by which services are called. Default: directly. */
   openCalls?: ((closing: Closing) => ServiceCalls) | undefined;
   /** The adapters that an application brings for some ports. */
@@ -120,7 +122,9 @@ async function build(options: AssemblyOptions, closing: Closing, isRehearsal = f
   // On one database two services are opened at a time, since each may take a connection beside the pool.
   const inTurn = limitOpenings(replicas ? 2 : services.length);
   const built = await buildProcess({
-    form: replicas ? { type: 'one-database', replicas } : { type: 'laptop', restsLike: options.restsLike ?? 'serve' },
+    form: replicas
+      ? { type: 'one-database', replicas }
+      : { type: 'laptop', restsLike: options.restsLike ?? 'serve', isDebugged: options.isDebugged },
     services,
     clock: systemClock,
     closing,

@@ -187,3 +187,6 @@ function isHolderAlive({ pid, line }: { pid: number; line: string }): boolean {
 
 /** The name of the file with the ledger's acknowledged breaches, in a data folder and in the ConfigMap of a cluster. */
 export const ACKNOWLEDGEMENTS_FILE = 'acknowledged-breaches.json';
+
+/** The folder in a data folder that has the journals of `tradewind import`. */
+export const IMPORTS_FOLDER = 'imports';

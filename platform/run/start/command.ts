@@ -5,6 +5,7 @@ import { DescribedFault } from '../loader/faults/describe-fault.ts';
 import { loadSystemFile } from '../loader/load-system.ts';
 import type { ServingTerminal } from '../os/serve-until-signal.ts';
 import { readLocalConfig, readLoadOptions, type Environment } from '../running-system/local-config.ts';
+import { admitDebugger, type DebugAddress } from './debugger.ts';
 import { ensureEnding } from './ensure-ending.ts';
 import { startEmbedded } from './start.ts';
 import { formatUp, type Serving } from './welcome.ts';
@@ -12,6 +13,8 @@ import { formatUp, type Serving } from './welcome.ts';
 export interface ServeOptions extends ServingTerminal {
   /** Whether errors of the user's code are shown in the terminal, besides going to the log file. */
   saysFaults?: boolean;
+  /** Set if a debugger may attach to the services. */
+  inspect?: DebugAddress | undefined;
   /** Called once, when the platform serves. */
   onReady?(serving: Serving): void;
 }
@@ -23,14 +26,16 @@ export interface ServeOptions extends ServingTerminal {
 export async function servePlatform(
   file: string,
   env: Environment,
-  { say, stopRequested, onReady, saysFaults }: ServeOptions,
+  { say, stopRequested, onReady, saysFaults, inspect }: ServeOptions,
 ): Promise<void> {
   const system = await loadSystemFile(file, readLoadOptions(env));
   const config = readLocalConfig(system, env);
+  if (inspect) await admitDebugger(inspect, !config.replicas);
   // Replicas are processes of their own, and their supervisor limits their stop.
   if (saysFaults && !config.replicas) ensureEnding({ say, stopRequested });
   const sayFault = saysFaults ? say : undefined;
-  const platform = await startEmbedded({ ...config, system, say, sayFault }).catch((cause: unknown) => {
+  const isDebugged = inspect !== undefined;
+  const platform = await startEmbedded({ ...config, system, say, sayFault, isDebugged }).catch((cause: unknown) => {
     throw new DescribedFault(cause);
   });
   const { origin, folder, consoleSecret } = platform;

@@ -53,7 +53,8 @@ function watchEventLoop(say: ServingTerminal['say']): void {
       process.removeAllListeners(signal);
       setImmediate(() => listeners.forEach((each) => process.on(signal, each)));
     }
-    say(`${place}: this code has blocked the process for ${seconds} s; Ctrl-C now ends it at once`);
+    const what = process.getBuiltinModule('node:inspector').url() ? 'paused or blocked' : 'blocked';
+    say(`${place}: this code has ${what} the process for ${seconds} s; Ctrl-C now ends it at once`);
   };
   Object.assign(globalThis, { [Symbol.for(ON_BLOCKED)]: onBlocked });
   setInterval(() => Atomics.store(blocked, 0, 0), 1_000).unref();

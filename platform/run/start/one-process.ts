@@ -9,7 +9,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-import { bundle } from '@tradewind/console/bundle.ts';
+import { bundle, type Bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
 import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
@@ -56,6 +56,10 @@ export interface OneProcessOptions {
   logLevel?: 'info' | 'warn' | 'error' | 'silent';
   /** Settings of the services and the gateway, and the variables of OpenTelemetry. Default: none. */
   env?: Environment;
+  /** Whether a debugger may pause the process. */
+  isDebugged?: boolean;
+  /** The console without pages of the user's, if it is bundled already. */
+  plainConsole?: Bundle | undefined;
   /** Called with a line for each error of the user's code, parked record and failed compensation. */
   sayFault?: ((line: string) => void) | undefined;
 }
@@ -89,9 +93,10 @@ async function start(options: OneProcessOptions, logger: Logger, closing: Closin
   const [traces, metrics] = [new TraceStore(), new Registry()];
   const manner = config.RUN_LIKE === 'serve' ? {} : ({ restsLike: 'pods', openCalls: createSocketCalls } as const);
   const collect = traces.add.bind(traces);
-  const starting = assemble({ system, env, databases, tokens, logger, metrics, collect, ...manner });
+  const { isDebugged, plainConsole } = options;
+  const starting = assemble({ system, env, databases, tokens, logger, metrics, collect, isDebugged, ...manner });
   closing.push(async () => (await starting.catch(() => undefined))?.stop());
-  const bundling = bundle(system.console);
+  const bundling = plainConsole && system.console === undefined ? plainConsole : bundle(system.console);
   // A bundle ends by stopping esbuild. If it outlived a failed start, it would hang the bundle of the next one.
   await Promise.allSettled([starting, bundling]);
   const [assembly, files] = await Promise.all([starting, bundling]);

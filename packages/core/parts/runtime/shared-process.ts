@@ -7,4 +7,10 @@ export class SharedProcess {
   readonly calls = new CallGate();
   /** By queue: the consumer's way to take a notice at once, which in the queue would wait behind a backlog. */
   readonly noticeTakers = new Map<string, (withdrawal: Withdrawal) => Promise<void>>();
+  /** Whether a debugger may pause the process. A call that never ends then says nothing about its command. */
+  readonly isDebugged: boolean;
+
+  constructor({ isDebugged = false }: { isDebugged?: boolean | undefined } = {}) {
+    this.isDebugged = isDebugged;
+  }
 }

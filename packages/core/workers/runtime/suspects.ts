@@ -116,7 +116,7 @@ export class Suspects {
     const { deaths = {}, runners } = stored.receipt;
     const [begins = {}, { process }] = [call.compensation ? deaths.undoing : runners, this.#calls];
     call.watch.aloneForMs = undefined;
-    if (!mayBeSuspect(begins, deaths, process)) return;
+    if (this.#context.sharedProcess?.isDebugged || !mayBeSuspect(begins, deaths, process)) return;
     const busy = await this.#calls.listBusyProcesses();
     const [now, livedMs] = [runtime.clock.now(), runtime.clock.elapsed() - this.#startedAt];
     const verdict = judge(begins, deaths, { process, now, livedMs, busy });

@@ -1,4 +1,4 @@
-import { once } from 'node:events';
+import { on } from 'node:events';
 import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
 import { isTables } from '@tradewind/core/tables/definition.ts';
 import { pathsOfMigrations } from '@tradewind/core/tables/postgres/migrating/files.ts';
@@ -9,21 +9,26 @@ import { acceptUserModules, importedFiles, noteImport } from '../../loader/user-
 import { embeddedDatabasesOf } from '../../running-system/databases.ts';
 import { readLocalConfig, readLoadOptions } from '../../running-system/local-config.ts';
 import type { RunningServices } from '../../running-system/platform.ts';
+import { admitDebugger } from '../debugger.ts';
 import { disposableDatabasesOf } from '../disposable-databases.ts';
+import { adoptEnvironment } from '../env-file.ts';
 import { startServices, toAnnouncement } from '../services.ts';
-import type { ChildMessage, StartMessage } from './messages.ts';
+import type { ChildMessage, LoadMessage, PrepareMessage, StartMessage } from './messages.ts';
+import { prepare, recordToolkit } from './prepare.ts';
 
 // Runs one version of the user's files for `watchPlatform`. Node.js cannot unload a module, so each version has a
-// process.
+// process. It is started before the save, and has loaded Tradewind by then.
 
 /** The timeout for stopping, which also applies if the supervisor was killed and PostgreSQL has gone with it. */
 const STOP_WITHIN_MS = 5_000;
-const [, , file = ''] = process.argv;
 const say = (line: string) => void process.stderr.write(`${line}\n`);
 const files = () => [...importedFiles];
 const tell = (message: ChildMessage, then?: () => void) =>
   process.send?.(message, undefined, undefined, then ?? (() => undefined));
 const fail = (line: string) => tell({ type: 'failed', line, files: files() }, () => process.exit(2));
+const messages = on(process, 'message');
+const nextMessage = async <Message>() => ((await messages.next()).value as [Message])[0];
+const toolkit = recordToolkit();
 let running: RunningServices | undefined;
 
 function end(): void {
@@ -36,6 +41,11 @@ process.once('disconnect', end);
 if (!process.connected) end();
 acceptUserModules();
 try {
+  const { needed } = await nextMessage<PrepareMessage>();
+  // The start meets a fault of the preparation again, and reports it.
+  const plainConsole = needed && (await prepare(needed).catch(() => undefined));
+  const { file, env } = await nextMessage<LoadMessage>();
+  adoptEnvironment(env);
   const system = await loadSystemFile(file, readLoadOptions(process.env));
   const tables = system.services.flatMap(({ ports }) => ports.filter(isTables));
   tables.flatMap(({ definition }) => pathsOfMigrations(definition)).forEach(noteImport);
@@ -52,9 +62,12 @@ try {
     inOneProcess: !replicas,
     files: files(),
   });
-  const [{ saysFaults, ...place }] = (await once(process, 'message')) as [StartMessage];
-  running = await startServices({ ...config, ...place, system, say, sayFault: saysFaults ? say : undefined });
-  tell({ type: 'up', announcement: toAnnouncement(system, running, place.databases), files: files() });
+  const { saysFaults, inspect, ...place } = await nextMessage<StartMessage>();
+  // The version before has the debugger's port until now.
+  if (inspect) await admitDebugger(inspect, !replicas);
+  const [sayFault, isDebugged] = [saysFaults ? say : undefined, inspect !== undefined];
+  running = await startServices({ ...config, ...place, system, say, sayFault, isDebugged, plainConsole });
+  tell({ type: 'up', announcement: toAnnouncement(system, running, place.databases), toolkit, files: files() });
 } catch (error) {
   fail(describeFault(error));
 }

@@ -1,5 +1,7 @@
 import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 import type { Announcement } from '../../running-system/connection-info.ts';
+import type { Environment } from '../../running-system/local-config.ts';
+import type { DebugAddress } from '../debugger.ts';
 
 /** The message that a child sends once it has loaded the system, before it has changed anything. */
 export interface Loaded {
@@ -13,18 +15,37 @@ export interface Loaded {
   inOneProcess: boolean;
 }
 
+/** The message that a child sends once it serves. */
+export interface Up {
+  type: 'up';
+  announcement: Announcement;
+  /** The modules of Tradewind that it has loaded. */
+  toolkit: string[];
+}
+
 /**
  * A message from a child to its supervisor. Each comes with the files that the child has imported, each with its
  * `stampOf`.
  */
-export type ChildMessage = (Loaded | { type: 'up'; announcement: Announcement } | { type: 'failed'; line: string }) & {
+export type ChildMessage = (Loaded | Up | { type: 'failed'; line: string }) & {
   files: [file: string, stamp: string][];
 };
 
-/**
- * The only message to a child, which tells it to start the services. To stop them, the supervisor closes the channel.
- */
+/** The first message to a child. */
+export interface PrepareMessage {
+  /** The modules to load while the child waits for a save. It is absent if the child is needed at once. */
+  needed?: string[] | undefined;
+}
+
+/** The second message to a child, which tells it to load the user's files as they are now. */
+export interface LoadMessage {
+  file: string;
+  env: Environment;
+}
+
+/** The last message to a child, which tells it to start the services. To stop them, the supervisor closes the channel. */
 export interface StartMessage {
+  inspect: DebugAddress | undefined;
   saysFaults: boolean;
   port: number;
   folder: string;

@@ -1,8 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import path from 'node:path';
-import type { Announcement } from '../../running-system/connection-info.ts';
-import type { Environment } from '../../running-system/local-config.ts';
-import type { ChildMessage, Loaded, StartMessage } from './messages.ts';
+import type { ChildMessage, Loaded, LoadMessage, PrepareMessage, StartMessage, Up } from './messages.ts';
 import type { WatchedFiles } from './watched-files.ts';
 
 /**
@@ -10,38 +8,43 @@ import type { WatchedFiles } from './watched-files.ts';
  * blocks the event loop.
  */
 const KILL_AFTER_MS = 7_000;
+/** A child with a debugger most likely stands at a breakpoint then, so the save does not wait that long. */
+const KILL_DEBUGGED_AFTER_MS = 1_500;
 
 /** One version of the user's files, in a process of its own. */
 export class Version {
   readonly #child: ChildProcess;
   readonly #loaded = Promise.withResolvers<Loaded>();
-  readonly #up = Promise.withResolvers<Announcement>();
+  readonly #up = Promise.withResolvers<Up>();
+  #killAfterMs = KILL_AFTER_MS;
   /** Resolves when the process has ended, with one line that says why. */
   readonly ended: Promise<string>;
 
   /** @param files records each file that this version imports. */
-  constructor(file: string, env: Environment, files: WatchedFiles) {
+  constructor(files: WatchedFiles, preparation: PrepareMessage = {}) {
     // The child has its own process group, so Ctrl-C goes only to the supervisor, which stops the services before
     // PostgreSQL.
-    this.#child = fork(path.join(import.meta.dirname, 'child.ts'), [file], { env, detached: true });
+    this.#child = fork(path.join(import.meta.dirname, 'child.ts'), { detached: true });
     let fault: string | undefined;
     this.#child.on('message', (message: ChildMessage) => {
       files.add(message.files);
       if (message.type === 'loaded') this.#loaded.resolve(message);
-      else if (message.type === 'up') this.#up.resolve(message.announcement);
+      else if (message.type === 'up') this.#up.resolve(message);
       else fault ??= message.line;
     });
     this.ended = new Promise((resolve) => {
       this.#child.on('error', (error) => resolve(error.message));
       this.#child.once('exit', (code, signal) => resolve(fault ?? `the services ended (${signal ?? `code ${code}`})`));
     });
+    this.#child.send(preparation);
   }
 
   /**
-   * Waits until the child has loaded the system.
+   * Tells the child to load the system.
    * @throws Error in one line if the files cannot work.
    */
-  load(): Promise<Loaded> {
+  load(message: LoadMessage): Promise<Loaded> {
+    this.#child.send(message);
     return this.#unlessEnded(this.#loaded.promise);
   }
 
@@ -49,14 +52,19 @@ export class Version {
    * Tells the child to start the services.
    * @throws Error in one line
    */
-  start(message: StartMessage): Promise<Announcement> {
+  start(message: StartMessage): Promise<Up> {
+    if (message.inspect) this.#killAfterMs = KILL_DEBUGGED_AFTER_MS;
     this.#child.send(message);
     return this.#unlessEnded(this.#up.promise);
   }
 
+  get isAlive(): boolean {
+    return this.#child.connected;
+  }
+
   async stop(): Promise<void> {
     if (this.#child.connected) this.#child.disconnect();
-    const late = setTimeout(() => this.#child.kill('SIGKILL'), KILL_AFTER_MS);
+    const late = setTimeout(() => this.#child.kill('SIGKILL'), this.#killAfterMs);
     await this.ended;
     clearTimeout(late);
   }

@@ -1,10 +1,12 @@
 import path from 'node:path';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { DescribedFault } from '../../loader/faults/describe-fault.ts';
+import { stampOf } from '../../loader/user-modules.ts';
 import { openConsoleSecret } from '../../running-system/console-secret.ts';
 import { assertFolderOf } from '../../running-system/data-folder.ts';
 import type { Environment } from '../../running-system/local-config.ts';
 import type { ServeOptions } from '../command.ts';
+import { envFilePath } from '../env-file.ts';
 import { openHost, type Host } from '../host.ts';
 import { formatUp } from '../welcome.ts';
 import type { Loaded } from './messages.ts';
@@ -14,10 +16,11 @@ import { WatchedFiles } from './watched-files.ts';
 /**
  * Like `servePlatform`, but it restarts the services whenever a file of the system is saved. This process keeps the
  * data folder and PostgreSQL. A version serves until the next one has loaded, so a broken save stops nothing.
+ * @param readEnv gives the environment of each version, since `.env` is watched too.
  * @throws Error in one line if the first version cannot start.
  */
-export async function watchPlatform(file: string, env: Environment, options: ServeOptions): Promise<void> {
-  const watcher = new Watcher(file, env, options);
+export async function watchPlatform(file: string, readEnv: () => Environment, options: ServeOptions): Promise<void> {
+  const watcher = new Watcher(file, readEnv, options);
   try {
     if (await watcher.startFirst()) await watcher.followChanges();
   } finally {
@@ -28,19 +31,23 @@ export async function watchPlatform(file: string, env: Environment, options: Ser
 class Watcher {
   readonly #files = new WatchedFiles();
   readonly #stopping = new AbortController();
-  readonly #env: Environment;
+  readonly #file: string;
+  readonly #readEnv: () => Environment;
   readonly #options: ServeOptions;
-  readonly #fork: () => Version;
   #host: Host | undefined;
   /** The gateway's port, which stays the same across restarts even if it was picked at random. */
   #port = 0;
   #serving: Version | undefined;
   #newest: Version | undefined;
+  /** The process for the next save. */
+  #spare: Version | undefined;
+  #toolkit: string[] = [];
 
-  constructor(file: string, env: Environment, options: ServeOptions) {
-    this.#env = env;
+  constructor(file: string, readEnv: () => Environment, options: ServeOptions) {
+    this.#file = file;
+    this.#readEnv = readEnv;
     this.#options = options;
-    this.#fork = () => (this.#newest = new Version(file, env, this.#files));
+    this.#files.add([[envFilePath(), stampOf(envFilePath())]]);
     void options.stopRequested.then(() => this.#stopping.abort());
   }
 
@@ -50,8 +57,8 @@ class Watcher {
    */
   async startFirst(): Promise<boolean> {
     const { say, onReady, stopRequested } = this.#options;
-    const version = this.#fork();
-    const loaded = await unless(stopRequested, version.load());
+    const [version, env] = [this.#takeSpare(), this.#readEnv()];
+    const loaded = await unless(stopRequested, version.load({ file: this.#file, env }));
     if (!loaded) return false;
     const { manifest, data, port, inOneProcess } = loaded;
     this.#port = port;
@@ -60,7 +67,7 @@ class Watcher {
     const origin = await this.#serve(version, loaded, host, stopRequested);
     if (origin === undefined) return false;
     const { folder } = host;
-    const serving = { origin, folder, consoleSecret: openConsoleSecret(folder, this.#env), manifest, inOneProcess };
+    const serving = { origin, folder, consoleSecret: openConsoleSecret(folder, env), manifest, inOneProcess };
     say(formatUp(serving));
     onReady?.(serving);
     say('\nWatching: a saved file restarts the services, and the data stays.');
@@ -69,19 +76,31 @@ class Watcher {
 
   async followChanges(): Promise<void> {
     const { signal } = this.#stopping;
+    this.#prepareSpare();
     for (let changed = await this.#files.nextChange(signal); changed !== undefined;) {
       const next = this.#files.nextChange(signal);
       this.#options.say(`${path.relative('.', changed)} has changed.`);
       await this.#restart(next).catch((error: unknown) => this.#report(errorMessage(error)));
       if (this.#newest !== this.#serving) await this.#newest?.stop();
+      this.#prepareSpare();
       changed = await next;
     }
   }
 
   async close(): Promise<void> {
     this.#stopping.abort();
-    await Promise.all([this.#newest?.stop(), this.#stopServing()]);
+    await Promise.all([this.#spare?.stop(), this.#newest?.stop(), this.#stopServing()]);
     await this.#host?.close();
+  }
+
+  #prepareSpare(): void {
+    if (!this.#stopping.signal.aborted) this.#spare = new Version(this.#files, { needed: this.#toolkit });
+  }
+
+  #takeSpare(): Version {
+    this.#newest = this.#spare?.isAlive ? this.#spare : new Version(this.#files);
+    this.#spare = undefined;
+    return this.#newest;
   }
 
   /**
@@ -89,8 +108,8 @@ class Watcher {
    * @param outdated abandons this restart when it resolves, so that a version that hangs does not delay the next save.
    */
   async #restart(outdated: Promise<unknown>): Promise<void> {
-    const version = this.#fork();
-    const loaded = await unless(outdated, version.load());
+    const version = this.#takeSpare();
+    const loaded = await unless(outdated, version.load({ file: this.#file, env: this.#readEnv() }));
     if (!loaded || !this.#host) return;
     assertFolderOf(this.#host.folder, loaded.manifest.name);
     await this.#stopServing();
@@ -111,10 +130,12 @@ class Watcher {
     const databases = await host.openDatabases(loaded.databases, loaded.abandoned).catch((cause: unknown) => {
       throw new DescribedFault(cause);
     });
-    const { saysFaults = false } = this.#options;
-    const message = { port: this.#port, folder: host.folder, databases, saysFaults };
-    const announcement = await unless(interrupted, version.start(message));
-    if (!announcement) return undefined;
+    const { saysFaults = false, inspect } = this.#options;
+    const message = { port: this.#port, folder: host.folder, databases, saysFaults, inspect };
+    const up = await unless(interrupted, version.start(message));
+    if (!up) return undefined;
+    const { announcement } = up;
+    this.#toolkit = up.toolkit;
     host.announce({ ...announcement, pid: process.pid });
     this.#port = Number(new URL(announcement.gateway).port || 80);
     this.#serving = version;

@@ -2,6 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { stampOf } from '../../loader/user-modules.ts';
 
 const POLL_MS = 100;
+/** An editor that saves several files writes them within this time of each other. */
+const QUIET_MS = 30;
 
 /**
  * Watches the files of a system by polling. Unlike file system events, that also sees an editor that saves by renaming,
@@ -26,7 +28,7 @@ export class WatchedFiles {
    */
   async nextChange(signal: AbortSignal): Promise<string | undefined> {
     let first: string | undefined;
-    while (await sleep(POLL_MS, true, { signal }).catch(() => false)) {
+    while (await sleep(first === undefined ? POLL_MS : QUIET_MS, true, { signal }).catch(() => false)) {
       const [changed] = this.#takeChanged();
       if (changed === undefined && first !== undefined) return first;
       first ??= changed;

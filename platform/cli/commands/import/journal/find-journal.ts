@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { readGatewayUrl } from '@tradewind/kubernetes/gateway-url.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
+import { IMPORTS_FOLDER } from '@tradewind/run/running-system/data-folder.ts';
 import { withOneDatabase } from '../../../one-database.ts';
 import type { PlatformTarget } from '../../../target.ts';
 import type { CommandContext } from '../../../terminal.ts';
@@ -21,7 +22,7 @@ export async function findJournal(
 ): Promise<string> {
   const name = `${template.replaceAll(/\W+/g, '-').slice(1, 60)}-${shorten([method, template, tenant, customer])}.jsonl`;
   if (journal !== undefined) return path.resolve(journal, name);
-  if (target.type === 'folder') return path.join(target.platform.folder, 'imports', name);
+  if (target.type === 'folder') return path.join(target.platform.folder, IMPORTS_FOLDER, name);
   const state = context.env.XDG_STATE_HOME || path.join(homedir(), '.local/state');
   return path.join(state, 'tradewind/imports', shorten(await identify(target, context)), name);
 }
