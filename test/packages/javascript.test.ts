@@ -64,7 +64,7 @@ test("the import loads no engine, and a part's create loads it when it is called
   const program = `
     const loaded = [];
     require('node:module').registerHooks({ load: (url, context, next) => (loaded.push(url), next(url, context)) });
-    const hasEngine = () => loaded.some((url) => /packages.(engine|declaration.runtime|sagas.runtime.sagas|views.rebuild)/.test(url));
+    const hasEngine = () => loaded.some((url) => /packages.core.[a-z]+.runtime./.test(url));
     const { answer, contract, z } = require('tradewind');
     const { Price } = contract('shows', { questions: { Price: { question: z.object({}), answer: z.int() } } });
     const part = answer(Price, { run: () => 1 });
