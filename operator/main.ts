@@ -95,7 +95,7 @@ try {
     });
   await runUntilSignal(
     [
-      listener('admin', () => serveAdmin(health, metrics, { host, port, clock, extend })),
+      listener('admin', () => serveAdmin(health, metrics, { host, port, setting: 'ADMIN_PORT', clock, extend })),
       {
         name: 'controller',
         async start() {

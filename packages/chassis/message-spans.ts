@@ -53,7 +53,16 @@ export async function inBatchSpans<Message extends { envelope: Envelope }>(
   const traces = Map.groupBy(recorded, ({ envelope: { traceparent = '' } }) => traceparent.slice(0, TRACE_ID_END));
   const spans = [...traces.values()].flatMap((each) => (each[0] ? startSpan(tracer, each, operation(each[0])) : []));
   const all: Pick<Span, 'end'> = {
-    end: (end) => {
+    end: ({ error } = {}) => {
+      const end =
+        error === undefined
+          ? {}
+          : {
+              error: withoutTexts(
+                error,
+                messages.map(({ envelope }) => envelope.data),
+              ),
+            };
       for (const span of spans) span.end(end);
     },
   };

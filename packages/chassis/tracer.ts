@@ -17,6 +17,8 @@ export interface SpanEnd {
   /** The error that ended the span, or the name of its kind. */
   error?: unknown;
   attributes?: SpanAttributes;
+  /** Who has sent the request. Only the console shows it, and no collector gets it. */
+  caller?: string | undefined;
 }
 
 /** One timed operation in a trace. */
@@ -34,6 +36,8 @@ export interface Tracer {
   start(name: string, start?: SpanStart): Span;
   /** Whether a span under this parent may be recorded, so that a caller can skip expensive preparation. */
   mayRecord(parent: string | undefined): boolean;
+  /** Keeps a span that was not sampled, and that has turned out to be of a failure. Only the console gets it. */
+  keepFailed?(name: string, span: SpanStart & SpanEnd & { startedAt: number }): void;
   /** Runs the user's code, so that the spans which that code makes are children of `parent`. */
   within?<Result>(parent: string | undefined, work: () => Result): Result;
 }

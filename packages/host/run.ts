@@ -30,6 +30,7 @@ import { listener } from './listener.ts';
 import { limitLoad, type LimitedHandler } from './load-limit.ts';
 import { ServiceResources } from './resources.ts';
 import { createRetryWindow, type StartupRetryWindow } from './startup-retry.ts';
+import { traceLogLines } from './tracing/failures.ts';
 import { openTracer, type TracerOptions } from './tracing/open-tracer.ts';
 
 const READY_FOR_MS = 1_000;
@@ -51,8 +52,8 @@ export interface ServiceDefinition<Config extends Schema, M extends RunnableServ
 }
 
 /** Options that the program which starts a service can pass, apart from environment variables. */
-export interface RunOptions extends Pick<TracerOptions, 'collect'> {
-  /** Finds the user's file and line of the error that a start fails with. */
+export interface RunOptions extends Pick<TracerOptions, 'collect' | 'onlyFailures'> {
+  /** Finds the user's file and line of an error, for the line that a failed start prints, and for traces. */
   locate?: (error: unknown) => string | undefined;
 }
 
@@ -69,7 +70,8 @@ export async function runService<Config extends Schema, M extends RunnableServic
     const config = readConfig(definition.config, env);
     const settings = readConfig(z.object(processConfig), env);
     process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
-    const logger = systemLogger({ service: definition.name, level: settings.LOG_LEVEL });
+    const observe = options.collect && traceLogLines({ collect: options.collect, clock, locate });
+    const logger = systemLogger({ service: definition.name, level: settings.LOG_LEVEL, observe });
     const metrics = new Registry();
     collectDefaultMetrics({ register: metrics, eventLoopMonitoringPrecision: settings.EVENT_LOOP_SAMPLE_MS });
     const { tracer, close: closeTracer } = await openTracer({
@@ -78,6 +80,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
       clock,
       logger,
       metrics,
+      locate,
       ...options,
     });
     const runtime = { clock, random, logger, metrics, tracer };
@@ -172,6 +175,7 @@ function createComponents<M extends RunnableService>(options: ComponentsOptions<
       serveAdmin(withFailoverGrace(health, clock), runtime.metrics, {
         host,
         port: settings.ADMIN_PORT,
+        setting: 'ADMIN_PORT',
         clock,
         levels,
         reports: { [name]: async () => readServiceReport(runtime.metrics, await readiness.missing()) },

@@ -52,8 +52,7 @@ const OPTIONS: KnownOptions<PersonalOptions> = { subject: 'plain', erased: 'plai
 export function personal<Schema extends z.ZodType>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema {
   if (typeof schema?.safeParse !== 'function' || typeof options?.subject !== 'string')
     refuseDeclaration("personal needs a schema and a subject, as in personal(z.string(), { subject: 'guestId' })");
-  const { subject, erased = ERASED } = options;
-  checkPlaceholder(`a personal field of ${subject}`, schema, erased);
+  const { erased = ERASED } = options;
   const mark = markOf({ ...options, erased });
   // Input with the field `$sealed` would be taken for ciphertext and stored as it is, and every reader would then wait
   // for a key that does not exist.

@@ -1,4 +1,5 @@
 import type { Principal } from './envelope.ts';
+import { readableId } from './readable-id.ts';
 
 /** The principal of messages that no request caused: steps of sagas, timers and other background work. */
 export const SYSTEM: Principal = { authtype: 'system' };
@@ -48,5 +49,14 @@ export function attributionOf(message: Partial<Principal>): Attribution {
 
 /** Formats a caller for people, such as `customer:ada as organiser`. */
 export function describeAttribution({ by, roles = [] }: Attribution): string {
-  return roles.length > 0 ? `${by} as ${roles.join(', ')}` : by;
+  return describePrincipal(by) + (roles.length > 0 ? ` as ${roles.join(', ')}` : '');
+}
+
+/**
+ * Formats a principal or an id for people. A name that is no id is stored escaped, as `_.ada.40example.2Eorg`, and is shown
+ * as it was given, unless it has a character that could break a line or control a terminal.
+ */
+export function describePrincipal(by: string): string {
+  const name = by.replace(/[^:]+$/, readableId);
+  return /[\p{C}\p{Zl}\p{Zp}]/u.test(name) ? by : name;
 }

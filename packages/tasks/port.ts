@@ -136,7 +136,8 @@ export type DeliveryOutcome =
    * `uncounted` retry does not use up an attempt. A `postponed` message was not tried at all.
    */
   | { type: 'retry'; reason: string; delayMs?: number; uncounted?: boolean; postponed?: boolean }
-  | { type: 'dead'; reason: string };
+  /** `attempts` is for a handler that has counted them itself. */
+  | { type: 'dead'; reason: string; attempts?: number };
 
 export interface Consumer {
   /** Accepts no more deliveries, waits for the running handlers, and returns the other deliveries to their queue. */

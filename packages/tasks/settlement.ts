@@ -38,7 +38,11 @@ export function decideSettlement(
     case 'done':
       return { type: 'done' };
     case 'dead':
-      return { type: 'dead', attempts: attempt, reason: sanitizeReason(outcome.reason) };
+      return {
+        type: 'dead',
+        attempts: Math.max(attempt, outcome.attempts ?? 0),
+        reason: sanitizeReason(outcome.reason),
+      };
     case 'retry': {
       const reason = sanitizeReason(outcome.reason);
       const { uncounted = false, delayMs = retryDelay(policy, retries + 1, random) } = outcome;

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { formatDelays, listDelayTroubles, waitForHeldWorkers, type Delays } from './saga-delays.ts';
+import { waitForHeldWorkers } from '@tradewind/core/sagas/inspection/held-workers.ts';
+import { formatDelays, listDelayTroubles, type Delays } from './saga-delays.ts';
 
 const NOW = Date.parse('2027-01-03T12:00:00Z');
 const ago = (seconds: number) => new Date(NOW - 1_000 * seconds).toISOString();

@@ -1,7 +1,7 @@
 import { describeAwaited, isAlarming, isDelayed } from '@tradewind/core/sagas/inspection/describe-delays.ts';
+import { describeHeld } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
-import { kebabCase } from '@tradewind/messages/names.ts';
 import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { formatNumber } from './number-format.ts';
 import { formatAge } from './process-reports.ts';
@@ -23,21 +23,6 @@ export function toDelays(lists: SagaList[], workers: WorkerReport[]): Delays {
   const timedOut = lists.flatMap(({ name: saga, timedOut = [] }) => timedOut.map((each) => ({ saga, ...each })));
   const heldWorkers = workers.filter(({ status }) => status !== 'running');
   return Object.fromEntries(Object.entries({ waiting, timedOut, heldWorkers }).filter(([, all]) => all.length > 0));
-}
-
-/** Whether the sagas that have had no answer for long only wait for workers that are held, and so need no operator. */
-export function waitForHeldWorkers(
-  { needOperator = 0, waiting = [], counts }: SagaList,
-  workers: WorkerReport[],
-): boolean {
-  const held = workers.filter(({ status }) => status !== 'running').map(({ worker }) => worker);
-  const atHeld = waiting.filter((each) => each.for === 'answer' && held.includes(toWorkerName(each.message ?? '')));
-  return counts['compensation-failed'] === 0 && needOperator <= atHeld.reduce((sum, { sagas }) => sum + sagas, 0);
-}
-
-/** Returns the name of a command's worker, such as `shop.send-mail` for `shop.SendMail`. */
-export function toWorkerName(command: string): string {
-  return command.split('.').map(kebabCase).join('.');
 }
 
 /** Formats a table of the sagas that wait, and one of those that have timed out. Empty ones are left out. */
@@ -64,10 +49,10 @@ export function formatDelays({ waiting, timedOut }: Delays, now: number): string
 /** Says in a sentence each which delays need attention, and where to look next. */
 export function listDelayTroubles({ waiting = [], timedOut = [], heldWorkers = [] }: Delays, now: number): string[] {
   return [
-    ...heldWorkers.map(({ worker, status, since = '', by, reason, lastError }) =>
-      status === 'paused'
-        ? `The worker ${worker} was paused by ${by} ${ageOf(since, now)} ago${inBrackets(reason)}: tradewind workers resume ${worker}`
-        : `The provider of ${worker} has been down for ${ageOf(since, now)}, and gets only probes${inBrackets(lastError)}.`,
+    ...heldWorkers.map(
+      (held) =>
+        escapeControls(describeHeld(held, ageOf(held.since ?? '', now))) +
+        (held.status === 'paused' ? `: tradewind workers resume ${held.worker}` : '.'),
     ),
     ...waiting
       .filter((each) => isDelayed(each, now))
@@ -86,10 +71,6 @@ export function listDelayTroubles({ waiting = [], timedOut = [], heldWorkers = [
 
 function countOf({ sagas, isLeast }: { sagas: number; isLeast?: true }): string {
   return formatNumber(sagas) + (isLeast ? '+' : '');
-}
-
-function inBrackets(text: string | undefined): string {
-  return text ? ` (${escapeControls(text)})` : '';
 }
 
 function ageOf(time: string, now: number): string {

@@ -27,10 +27,12 @@ export async function readDeadLetters(
   queue: string,
   { cursor, search }: { cursor?: unknown; search?: unknown },
 ): Promise<DeadLetterPage> {
-  const end = (/^\d{1,9}$/.test(String(cursor)) ? Number(cursor) : 0) + PAGE_SIZE;
+  const start = /^\d{1,9}$/.test(String(cursor)) ? Number(cursor) : 0;
   const text = typeof search === 'string' ? JSON.stringify(search.trim().toLowerCase()).slice(1, -1) : '';
-  const read = await tasks.deadLetters(queue, text === '' ? Math.min(end + 1, MAX_READ) : MAX_READ);
+  const read = await tasks.deadLetters(queue, text === '' ? Math.min(start + PAGE_SIZE + 1, MAX_READ) : MAX_READ);
   const found = text === '' ? read : read.filter((letter) => JSON.stringify(letter).toLowerCase().includes(text));
+  // A page whose dead letters are all gone gives way to the last one that has some.
+  const end = Math.min(start, PAGE_SIZE * Math.floor(Math.max(0, found.length - 1) / PAGE_SIZE)) + PAGE_SIZE;
   return {
     letters: found.slice(end - PAGE_SIZE, end),
     ...(found.length > end && { nextCursor: String(end) }),

@@ -42,7 +42,7 @@ const sources: ConsoleSources = {
       outboxes: [],
       brokers: { log: 'l', tasks: 't' },
     }),
-  ledger: () => Promise.resolve({ holds: true, inFlight: 0, lines: [] }),
+  ledger: () => Promise.resolve({ holds: true, inFlight: 0, verdict: 'holds', lines: [], remarks: [] }),
   token: () => Promise.resolve('token'),
   replicas: () =>
     Promise.resolve({

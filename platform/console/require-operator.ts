@@ -1,4 +1,5 @@
 import { tokenErrors, type TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
 import type { RequestHandler, Response } from 'express';
 import { sendProblem } from './answer.ts';
 import { SECRET_HEADER } from './secret-header.ts';
@@ -26,7 +27,10 @@ export function requireOperator(tokens: TokenVerifier): RequestHandler {
       if (caller.role !== 'operator') return refuse("The token is not an operator's.");
       if (caller.tenant !== undefined)
         return refuse('The console shows all tenants, so it needs a token without a tenant.');
-      response.locals['session'] = { token, operator: caller.actor ?? caller.name } satisfies OperatorSession;
+      response.locals['session'] = {
+        token,
+        operator: describePrincipal(caller.actor ?? caller.name),
+      } satisfies OperatorSession;
     } catch (error) {
       if (tokenErrors.is(error, 'token-invalid')) return refuse(error.message);
       return sendProblem(response, { status: 503, code: 'keys-unavailable', title: 'The token cannot be checked now' });

@@ -79,19 +79,27 @@ export interface GatewayStatus {
 export const replicaActions = ['kill', 'hang', 'slow', 'fail', 'revive'] as const;
 export type ReplicaAction = (typeof replicaActions)[number];
 
+export type LedgerVerdict = 'holds' | 'holds so far' | 'broken';
+
 /** One line of the ledger's verdict. */
 export interface LedgerLine {
   name: string;
   holds: boolean;
   inFlight: number;
+  verdict: LedgerVerdict;
   breaches: string[];
+  /** The number of breaches that are not listed, if there are any. */
+  moreBreaches?: number;
   /** The number of breaches that people have acknowledged, if there are any. */
   acknowledged?: number;
 }
 export interface LedgerReport {
   holds: boolean;
   inFlight: number;
+  verdict: LedgerVerdict;
   lines: LedgerLine[];
+  /** What the command line prints below the invariants. */
+  remarks: string[];
 }
 
 /** The rates of the events that go through the log. */

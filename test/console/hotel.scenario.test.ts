@@ -38,7 +38,7 @@ async function post(target: string, body?: object): Promise<void> {
 }
 
 function onConsole(address: string, use: (page: Page) => Promise<void>, viewport = DESKTOP): Promise<void> {
-  return visitConsole(browser, consoleLink(platform) + address.replace('#', '&'), use, viewport);
+  return visitConsole(browser, consoleLink(platform) + address.replace('#', '&'), use, { viewport });
 }
 
 const panel = (page: Page, name: string) => page.getByRole('region', { name, exact: true });
@@ -249,6 +249,7 @@ describeWith('chromium', () => {
       await page.getByText('There is no dead letter.').waitFor();
       expect(await page.locator('main:focus').count()).toBe(1);
       await page.goto(`${platform.origin}/console#/parked/spa.view.visits.v1`);
+      page.once('dialog', (dialog) => void dialog.accept());
       await page.getByRole('button', { name: 'Redrive all' }).click();
       await page.getByText('will be handled again').waitFor();
       await page.goto(`${platform.origin}/console#/sagas/treatment?state=compensation-failed`);

@@ -9,7 +9,7 @@ import type { Browser } from 'playwright-core';
 import { createFolder } from '../bed/bed.ts';
 import { launchBrowser } from '../harness/browser.ts';
 import { describeWith } from '../harness/describe-with.ts';
-import { DESKTOP, visitConsole } from './visit.ts';
+import { visitConsole } from './visit.ts';
 
 jest.setTimeout(120_000);
 
@@ -41,22 +41,17 @@ describeWith('chromium', () => {
   });
 
   test("a saga that a route's form starts for a tenant is followed to its page", () =>
-    visitConsole(
-      browser,
-      `${consoleLink(platform)}&/routes`,
-      async (page) => {
-        await page.getByRole('link', { name: 'POST /visits', exact: true }).click();
-        await page.getByRole('region', { name: 'POST /visits', exact: true }).waitFor();
-        const fields = { tenant: 'north', visitId: 'v1', patientId: 'p1', name: 'Ada', doctorId: 'd1' };
-        for (const [field, text] of Object.entries(fields))
-          await page.getByRole('textbox', { name: new RegExp(`^${field}`) }).fill(text);
-        expect(await page.getByRole('link', { name: /aggregates\// }).count()).toBe(0);
-        await page.getByRole('button', { name: 'Send', exact: true }).click();
-        await page.getByRole('link', { name: 'visit north/v1' }).click();
-        await page.getByRole('region', { name: 'Input' }).getByText('Ada').waitFor();
-      },
-      DESKTOP,
-    ));
+    visitConsole(browser, `${consoleLink(platform)}&/routes`, async (page) => {
+      await page.getByRole('link', { name: 'POST /visits', exact: true }).click();
+      await page.getByRole('region', { name: 'POST /visits', exact: true }).waitFor();
+      const fields = { tenant: 'north', visitId: 'v1', patientId: 'p1', name: 'Ada', doctorId: 'd1' };
+      for (const [field, text] of Object.entries(fields))
+        await page.getByRole('textbox', { name: new RegExp(`^${field}`) }).fill(text);
+      expect(await page.getByRole('link', { name: /aggregates\// }).count()).toBe(0);
+      await page.getByRole('button', { name: 'Send', exact: true }).click();
+      await page.getByRole('link', { name: 'visit north/v1' }).click();
+      await page.getByRole('region', { name: 'Input' }).getByText('Ada').waitFor();
+    }));
 
   test('the page of a view asks for a tenant without an error, and staff are shown with their role', async () => {
     const token = await platform.token({ customer: 'ada', tenant: 'south', roles: ['customer', 'doctor'] });
@@ -79,6 +74,20 @@ describeWith('chromium', () => {
       }
     });
   });
+
+  test('an id without its tenant leads to the tenants, and the hints of a form name one', () =>
+    visitConsole(browser, `${consoleLink(platform)}&/time.travel/clinic.patient/p2`, async (page) => {
+      await page.getByText('TENANT/p2').waitFor();
+      await page.getByRole('link', { name: 'south', exact: true }).click();
+      await page.getByText(/^Version \d+ of/).waitFor();
+      await page.evaluate(`location.hash = '#/routes?route=POST+%2Fvisits'`);
+      const tenant = page.getByRole('textbox', { name: /^tenant/ });
+      expect(await tenant.getAttribute('required')).toBe('');
+      await page.getByText('Send as somebody else').click();
+      await page.getByText('tradewind token --customer ID --tenant NAME').waitFor();
+      await page.getByRole('textbox', { name: 'token' }).fill('a-token');
+      await tenant.and(page.locator(':optional')).waitFor();
+    }));
 
   test('sagas of 16 and 40 steps lie wholly within the window, and no text leaves its box', () =>
     visitConsole(browser, consoleLink(platform), async (page) => {

@@ -1,15 +1,18 @@
 import { expect } from '@jest/globals';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, Locator, Page } from 'playwright-core';
 
 export const DESKTOP = { width: 1280, height: 900 };
 export const PHONE = { width: 390, height: 844 };
 
-/** Opens the console for `use`, and fails if the page throws, logs an error, or gets an error response. */
+/**
+ * Opens the console for `use`, and fails if the page throws, logs an error, or gets an error response.
+ * @param provoked the statuses of the errors that the test causes on purpose
+ */
 export async function visitConsole(
   browser: Browser,
   url: string,
   use: (page: Page) => Promise<void>,
-  viewport = DESKTOP,
+  { viewport = DESKTOP, provoked = [] }: { viewport?: typeof DESKTOP | undefined; provoked?: number[] } = {},
 ): Promise<void> {
   const context = await browser.newContext({ viewport, locale: 'en-GB' });
   const page = await context.newPage();
@@ -24,7 +27,8 @@ export async function visitConsole(
     const isLookup = response.status() === 404 && new URL(response.url()).pathname.startsWith('/sagas/');
     // So is the refusal of an answer that a test has typed wrongly on purpose.
     const isTyped = response.status() === 422 && response.url().endsWith('/answer');
-    if (response.status() >= 400 && !isLookup && !isTyped) wrong.push(`${response.url()} ${response.status()}`);
+    if (response.status() >= 400 && !isLookup && !isTyped && !provoked.includes(response.status()))
+      wrong.push(`${response.url()} ${response.status()}`);
   });
   try {
     await page.goto(url);
@@ -63,4 +67,14 @@ export async function expectPagesToFit(page: Page, pages: Record<string, string>
     const width = await page.evaluate('document.documentElement.scrollWidth');
     expect({ address, unnamed, width }).toEqual({ address, unnamed: [], width: page.viewportSize()?.width });
   }
+}
+
+/** Presses a button, and answers the question that it asks. @returns that question */
+export async function answerDialog(page: Page, button: Locator, answer: string | boolean): Promise<string> {
+  const asked = page.waitForEvent('dialog');
+  const pressed = button.click();
+  const dialog = await asked;
+  await (answer === false ? dialog.dismiss() : dialog.accept(answer === true ? undefined : answer));
+  await pressed;
+  return dialog.message();
 }

@@ -31,41 +31,42 @@ export function createBaseHandler(
     raw: RawRequest,
     about: RequestFields,
     operation: RoutedRequest['operation'],
-  ): RawResponse => {
+  ): { answer: RawResponse; bug?: unknown } => {
     const kinds = operation?.ownProblems ? { ...problems, ...operation.ownProblems } : problems;
     const { response, unexpected } = mapErrorToProblem(error, kinds, about.requestId);
-    if (unexpected)
-      logger.error(
-        { err: withoutTexts(error, privateTextsOf(raw)), ...describeRequest(about) },
-        'a request failed unexpectedly',
-      );
+    const bug = unexpected ? withoutTexts(error, privateTextsOf(raw)) : undefined;
+    if (unexpected) logger.error({ err: bug, ...describeRequest(about) }, 'a request failed unexpectedly');
     else if (unreadableTypeIn(error) !== undefined)
       logger.warn(
         { err: error, ...describeRequest(about) },
         'a request needs a message that only another release reads',
       );
-    return response;
+    return { answer: response, bug };
   };
 
   return async (raw) => {
     const begun = clock.now();
     const observe = requestCame();
-    const { operation, correlationId, headers, respond } = raw.again ?? route(raw);
+    const { operation, correlationId, headers, respond, caller } = raw.again ?? route(raw);
     const given = readTraceContext(raw.headers, random);
     const span = startServerSpan(tracer, raw, {
       route: operation?.path,
       traceparent: given.traceparent,
       tracestate: given.tracestate,
     });
-    const trace: TraceContext = { requestId: given.requestId, traceparent: span.traceparent ?? newTraceparent(random) };
-    if (given.tracestate !== undefined) trace.tracestate = given.tracestate;
+    const trace: TraceContext = { ...given, traceparent: span.traceparent ?? newTraceparent(random) };
     let answer: RawResponse;
+    let bug: unknown;
     try {
       answer = await respond(trace, begun);
     } catch (error) {
-      answer = problemOf(error, raw, { ...trace, correlationId }, operation);
+      ({ answer, bug } = problemOf(error, raw, { ...trace, correlationId }, operation));
     }
-    span.end(answer.status);
+    if (answer.status < 400) span.end(answer.status);
+    else {
+      span.end(answer.status, { ...trace, startedAt: begun, error: bug, caller: caller?.() });
+      onFailed?.(raw, answer);
+    }
     const { path: template, method } = operation ?? NO_OPERATION;
     const seen = {
       route: template,
@@ -81,7 +82,6 @@ export function createBaseHandler(
         'request',
       );
     const response = finalizeResponse(answer, toResponseHeaders(answer, headers, trace), raw.method === 'HEAD');
-    if (answer.status >= 400) onFailed?.(raw, answer);
     return withExtras(response, answer);
   };
 }

@@ -1,10 +1,11 @@
 import type { Readable } from 'node:stream';
 import type { Service, ServiceRuntime } from '../service.ts';
 import { createBaseHandler } from './base-handler.ts';
+import { decodeCaller, formatCaller } from './caller.ts';
 import { invoke, type Invoked } from './invoke.ts';
 import { generateOpenApi } from './openapi.ts';
 import { applyPreconditions } from './preconditions.ts';
-import type { Handler, RawResponse } from './raw.ts';
+import type { Handler, RawRequest, RawResponse } from './raw.ts';
 import { answerUnrouted, createRouter, splitTarget } from './router.ts';
 import { COOKIE_BREAK, defineRoute, type RouteResponse, type Route } from './route.ts';
 
@@ -32,7 +33,11 @@ export function createServiceHandler(
     const match = find(raw.method, path);
     if (match.type !== 'found') return { respond: () => answerUnrouted(match, raw.method) };
     const { entry, params } = match;
-    const routed = { operation: entry, correlationId: correlatedBy === undefined ? undefined : params[correlatedBy] };
+    const routed = {
+      operation: entry,
+      correlationId: correlatedBy === undefined ? undefined : params[correlatedBy],
+      caller: () => nameCaller(raw),
+    };
     const render = (response: Invoked): RawResponse => {
       if (response.rest) return renderStreamed(raw.method, response, response.rest);
       const rendered = entry.raw ? renderResponse(response) : applyPreconditions(raw, renderResponse(response));
@@ -45,6 +50,14 @@ export function createServiceHandler(
       respond: (trace, now) => invoke(raw, { route: entry, params, query, trace, now, defaultTimeoutMs }).then(render),
     };
   });
+}
+
+function nameCaller({ headers }: RawRequest): string | undefined {
+  try {
+    return formatCaller(decodeCaller(headers['x-caller'], headers['x-caller-actor']));
+  } catch {
+    return undefined;
+  }
 }
 
 function renderStreamed(method: string, response: RouteResponse, rest: Readable): RawResponse {

@@ -41,6 +41,8 @@ export interface RoutedRequest {
   operation?: { method: string; path: string; ownProblems?: ProblemKinds };
   /** The correlation id from the request's path, if it has one. */
   correlationId?: string | undefined;
+  /** Names the request's caller, for the trace of a failure. */
+  caller?(): string | undefined;
   /**
    * Produces the response.
    * @param now epoch milliseconds at which the request came.

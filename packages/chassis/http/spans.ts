@@ -1,4 +1,4 @@
-import { endWith, UnrecordedSpan, type Span, type Tracer } from '../tracer.ts';
+import { endWith, UnrecordedSpan, type Span, type SpanEnd, type SpanStart, type Tracer } from '../tracer.ts';
 import type { HttpClient, HttpRequest } from './client.ts';
 import type { RawRequest } from './raw.ts';
 import { splitTarget } from './router.ts';
@@ -7,34 +7,54 @@ import type { TraceContext } from './trace-context.ts';
 /** The HTTP methods that appear in span names. Clients can invent others, which get a common name. */
 const METHODS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'TRACE', 'CONNECT']);
 
-export interface ServerSpan extends Pick<Span, 'traceparent'> {
-  end(status: number): void;
+/** The attribute by which the `instance` of a problem finds its trace. */
+export const REQUEST_ID = 'tradewind.request.id';
+
+interface Arrival extends Partial<TraceContext> {
+  /** The template of the request's path, if the service has such a route. */
+  route: string | undefined;
 }
 
-/** Starts the span of a request that came in. @param found `route`: template of its path, if the service has such a route */
-export function startServerSpan(
-  tracer: Tracer,
-  { method, path }: RawRequest,
-  { route, traceparent: parent, tracestate }: Partial<TraceContext> & { route: string | undefined },
-): ServerSpan {
-  if (!tracer.mayRecord(parent)) return new UnrecordedSpan(parent);
-  const known = METHODS.has(method);
-  const name = known ? method : 'HTTP';
-  const span = tracer.start(route === undefined ? name : `${name} ${route}`, {
-    kind: 'server',
-    parent,
-    tracestate,
-    attributes: {
-      'http.request.method': known ? method : '_OTHER',
-      'http.route': route,
-      'url.scheme': 'http',
-      'url.path': splitTarget(path).path, // Only the path is recorded, since a query may hold private data.
-    },
-  });
+/** What is known of a request that has failed. */
+interface RequestFailure extends TraceContext, Pick<SpanEnd, 'error' | 'caller'> {
+  /** When the request came, in epoch milliseconds. */
+  startedAt: number;
+}
+
+export interface ServerSpan extends Pick<Span, 'traceparent'> {
+  end(status: number, failure?: RequestFailure): void;
+}
+
+/** Starts the span of a request that came in. A request that fails has a span in the console even if it was not sampled. */
+export function startServerSpan(tracer: Tracer, raw: RawRequest, arrival: Arrival): ServerSpan {
+  const { traceparent: parent } = arrival;
+  const span = tracer.mayRecord(parent) ? tracer.start(...describeArrival(raw, arrival)) : new UnrecordedSpan(parent);
   return {
     traceparent: span.traceparent,
-    end: (status) => span.end({ attributes: { 'http.response.status_code': status }, error: failed(status, 500) }),
+    end(status, failure) {
+      const attributes = { 'http.response.status_code': status, [REQUEST_ID]: failure?.requestId };
+      const end = { attributes, error: failure?.error ?? failed(status, 500), caller: failure?.caller };
+      if (!failure || !tracer.keepFailed || !(span instanceof UnrecordedSpan)) return span.end(end);
+      const { traceparent, startedAt } = failure;
+      const [name, start] = describeArrival(raw, { ...arrival, traceparent });
+      tracer.keepFailed(name, { ...start, ...end, attributes: { ...start.attributes, ...attributes }, startedAt });
+    },
   };
+}
+
+function describeArrival(
+  { method, path }: RawRequest,
+  { route, traceparent: parent, tracestate }: Arrival,
+): [name: string, start: SpanStart] {
+  const known = METHODS.has(method);
+  const name = known ? method : 'HTTP';
+  const attributes = {
+    'http.request.method': known ? method : '_OTHER',
+    'http.route': route,
+    'url.scheme': 'http',
+    'url.path': splitTarget(path).path, // Only the path is recorded, since a query may hold private data.
+  };
+  return [route === undefined ? name : `${name} ${route}`, { kind: 'server', parent, tracestate, attributes }];
 }
 
 /** Records a client span for each request that `http` sends to a single replica, where `service` is an origin. */

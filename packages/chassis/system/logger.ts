@@ -13,14 +13,17 @@ export interface LoggerOptions {
   maxFileBytes?: number;
   /** The service name to add to each line. */
   service?: string;
-  /** Called with each log entry that has fields. */
+  /** Called with each entry that is logged. */
   observe?: ((entry: LogEntry) => void) | undefined;
 }
 
 /** An entry before it is serialised: `fields.err` is still what was thrown. */
 export interface LogEntry {
   service: string | undefined;
+  /** The name of the entry's level, such as `warn`. */
+  level?: string | undefined;
   message: string;
+  /** The entry's own fields, and those of its logger. */
   fields: Record<string, unknown>;
 }
 
@@ -85,13 +88,15 @@ function openRotating(file: string, maxBytes: number): DestinationStream {
 }
 
 function showingTo(observe: (entry: LogEntry) => void) {
-  return function (this: Logger, args: Parameters<LogFn>, write: LogFn): void {
+  return function (this: Logger, args: Parameters<LogFn>, write: LogFn, level: number): void {
     write.apply(this, args);
-    const [fields, message]: unknown[] = args;
-    if (typeof fields !== 'object' || fields === null || typeof message !== 'string') return;
-    const { service } = this.bindings() as { service?: string };
+    const [first, second]: unknown[] = args;
+    const [fields, message] =
+      typeof first === 'object' ? [first instanceof Error ? { err: first } : first, second] : [{}, first];
+    const { service, ...bound } = this.bindings() as { service?: string };
     try {
-      observe({ service, message, fields: { ...fields } });
+      const text = typeof message === 'string' ? message : '';
+      observe({ service, level: this.levels.labels[level], message: text, fields: { ...bound, ...fields } });
     } catch {
       // An observer's error is ignored: code that logs is often handling an error already, and must not get a second
       // one.

@@ -404,7 +404,10 @@ describe('a declaration', () => {
   );
 
   test.each([
-    ['does not fit', () => personal(z.email(), { subject: 'id' })],
+    [
+      'does not fit the personal field mail of it',
+      () => personalFieldsOf('it', z.object({ id: z.string(), mail: personal(z.email(), { subject: 'id' }) })),
+    ],
     ['does not fit', () => personalFieldsOf('it', z.object({ id: z.string(), name: name.max(3) }))],
     ['is not a field of the same object', () => personalFieldsOf('it', z.object({ name }))],
     ['must be required', () => personalFieldsOf('it', z.object({ id: z.string().optional(), name }))],

@@ -3,7 +3,7 @@ export interface FinishedSpan {
   traceId: string;
   spanId: string;
   /** The id of the parent span; absent on the first span of a trace. */
-  parentId?: string;
+  parentId?: string | undefined;
   service: string;
   name: string;
   kind: 'internal' | 'server' | 'client' | 'producer' | 'consumer';
@@ -13,5 +13,9 @@ export interface FinishedSpan {
   duration: number;
   /** The error that ended the span, if any. */
   error?: string;
+  /** Who has sent a request that failed, such as `customer:ada`. */
+  caller?: string | undefined;
+  /** Set if this is a line of the log, whose text is the `name`. */
+  logLevel?: string;
   attributes: Record<string, string | number | boolean>;
 }

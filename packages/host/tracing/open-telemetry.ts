@@ -18,9 +18,8 @@ import {
   parseTraceparent,
   RANDOM_TRACE_ID,
 } from '@tradewind/chassis/http/trace-context.ts';
-import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
 import { UnrecordedSpan, type Span, type SpanEnd, type SpanStart, type Tracer } from '@tradewind/chassis/tracer.ts';
-import { CodedError } from '@tradewind/messages/errors.ts';
+import { describeError, type Locate } from './describe-error.ts';
 import type { FinishedSpan } from './finished-span.ts';
 
 export interface OpenTelemetryTracerOptions {
@@ -30,6 +29,7 @@ export interface OpenTelemetryTracerOptions {
   obeysParent: boolean;
   /** Gets each recorded span when it ends. */
   collect?: ((span: FinishedSpan) => void) | undefined;
+  locate?: Locate | undefined;
 }
 
 /** Returns the tracer of a service from the SDK that the application has started, and will shut down. */
@@ -83,15 +83,15 @@ export class OpenTelemetryTracer implements Tracer {
     return context.with(above ? trace.setSpanContext(ROOT_CONTEXT, above) : ROOT_CONTEXT, work);
   }
 
-  #end(span: SdkSpan, kind: FinishedSpan['kind'], { error, attributes }: SpanEnd): void {
-    const { service, collect } = this.#options;
+  #end(span: SdkSpan, kind: FinishedSpan['kind'], { error, attributes, caller }: SpanEnd): void {
+    const { service, collect, locate } = this.#options;
     if (attributes) span.setAttributes(attributes);
     if (error !== undefined) {
-      const { type, message } = describeError(error);
-      span.setAttribute('error.type', type).setStatus({ code: SpanStatusCode.ERROR, ...(message && { message }) });
+      const { attributes: ofError, message } = describeError(error, locate);
+      span.setAttributes(ofError).setStatus({ code: SpanStatusCode.ERROR, ...(message && { message }) });
     }
     span.end();
-    collect?.(toFinishedSpan(span as SdkSpan & ReadableSpan, service, kind));
+    collect?.({ ...toFinishedSpan(span as SdkSpan & ReadableSpan, service, kind), ...(caller && { caller }) });
   }
 }
 
@@ -105,13 +105,6 @@ function toSpanContext(traceparent: string | undefined, tracestate?: string): Sp
 function toTraceparent({ traceId, spanId, traceFlags }: SpanContext, parent: SpanContext | undefined): string {
   const inherited = (parent?.traceFlags ?? 0) & RANDOM_TRACE_ID;
   return formatTraceparent({ traceId, spanId, traceFlags: (traceFlags & TraceFlags.SAMPLED) | inherited });
-}
-
-function describeError(error: unknown): { type: string; message?: string } {
-  if (error instanceof CodedError) return { type: error.code, message: hideCredentials(error.message) };
-  return error instanceof Error
-    ? { type: error.name, message: hideCredentials(error.message) }
-    : { type: String(error) };
 }
 
 function toFinishedSpan(span: ReadableSpan, service: string, kind: FinishedSpan['kind']): FinishedSpan {

@@ -4,6 +4,8 @@ import { noTracer, type Tracer } from '@tradewind/chassis/tracer.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Registry } from 'prom-client';
 import { globalRegistry } from './application.ts';
+import type { Locate } from './describe-error.ts';
+import { keepingFailed } from './failures.ts';
 import type { FinishedSpan } from './finished-span.ts';
 import { readTracingSettings } from './settings.ts';
 
@@ -19,7 +21,10 @@ export interface TracerOptions {
    * Receives each recorded span, for the console. Setting it also means that several services share the environment
    * variables. Unless those choose otherwise, only a few requests are recorded.
    */
-  collect?: (span: FinishedSpan) => void;
+  collect?: ((span: FinishedSpan) => void) | undefined;
+  /** Whether `collect` gets only what fails, so that no SDK is loaded for its sake. */
+  onlyFailures?: boolean;
+  locate?: Locate | undefined;
 }
 
 export interface OpenTracer {
@@ -29,13 +34,22 @@ export interface OpenTracer {
 }
 
 /** Opens the tracer of a service. It takes the application's SDK if there is one, and else loads one only if something is recorded. */
-export async function openTracer({
+export async function openTracer(options: TracerOptions): Promise<OpenTracer> {
+  const { service, clock, collect, locate } = options;
+  const { tracer, close } = await openSampled(options.onlyFailures ? { ...options, collect: undefined } : options);
+  if (!collect || readTracingSettings(options.env).disabled) return { tracer, close };
+  const keepFailed = keepingFailed(service, { collect, clock, locate });
+  return { tracer: Object.assign(tracer === noTracer ? { ...noTracer } : tracer, { keepFailed }), close };
+}
+
+async function openSampled({
   service,
   env,
   clock,
   logger,
   metrics,
   collect,
+  locate,
 }: TracerOptions): Promise<OpenTracer> {
   const settings = readTracingSettings(env);
   const hasOwnSdk = await canBorrow();
@@ -54,7 +68,10 @@ export async function openTracer({
         })
       : (await import('./sdk/few-requests.ts')).traceFewRequests(clock);
   const { tracer, close } = hasOwnSdk ? borrowTracer(service) : await startOurs();
-  return { tracer: new OpenTelemetryTracer({ service, tracer, collect, obeysParent: settings.obeysParent }), close };
+  return {
+    tracer: new OpenTelemetryTracer({ service, tracer, collect, locate, obeysParent: settings.obeysParent }),
+    close,
+  };
 }
 
 /** Whether the application has started an SDK. The package for production lacks what our adapter imports, and then leaves it alone. */

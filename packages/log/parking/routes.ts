@@ -6,7 +6,7 @@ import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { messageFields, traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { z } from 'zod';
-import { parkingErrors, type ParkedRecord, type ParkingLot } from './port.ts';
+import { parkingErrors, WAITS_BEHIND, type ParkedRecord, type ParkingLot } from './port.ts';
 
 interface ParkingRoutesOptions {
   lot: ParkingLot;
@@ -60,9 +60,10 @@ const parkedRecord = z
     partition: z.int().min(0),
     offset: z.int().min(0),
     state: z.enum(['parked', 'dropped']),
-    code: z
-      .string()
-      .meta({ description: 'Why; `waits-behind` where it was not tried since an earlier one of its key is parked.' }),
+    code: z.string().meta({
+      description:
+        'Why; `waits-behind` where it was not tried since an earlier one of its key is parked, and `awaits-redrive` once that one is gone.',
+    }),
     reason: z.string(),
     attempts: z.int().min(0),
     firstAt: instant,
@@ -99,10 +100,38 @@ function listRoute({ lot, group, operation }: ParkingRoutesOptions): Route {
     responses: { 200: { description: 'Those there are.', schema: parkedRecords } },
     problems: ['parking-unavailable'],
     async handle({ query: { key, state, limit } }) {
-      const records = await lot.list(group, { ...(key !== undefined && { key }), ...(state && { state }), limit });
-      return { status: 200, body: { group, records: records.map(toResponseBody), complete: records.length < limit } };
+      const list = (filter: { key?: string; limit: number }) => lot.list(group, { ...filter, ...(state && { state }) });
+      let records = await list({ ...(key !== undefined && { key }), limit });
+      let complete = records.length < limit;
+      if (key !== undefined && records.length === 0) {
+        const all = await list({ limit: MAX_LISTED_RECORDS });
+        const keys = new Set(all.filter((record) => isKnownAs(record, key)).map((record) => record.key));
+        records = all.filter((record) => keys.has(record.key)).slice(0, limit);
+        complete = all.length < MAX_LISTED_RECORDS && records.length < limit;
+      }
+      return { status: 200, body: { group, records: explainWaits(records).map(toResponseBody), complete } };
     },
   });
+}
+
+/** Whether an id is that of a record's saga, or its key without the topic that a view puts before it. */
+function isKnownAs({ key, envelope }: ParkedRecord, id: string): boolean {
+  return key.endsWith(`/${id}`) || envelope.correlationid === id;
+}
+
+/** A record that was parked behind another no longer waits for that one once it is the oldest of its key. */
+function explainWaits(oldestFirst: ParkedRecord[]): ParkedRecord[] {
+  const oldest = new Map(
+    oldestFirst
+      .filter(({ state }) => state === 'parked')
+      .toReversed()
+      .map((record) => [record.key, record]),
+  );
+  const isFree = (record: ParkedRecord) => record.state === 'parked' && oldest.get(record.key)?.code === WAITS_BEHIND;
+  const reason = 'no failed record of its key is left, and it goes on when that key is redriven';
+  return oldestFirst.map((record) =>
+    record.code === WAITS_BEHIND && isFree(record) ? { ...record, code: 'awaits-redrive', reason } : record,
+  );
 }
 
 function getRoute({ lot, group, operation }: ParkingRoutesOptions): Route {

@@ -74,7 +74,14 @@ export interface InvariantResult {
 }
 
 /** Returns the exit code: 0 if all invariants hold, 1 for a breach, 3 if something is still in flight. */
-export function exitCode({ holds, inFlight }: CheckResult): 0 | 1 | 3 {
-  if (!holds) return 1;
-  return inFlight > 0 ? 3 : 0;
+export function exitCode(result: CheckResult): 0 | 1 | 3 {
+  return ({ holds: 0, broken: 1, 'holds so far': 3 } as const)[verdictOf(result)];
+}
+
+export type Verdict = 'holds' | 'holds so far' | 'broken';
+
+/** Returns the verdict on the whole ledger or on one invariant. */
+export function verdictOf({ holds, inFlight }: Pick<CheckResult, 'holds' | 'inFlight'>): Verdict {
+  if (!holds) return 'broken';
+  return inFlight > 0 ? 'holds so far' : 'holds';
 }

@@ -244,7 +244,7 @@ describe('what cannot be judged', () => {
     expect(lineOf(await bed.settle(), 'views-equal-their-fold')).toMatchObject({ holds: true, judged: 2 });
   });
 
-  test('a row with a parked record is in flight, and is judged without it once that is dropped', async () => {
+  test('a row with a parked record is in flight, and is a breach once that is dropped', async () => {
     await bed.book('ada', 'haunted');
     await bed.clock.until(async () => (await bed.sources.setAside()[Symbol.asyncIterator]().next()).done === false);
     await bed.clock.sleep(1_000);
@@ -255,7 +255,12 @@ describe('what cannot be judged', () => {
     const { lot } = bed.replica('desk').ports;
     const [parked] = await lot!.list(group, { limit: 1 });
     await lot!.drop(group, parked!.id, { by: 'olga', reason: 'haunted', at: 0 });
-    expect(lineOf(await bed.check(), 'views-equal-their-fold')).toMatchObject({ holds: true, judged: 1, inFlight: 0 });
+    expect(lineOf(await bed.check(), 'views-equal-their-fold')).toMatchObject({
+      holds: false,
+      judged: 1,
+      inFlight: 0,
+      breaches: { first: [{ detail: expect.stringContaining('boo') }] },
+    });
   });
 });
 

@@ -1,4 +1,5 @@
-import type { InvariantResult, CheckResult } from './check-result.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
+import { verdictOf, type InvariantResult, type CheckResult } from './check-result.ts';
 
 const SHOWN = 3;
 
@@ -6,17 +7,14 @@ const SHOWN = 3;
 export function formatCheckResult(result: CheckResult): string {
   const width = Math.max(...result.invariants.map((each) => each.name.length));
   const judged = Math.max(...result.invariants.map((each) => counted(each).length));
-  return [
-    ...result.invariants.map((each) => line(each, width, judged)),
-    '',
-    ...result.summary,
-    ...actionsByHand(result),
-    ...notes(result),
-    ...omissions(result),
-    conclusion(result),
-  ]
+  return [...result.invariants.map((each) => line(each, width, judged)), '', ...formatRemarks(result)]
     .map(printable)
     .join('\n');
+}
+
+/** Returns the lines of a report that follow the invariants. The last is the conclusion. */
+export function formatRemarks(result: CheckResult): string[] {
+  return [...result.summary, ...actionsByHand(result), ...notes(result), ...omissions(result), conclusion(result)];
 }
 
 function line(invariant: InvariantResult, width: number, judged: number): string {
@@ -31,7 +29,10 @@ function line(invariant: InvariantResult, width: number, judged: number): string
 function actionsByHand({ byHand: { count, latest } = { count: 0, latest: [] } }: CheckResult): string[] {
   const lines = latest
     .slice(0, SHOWN)
-    .map(({ subject, by, what, at, reason }) => `By hand: ${subject}: ${by} has ${what} at ${at}: ${reason}`);
+    .map(
+      ({ subject, by, what, at, reason }) =>
+        `By hand: ${subject}: ${describePrincipal(by)} has ${what} at ${at}: ${reason}`,
+    );
   return count > SHOWN ? [...new Set(lines), `By hand: ${formatCount(count, 'actions')} in all.`] : [...new Set(lines)];
 }
 
@@ -106,13 +107,14 @@ export function formatParked(
   return `Parked by ${group}: ${formatCount(records, 'records')} of ${formatCount(keys, keysAre)}, in flight until redriven (${listedBy}).`;
 }
 
-function conclusion({ holds, inFlight, invariants }: CheckResult): string {
-  if (!holds)
-    return `The ledger is broken: ${invariants
+function conclusion(result: CheckResult): string {
+  const verdict = verdictOf(result);
+  if (verdict === 'broken')
+    return `The ledger is broken: ${result.invariants
       .filter((each) => !each.holds)
       .map((each) => each.name)
       .join(', ')}.`;
-  return inFlight > 0 ? 'The ledger holds so far; the rest is in flight.' : 'The ledger holds.';
+  return `The ledger ${verdict}${verdict === 'holds' ? '' : '; the rest is in flight'}.`;
 }
 
 function number(value: number): string {

@@ -3,6 +3,7 @@ import { deadLettersPath, reportPath } from '@tradewind/core/commands/dead-lette
 import type { ArchivedLetter } from '@tradewind/core/commands/dead-letters/schemas.ts';
 import type { CommandReport } from '@tradewind/core/commands/report.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
 import type { DeadLetter } from '@tradewind/tasks/port.ts';
 import { Argument, Option, type Command } from 'commander';
 import { withApi, type OperatorApi } from '../api.ts';
@@ -127,5 +128,14 @@ async function fetchArchive(api: OperatorApi, service: string, limit: number): P
 
 function toRow({ queue, id, diedAt, envelope, error, archived: { at, by, reason } }: ArchivedLetter): string[] {
   const { correlationid } = asRecord(envelope);
-  return [queue, id, diedAt, typeof correlationid === 'string' ? correlationid : '', error, at, by, reason];
+  return [
+    queue,
+    id,
+    diedAt,
+    typeof correlationid === 'string' ? correlationid : '',
+    error,
+    at,
+    describePrincipal(by),
+    reason,
+  ];
 }

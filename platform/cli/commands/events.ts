@@ -2,7 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createProgress, showSteps } from '@tradewind/client/progress.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { attributionOf, describeAttribution, formatPrincipal, PRINCIPAL_KINDS } from '@tradewind/messages/principal.ts';
+import {
+  attributionOf,
+  describeAttribution,
+  describePrincipal,
+  formatPrincipal,
+  PRINCIPAL_KINDS,
+} from '@tradewind/messages/principal.ts';
 import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
@@ -229,7 +235,10 @@ function createFilter(options: Options, own: readonly EventFilter[]): (record: L
   return ({ envelope }) =>
     (correlation === undefined || envelope.correlationid === correlation) &&
     (type === undefined || envelope.type.includes(type)) &&
-    (by === undefined || `${formatPrincipal(envelope)}:`.startsWith(`${by}:`)) &&
+    (by === undefined ||
+      [formatPrincipal(envelope), describePrincipal(formatPrincipal(envelope))].some((name) =>
+        `${name}:`.startsWith(`${by}:`),
+      )) &&
     where.every((condition) => holdsIn(envelope.data, condition)) &&
     given.every(({ filter, value }) => filter.matches(envelope, value));
 }

@@ -1,3 +1,4 @@
+import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { Argument, Option, type Command } from 'commander';
 import { apiPath, withApi, type OperatorApi } from '../api.ts';
@@ -172,7 +173,7 @@ function show(parent: Command, context: CommandContext): void {
             attempts: formatNumber(attempts),
             'first tried': firstAt,
             'last tried': lastAt,
-            ...(dropped && { dropped: `${dropped.at} by ${dropped.by}: ${dropped.reason}` }),
+            ...(dropped && { dropped: `${dropped.at} by ${describePrincipal(dropped.by)}: ${dropped.reason}` }),
           });
           return `${told}\n\n${reason}\n\n${JSON.stringify(envelope, null, 2)}`.replaceAll(/[^\n]+/g, escapeControls);
         });
@@ -246,7 +247,7 @@ function drop(parent: Command, context: CommandContext): void {
 }
 
 function formatReason({ code, reason, dropped }: ParkedRecord): string {
-  if (dropped) return `dropped by ${dropped.by}: ${dropped.reason}`;
+  if (dropped) return `dropped by ${describePrincipal(dropped.by)}: ${dropped.reason}`;
   return code === 'waits-behind'
     ? 'waits behind an earlier one'
     : `${code}: ${(reason.split('\n')[0] ?? '').replace(/^\w+: /, '')}`;

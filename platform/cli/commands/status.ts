@@ -1,4 +1,5 @@
 import type { Grace } from '@tradewind/core/retention/runtime/grace.ts';
+import { waitForHeldWorkers } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { partnersOf, type Partners } from '@tradewind/core/systems/partners.ts';
 import type { Gap } from '@tradewind/core/views/rebuild/gap.ts';
@@ -29,7 +30,7 @@ import {
 import { summarizePostgres } from '../postgres-summary.ts';
 import { readProcessReports } from '../process-reports.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
-import { toDelays, waitForHeldWorkers } from '../saga-delays.ts';
+import { toDelays } from '../saga-delays.ts';
 import { fetchRoutes, type ServedRoute } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
 import { resolveTarget, type PlatformTarget } from '../target.ts';

@@ -1,9 +1,10 @@
+import { toWorkerName } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { Argument, type Command } from 'commander';
 import { withApi, type OperatorApi } from '../api.ts';
 import { addCommand, addCommandGroup } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
-import { toWorkerName } from '../saga-delays.ts';
 import { fetchRoutes } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
 import { formatTable } from '../table.ts';
@@ -45,7 +46,7 @@ async function fetchWorkers(api: OperatorApi): Promise<WorkerReport[]> {
 }
 
 function toRow({ worker, status, since = '', by = '', reason, lastError }: WorkerReport): string[] {
-  return [worker, status, since, by, reason ?? lastError ?? ''];
+  return [worker, status, since, describePrincipal(by), reason ?? lastError ?? ''];
 }
 
 function pause(parent: Command, context: CommandContext): void {
@@ -63,7 +64,12 @@ function pause(parent: Command, context: CommandContext): void {
     .action((worker: string, { reason, json }: { reason?: string; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
         const state = await send(api, 'pause', { worker, reason });
-        writeResult(context, json, state, () => `${worker} is paused, by ${state.by} since ${state.since}`);
+        writeResult(
+          context,
+          json,
+          state,
+          () => `${worker} is paused, by ${describePrincipal(state.by ?? '')} since ${state.since}`,
+        );
       }),
     );
 }

@@ -8,6 +8,7 @@ import { formatExactTime } from './format.ts';
 import { Filter, Lookup } from './parts/find.tsx';
 import { Empty, Failure, Json, Panel, Tabs, Unknown } from './parts/layout.tsx';
 import { Table } from './parts/table.tsx';
+import { WithTenant } from './parts/tenants.tsx';
 import { usePlatform } from './platform.ts';
 import { usePolled } from './poll.ts';
 
@@ -34,7 +35,9 @@ export function AggregatesPage({ rest: [chosen, id], query }: PageProps) {
         {id === undefined ? (
           <Empty>Enter an id to see its state, now or in the past.</Empty>
         ) : (
-          <Past key={`${name} ${id}`} name={name} id={id} at={query.get('at') ?? undefined} />
+          <WithTenant id={id} at={(scoped) => href([AGGREGATES_PATH, name, scoped])}>
+            <Past key={`${name} ${id}`} name={name} id={id} at={query.get('at') ?? undefined} />
+          </WithTenant>
         )}
       </Panel>
     </>

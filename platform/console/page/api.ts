@@ -3,7 +3,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import type { CallOptions } from './extension.d.ts';
 import { SECRET_HEADER } from '../secret-header.ts';
-import { currentSecret } from './secret.ts';
+import { currentSecret, giveUpSecret, keepSecret } from './secret.ts';
 
 /**
  * The timeout of a request. It exceeds the gateway's default deadline, whose error response is more useful than none.
@@ -57,7 +57,10 @@ export async function ask<Body>(path: string, method = 'GET', deadlineMs?: numbe
   const secret = currentSecret();
   const reply = await reach(`/console/api/${path}`, { method, headers: { [SECRET_HEADER]: secret } }, deadlineMs);
   const isRefused = reply.status === 401 && reply.type.includes('problem+json');
-  if (isRefused && secret === currentSecret()) {
+  if (reply.status < 300) keepSecret(secret);
+  if (isRefused) {
+    giveUpSecret(secret);
+    if (secret !== currentSecret()) return ask(path, method, deadlineMs);
     refusal = parseJson(reply.text) as ProblemDetails;
     refusals.dispatchEvent(new Event('secret'));
   }
@@ -184,6 +187,16 @@ function readBody<Body>({ status, type, text }: Reply): Body {
 }
 
 function describeProblem(status: number, { title, detail, errors }: Partial<ProblemDetails>): string {
-  const fields = Array.isArray(errors) ? errors.map(({ pointer, detail }) => ` ${pointer}: ${detail}`) : [];
-  return (detail ?? title ?? `The answer has the status ${status}.`) + fields.join('');
+  if (Array.isArray(errors) && errors.length > 0) return errors.map(describeField).join(' ');
+  return detail ?? title ?? `The answer has the status ${status}.`;
+}
+
+/** Says in a sentence what is wrong with a field. The pointer `/query/olderThan` is the field "older than". */
+function describeField({ pointer, detail }: { pointer: string; detail: string }): string {
+  const name = pointer
+    .split('/')
+    .slice(2)
+    .join(' ')
+    .replaceAll(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  return `${name ? `Check the field “${name}”. ` : ''}${detail.replace(/\.?$/, '.')}`;
 }

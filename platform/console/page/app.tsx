@@ -1,4 +1,6 @@
 import type { Outline } from '@tradewind/core/parts/outline-types.ts';
+import { countInNeed } from '@tradewind/core/sagas/inspection/held-workers.ts';
+import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { useEffect, useErrorBoundary, useReducer, useRef, useState } from 'preact/hooks';
 import type { ConsolePage } from './extension.d.ts';
 import type { PlatformStatus } from '../status.ts';
@@ -8,8 +10,10 @@ import { formatCount } from './format.ts';
 import { Operator } from './operator.tsx';
 import { operationPages, systemPages, type ListedPage } from './pages.ts';
 import { Badge, Failure, Unknown } from './parts/layout.tsx';
+import { KeptFailure } from './parts/notice.tsx';
 import { PlatformContext } from './platform.ts';
 import { StaleCount, usePolled } from './poll.ts';
+import { useWorkers } from './queues/workers.tsx';
 
 export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: string }) {
   const { value: status, error } = usePolled(() => ask<PlatformStatus>('status'), 1_000);
@@ -58,7 +62,9 @@ export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: stri
         {system && (
           <PlatformContext.Provider value={{ system, status, ownPages }}>
             <StaleCount.Provider value={countStale}>
-              <Content key={path} page={page} address={address} />
+              <KeptFailure place={href(address.segments)}>
+                <Content key={path} page={page} address={address} />
+              </KeptFailure>
             </StaleCount.Provider>
           </PlatformContext.Provider>
         )}
@@ -83,13 +89,14 @@ function Content({ page, address: { segments, query } }: { page: ConsolePage | u
 /** Polls how many sagas need an operator. A service that does not answer counts none. */
 function useSagasInNeed(system: Outline | undefined): number {
   const names = system?.sagas.map(({ name }) => name) ?? [];
-  const count = (name: string) =>
-    call<{ needOperator?: number }>('GET', `/sagas/${name}?limit=0`).then(
-      ({ needOperator = 0 }) => needOperator,
-      () => 0,
-    );
-  const { value = [] } = usePolled(() => Promise.all(names.map(count)), 10_000, names.join());
-  return value.reduce((sum, each) => sum + each, 0);
+  const read = (name: string) => call<SagaList>('GET', `/sagas/${name}?limit=0`).catch(() => []);
+  const { value: lists = [] } = usePolled(
+    async () => (await Promise.all(names.map(read))).flat(),
+    10_000,
+    names.join(),
+  );
+  const { workers = [] } = useWorkers(lists.some(({ needOperator }) => needOperator) ? system : undefined);
+  return lists.reduce((sum, list) => sum + countInNeed(list, workers), 0);
 }
 
 function Links(props: { pages: ListedPage[]; current: string; status?: PlatformStatus; needy: number }) {

@@ -93,6 +93,8 @@ export interface FilterProps {
   values: Record<string, string | undefined>;
   /** The address of the list with other values. */
   at(values: Record<string, string>): string;
+  /** Is told what the fields hold, also before the filter is applied. An action on all that match must go by that. */
+  onType?(values: Record<string, string>): void;
 }
 /** Fields that narrow a list. */
 export const Filter: FunctionComponent<FilterProps>;

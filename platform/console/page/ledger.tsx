@@ -6,6 +6,11 @@ import { Action } from './parts/action.tsx';
 import { Badge, Empty, Panel } from './parts/layout.tsx';
 
 const DEADLINE_MS = 300_000;
+const MARKS = {
+  holds: { tone: 'good', sign: '✓' },
+  'holds so far': { tone: 'busy', sign: '…' },
+  broken: { tone: 'bad', sign: '✗' },
+} as const;
 
 /** The page that runs the ledger check. It does so only on demand, since the check reads every store. */
 export function LedgerPage() {
@@ -33,7 +38,7 @@ export function LedgerPage() {
         <div aria-live="polite">
           {report ? (
             <p class="actions">
-              <Badge tone={report.holds ? 'good' : 'bad'}>{report.holds ? 'holds' : 'breached'}</Badge>
+              <Badge tone={MARKS[report.verdict].tone}>{report.verdict}</Badge>
               <span class="quiet">
                 {formatCount(report.inFlight)} in flight · {formatTime(report.at)}
               </span>
@@ -43,18 +48,20 @@ export function LedgerPage() {
           )}
         </div>
         <ul class="entries">
-          {report?.lines.map(({ name, holds, breaches, acknowledged }) => (
+          {report?.lines.map(({ name, verdict, inFlight, breaches, moreBreaches, acknowledged }) => (
             <li key={name} class="verdict">
-              <span class={holds ? 'good' : 'bad'} role="img" aria-label={holds ? 'holds' : 'breach'}>
-                {holds ? '✓' : '✗'}
+              <span class={MARKS[verdict].tone} role="img" aria-label={verdict}>
+                {MARKS[verdict].sign}
               </span>
               <div>
                 <Invariant line={name} />
+                {inFlight > 0 && <div class="quiet">{formatCount(inFlight)} in flight, and not checked yet</div>}
                 {breaches.map((breach) => (
                   <div key={breach} class="bad">
                     {breach}
                   </div>
                 ))}
+                {moreBreaches && <div class="bad">and {formatCount(moreBreaches)} more</div>}
                 {acknowledged !== undefined && (
                   <div class="quiet">
                     {formatCount(acknowledged)} acknowledged: <code>tradewind ledger acknowledgements</code> says why
@@ -64,6 +71,11 @@ export function LedgerPage() {
             </li>
           ))}
         </ul>
+        {report?.remarks.map((remark) => (
+          <p key={remark} class="quiet">
+            {remark}
+          </p>
+        ))}
       </Panel>
     </>
   );

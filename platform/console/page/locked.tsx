@@ -1,13 +1,13 @@
 import { lastRefusal } from './api.ts';
 import { Failure, Panel } from './parts/layout.tsx';
-import { currentSecret } from './secret.ts';
+import { currentSecret, toFragment } from './secret.ts';
 
 /** The page for a browser that has neither the console's secret nor an operator's token. */
 export function Locked() {
   const open = (event: SubmitEvent) => {
     event.preventDefault();
     const { value } = (event.target as HTMLFormElement).elements[0] as HTMLInputElement;
-    location.replace(`#secret=${value.trim().replace(/^.*#secret=/, '')}&${location.hash.slice(1)}`);
+    location.replace(toFragment(value));
   };
   const refusal = lastRefusal();
   const wantsToken = refusal?.code === 'console-token-missing';

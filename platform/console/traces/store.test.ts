@@ -56,6 +56,7 @@ test('recent traces tell their first span, their ids and a failure, and many rea
   for (let read = 0; read < 200; read += 1) store.add(span(`read-${read}`, 10 + read));
   const recent = store.recent();
   expect(recent.find(({ traceId }) => traceId === 'a')).toEqual({
+    terms: ['declined'],
     traceId: 'a',
     name: 'POST /orders',
     startedAt: 2,

@@ -1,4 +1,6 @@
+import { REQUEST_ID } from '@tradewind/chassis/http/spans.ts';
 import type { FinishedSpan } from '@tradewind/host/tracing/finished-span.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { CORRELATION_ID } from './attributes.ts';
 
 export interface TraceLimits {
@@ -24,6 +26,10 @@ export interface TraceSummary {
   services: string[];
   correlationIds: string[];
   failed: boolean;
+  /** The highest status of its requests, if one has failed. */
+  status?: number | undefined;
+  /** Further texts by which a search finds the trace: paths, statuses, callers, errors, and the `instance` of a problem. */
+  terms: string[];
 }
 
 interface Trace {
@@ -35,15 +41,21 @@ interface Trace {
 const DEFAULTS: TraceLimits = { traces: 500, bytes: 16_000_000 };
 /** The estimated memory of a span, apart from its strings. */
 const SPAN_BYTES = 400;
+const STATUS = 'http.response.status_code';
+const MAX_TERM_LENGTH = 200;
 
 /** Keeps the newest traces, and finds those of a correlation id, such as that of a saga. */
 export class TraceStore {
   readonly #limits: TraceLimits;
   /**
-   * The stored traces, oldest first. Those with a correlation id have their own limit, so that the many traces of read
-   * requests do not evict them.
+   * The stored traces, oldest first. Those with a correlation id have their own limit, and so have the others that failed, so that
+   * the many traces of read requests do not evict them.
    */
-  readonly #traces = { correlated: new Map<string, Trace>(), others: new Map<string, Trace>() };
+  readonly #traces = {
+    correlated: new Map<string, Trace>(),
+    failed: new Map<string, Trace>(),
+    others: new Map<string, Trace>(),
+  };
   readonly #bySubject = new Map<string, Set<string>>();
   #bytes = 0;
   #dropped = 0;
@@ -60,31 +72,44 @@ export class TraceStore {
     this.#bytes += bytes;
     const subject = span.attributes[CORRELATION_ID];
     if (typeof subject === 'string') this.#assign(span.traceId, trace, subject);
+    if (span.error !== undefined && this.#traces.others.delete(span.traceId))
+      this.#traces.failed.set(span.traceId, trace);
     this.#makeRoom();
   }
 
   /**
    * Returns all stored spans for an id, in order of time.
-   * @param id a trace id, or a correlation id, which may have several traces (a cancellation, say, has its own)
+   * @param id a trace id, the `instance` of a problem, or a correlation id, which may have several traces (a cancellation, say, has its own)
    */
   find(id: string): TraceView {
-    const { correlated, others } = this.#traces;
-    const traces = [...(this.#bySubject.get(id) ?? [id])].map((each) => correlated.get(each) ?? others.get(each));
-    const spans = traces.flatMap((trace) => trace?.spans ?? []);
+    const named = [...(this.#bySubject.get(id) ?? [id])].flatMap((each) => this.#get(each) ?? []);
+    const spans = (named.length > 0 ? named : this.#ofRequest(id)).flatMap((trace) => trace.spans);
     return { spans: spans.sort((a, b) => a.startedAt - b.startedAt), dropped: this.#dropped };
   }
 
-  /** Summarises all stored traces, unsorted. */
+  /** Summarises the stored traces, unsorted. Those that have only log lines without an error are left out. */
   recent(): TraceSummary[] {
-    return Object.values(this.#traces).flatMap((traces) => [...traces].map(summarize));
+    return Object.values(this.#traces)
+      .flatMap((traces) => [...traces])
+      .filter(([, { spans }]) => spans.some(({ logLevel, error }) => logLevel === undefined || error !== undefined))
+      .map(summarize);
+  }
+
+  #get(id: string): Trace | undefined {
+    const { correlated, failed, others } = this.#traces;
+    return correlated.get(id) ?? failed.get(id) ?? others.get(id);
+  }
+
+  #ofRequest(id: string): Trace[] {
+    const all = Object.values(this.#traces).flatMap((traces) => [...traces.values()]);
+    return all.filter(({ spans }) => spans.some(({ attributes }) => attributes[REQUEST_ID] === id));
   }
 
   #find(id: string): Trace {
-    const { correlated, others } = this.#traces;
-    const known = correlated.get(id) ?? others.get(id);
+    const known = this.#get(id);
     if (known) return known;
     const trace = { spans: [], bytes: 0, subjects: new Set<string>() };
-    others.set(id, trace);
+    this.#traces.others.set(id, trace);
     return trace;
   }
 
@@ -92,6 +117,7 @@ export class TraceStore {
     if (trace.subjects.has(subject)) return;
     trace.subjects.add(subject);
     this.#traces.others.delete(id);
+    this.#traces.failed.delete(id);
     this.#traces.correlated.set(id, trace);
     const traces = this.#bySubject.get(subject);
     if (traces) traces.add(id);
@@ -99,11 +125,10 @@ export class TraceStore {
   }
 
   #makeRoom(): void {
-    const { correlated, others } = this.#traces;
+    const { correlated, failed, others } = this.#traces;
     const { traces, bytes } = this.#limits;
-    while (others.size > traces) this.#drop(others);
-    while (correlated.size > traces) this.#drop(correlated);
-    while (this.#bytes > bytes) this.#drop(others.size > 0 ? others : correlated);
+    for (const kept of [others, failed, correlated])
+      while (kept.size > traces || (kept.size > 0 && this.#bytes > bytes)) this.#drop(kept);
   }
 
   /** Evicts the oldest trace. */
@@ -126,7 +151,9 @@ function summarize([traceId, { spans, subjects }]: [string, Trace]): TraceSummar
   const byTime = spans.toSorted((a, b) => a.startedAt - b.startedAt);
   // The root span is found by its parent id, since by time alone a span may seem to begin just before its parent.
   const ids = new Set(spans.map(({ spanId }) => spanId));
-  const root = byTime.find(({ parentId = '' }) => !ids.has(parentId));
+  const roots = byTime.filter(({ parentId = '' }) => !ids.has(parentId));
+  const root = roots.find(({ logLevel }) => logLevel === undefined) ?? roots[0];
+  const status = spans.reduce((most, { attributes }) => Math.max(most, Number(attributes[STATUS]) || 0), 0);
   return {
     traceId,
     name: root?.name ?? '',
@@ -135,7 +162,20 @@ function summarize([traceId, { spans, subjects }]: [string, Trace]): TraceSummar
     services: [...new Set(byTime.map(({ service }) => service))],
     correlationIds: [...subjects],
     failed: spans.some(({ error }) => error !== undefined),
+    ...(status >= 400 && { status }),
+    terms: [...new Set(spans.flatMap(termsOf))],
   };
+}
+
+function termsOf({ attributes, caller, error }: FinishedSpan): string[] {
+  const terms = [
+    attributes['url.path'],
+    attributes[STATUS],
+    attributes[REQUEST_ID],
+    caller && describePrincipal(caller),
+    error,
+  ];
+  return terms.flatMap((term) => (term === undefined ? [] : String(term).slice(0, MAX_TERM_LENGTH)));
 }
 
 function sizeOf({ name, error = '', attributes }: FinishedSpan): number {

@@ -100,6 +100,8 @@ function mergeSummaries(one: TraceSummary, other: TraceSummary): TraceSummary {
     services: [...new Set([...one.services, ...other.services])],
     correlationIds: [...new Set([...one.correlationIds, ...other.correlationIds])],
     failed: one.failed || other.failed,
+    status: one.status ?? other.status,
+    terms: [one.terms, other.terms].flat(),
   };
 }
 

@@ -871,6 +871,8 @@ declare module 'tradewind/internal/chassis/http/raw.ts' {
     };
     /** The correlation id from the request's path, if it has one. */
     correlationId?: string | undefined;
+    /** Names the request's caller, for the trace of a failure. */
+    caller?(): string | undefined;
     /**
      * Produces the response.
      * @param now epoch milliseconds at which the request came.
@@ -1330,6 +1332,8 @@ declare module 'tradewind/internal/chassis/tracer.ts' {
     /** The error that ended the span, or the name of its kind. */
     error?: unknown;
     attributes?: SpanAttributes;
+    /** Who has sent the request. Only the console shows it, and no collector gets it. */
+    caller?: string | undefined;
   }
   /** One timed operation in a trace. */
   export interface Span {
@@ -1345,6 +1349,10 @@ declare module 'tradewind/internal/chassis/tracer.ts' {
     start(name: string, start?: SpanStart): Span;
     /** Whether a span under this parent may be recorded, so that a caller can skip expensive preparation. */
     mayRecord(parent: string | undefined): boolean;
+    /** Keeps a span that was not sampled, and that has turned out to be of a failure. Only the console gets it. */
+    keepFailed?(name: string, span: SpanStart & SpanEnd & {
+      startedAt: number;
+    }): void;
     /** Runs the user's code, so that the spans which that code makes are children of `parent`. */
     within?<Result>(parent: string | undefined, work: () => Result): Result;
   }
@@ -10867,9 +10875,12 @@ declare module 'tradewind/tasks/port.ts' {
     delayMs?: number;
     uncounted?: boolean;
     postponed?: boolean;
-  } | {
+  }
+  /** `attempts` is for a handler that has counted them itself. */
+   | {
     type: 'dead';
     reason: string;
+    attempts?: number;
   };
   export interface Consumer {
     /** Accepts no more deliveries, waits for the running handlers, and returns the other deliveries to their queue. */

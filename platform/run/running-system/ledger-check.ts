@@ -5,9 +5,10 @@ import type { System } from '@tradewind/core/systems/system.ts';
 import { withoutDeleted } from '@tradewind/core/tenants/runtime/gated-ports.ts';
 import type { OpenBreach } from '@tradewind/upkeep/ledger/acknowledgements/list.ts';
 import { MAX_ACKNOWLEDGED } from '@tradewind/upkeep/ledger/breaches.ts';
-import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
+import { verdictOf, type CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import { check, type CheckOptions } from '@tradewind/upkeep/ledger/check.ts';
 import type { Continuing } from '@tradewind/upkeep/ledger/continuing/begin.ts';
+import { formatRemarks } from '@tradewind/upkeep/ledger/format.ts';
 import { postgresSources } from '@tradewind/upkeep/ledger/postgres/sources.ts';
 import { States } from '@tradewind/upkeep/ledger/states.ts';
 import { createSpillFile } from '@tradewind/upkeep/ledger/system/spill-file.ts';
@@ -105,15 +106,20 @@ export function createLedgerChecks(
 }
 
 /** Reduces the result of a ledger check to what the console shows. */
-export function toLedgerReport({ holds, inFlight, invariants }: CheckResult): LedgerReport {
+export function toLedgerReport(result: CheckResult): LedgerReport {
+  const { holds, inFlight, invariants } = result;
   return {
     holds,
     inFlight,
-    lines: invariants.map(({ name, says, holds: each, inFlight: waiting, breaches }) => ({
+    verdict: verdictOf(result),
+    remarks: formatRemarks(result),
+    lines: invariants.map(({ name, says, breaches, ...each }) => ({
       name: `${name}: ${says}`,
-      holds: each,
-      inFlight: waiting,
+      holds: each.holds,
+      inFlight: each.inFlight,
+      verdict: verdictOf(each),
       breaches: breaches.first.map(({ subject, detail }) => `${subject}: ${detail}`),
+      ...(breaches.count > breaches.first.length && { moreBreaches: breaches.count - breaches.first.length }),
       ...(breaches.acknowledged && { acknowledged: breaches.acknowledged }),
     })),
   };

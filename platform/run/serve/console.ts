@@ -1,11 +1,15 @@
 import type { ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import type { LogEntry } from '@tradewind/chassis/system/logger.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole, type ConsoleSources } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
 import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
 import { outlineOf } from '@tradewind/core/systems/runtime/outline.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
+import { traceLogLines } from '@tradewind/host/tracing/failures.ts';
 import { readStatusOf } from '../assembly/status.ts';
+import { locate } from '../loader/faults/describe-fault.ts';
 import { requireDatabaseUrl } from '../running-system/brokers.ts';
 import { createLedgerChecks, toLedgerReport } from '../running-system/ledger-check.ts';
 import { withKeyStore } from '../running-system/personal-keys.ts';
@@ -16,6 +20,8 @@ import type { Services } from './start-services.ts';
 /** The console of a process that is about to start. Its traces are those of this process alone. */
 export interface PreparedConsole {
   collect: RunSystemOptions['collect'];
+  /** Adds the lines of the log to their traces. */
+  observe(entry: LogEntry): void;
   /** @param origin returns where this process listens. */
   mountOn(running: RunningSystem, origin: () => string): NonNullable<ListenOptions['mounts']>;
 }
@@ -26,6 +32,7 @@ export async function prepareConsole(system: System): Promise<PreparedConsole> {
   const traces = new TraceStore();
   return {
     collect: (span) => traces.add(span),
+    observe: traceLogLines({ collect: (span) => traces.add(span), clock, locate }),
     mountOn: (running, origin) => (app) =>
       mountConsole(app, files, { ...createSources(system, running, origin), traces }, running.tokens),
   };

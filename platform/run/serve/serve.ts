@@ -48,9 +48,9 @@ export async function serveSystem(system: System, env: Environment, options: Ser
   const { signal, onReady, onOverdue } = options;
   const config = readConfig(serveSchema, env);
   readSystemConfig(system, env);
-  const logger = systemLogger({ level: config.LOG_LEVEL });
-  const tokens = openTokens(system, env, logger);
   const console = config.CONSOLE === 'on' ? await (await import('./console.ts')).prepareConsole(system) : undefined;
+  const logger = systemLogger({ level: config.LOG_LEVEL, observe: console?.observe });
+  const tokens = openTokens(system, env, logger);
   const stopRequested = new Promise((resolve) =>
     signal.aborted ? resolve(true) : signal.addEventListener('abort', resolve),
   );
@@ -135,7 +135,12 @@ async function openAdminPort(
     const body = await (own.running?.current()?.readMetrics() ?? metrics.metrics());
     return { status: 200, headers: { 'content-type': Registry.PROMETHEUS_CONTENT_TYPE }, body };
   };
-  return listen(withHealth(handler, health), { host: config.HOST, port: config.ADMIN_PORT, clock });
+  return listen(withHealth(handler, health), {
+    host: config.HOST,
+    port: config.ADMIN_PORT,
+    setting: 'ADMIN_PORT',
+    clock,
+  });
 }
 
 /** Serves for `DRAIN_MS` more while unready, then finishes the requests in flight. */

@@ -8,7 +8,7 @@ import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
-import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { systemLogger, type LogEntry } from '@tradewind/chassis/system/logger.ts';
 import { bundle, type Bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
@@ -19,11 +19,13 @@ import { admissionConfig, identityConfig } from '@tradewind/gateway/config.ts';
 import { mountConsoleRedirect } from '@tradewind/gateway/express/console.ts';
 import { frontOf } from '@tradewind/gateway/express/front.ts';
 import { createTokenVerifier } from '@tradewind/gateway/tokens/system/open.ts';
+import { traceLogLines } from '@tradewind/host/tracing/failures.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { assemble } from '../assembly/assemble.ts';
 import { readStatusOf } from '../assembly/status.ts';
 import { openStoppable, type Closing } from '@tradewind/chassis/close-all.ts';
+import { locate } from '../loader/faults/describe-fault.ts';
 import { operatorName } from '../os/operator-name.ts';
 import { requireDatabaseUrl } from '../running-system/brokers.ts';
 import { openConsoleSecret } from '../running-system/console-secret.ts';
@@ -68,18 +70,25 @@ export interface OneProcessOptions {
 export function startInOneProcess(options: OneProcessOptions): Promise<RunningServices> {
   return openStoppable(async (closing) => {
     let { sayFault } = options;
-    const observe = sayFault && createFaultLines((line) => sayFault?.(line), clock);
+    const traces = new TraceStore();
+    const observers = [traceLogLines({ collect: (span) => traces.add(span), clock, locate })];
+    if (sayFault) observers.push(createFaultLines((line) => sayFault?.(line), clock));
+    const observe = (entry: LogEntry) => observers.forEach((each) => each(entry));
     const file = path.join(options.folder, 'platform.log');
     const logger = systemLogger({ level: options.logLevel ?? 'warn', file, maxFileBytes: MAX_LOG_BYTES, observe });
     closing.push(logUncaught(logger));
-    const running = await start(options, logger, closing);
+    const running = await start(options, { logger, traces }, closing);
     // Errors from work that the stop interrupts are not reported as faults.
     closing.push(() => void (sayFault = undefined));
     return running;
   });
 }
 
-async function start(options: OneProcessOptions, logger: Logger, closing: Closing) {
+async function start(
+  options: OneProcessOptions,
+  { logger, traces }: { logger: Logger; traces: TraceStore },
+  closing: Closing,
+) {
   const { system, port, adminPort = 0, folder, databases, env: given = {} } = options;
   const config = readConfig(z.object({ ...admissionConfig, ...startConfig }), given);
   const personalKeys = localKeysUrl(folder, given);
@@ -90,7 +99,7 @@ async function start(options: OneProcessOptions, logger: Logger, closing: Closin
     given['TOKENS_ISSUER'] &&
     createTokenVerifier(readConfig(z.object(identityConfig), given), { clock, logger }, system);
   const tokens = provider ? createMultiIssuerVerifier(provider, { [tokenIdentity.issuer]: own }) : own;
-  const [traces, metrics] = [new TraceStore(), new Registry()];
+  const metrics = new Registry();
   const manner = config.RUN_LIKE === 'serve' ? {} : ({ restsLike: 'pods', openCalls: createSocketCalls } as const);
   const collect = traces.add.bind(traces);
   const { isDebugged, plainConsole } = options;

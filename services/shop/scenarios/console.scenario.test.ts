@@ -79,7 +79,7 @@ function linkTo(address: string, origin = running.platform.origin): string {
 }
 
 function onConsole(address: string, use: (page: Page) => Promise<void>, viewport = DESKTOP): Promise<void> {
-  return visitConsole(browser, linkTo(address), use, viewport);
+  return visitConsole(browser, linkTo(address), use, { viewport });
 }
 
 async function placesAnOrder(): Promise<void> {
@@ -113,9 +113,9 @@ async function placesAnOrder(): Promise<void> {
     await tabTo(page, 'button', 'Check the ledger');
     await page.keyboard.press('Enter');
     const ledger = page.getByRole('region', { name: 'Verdict' });
-    await ledger.getByText('holds', { exact: true }).waitFor();
+    await ledger.getByText(/^holds( so far)?$/).waitFor();
     expect(await ledger.getByRole('listitem').count()).toBeGreaterThan(8);
-    expect(await ledger.getByLabel('breach', { exact: true }).count()).toBe(0);
+    expect(await ledger.getByLabel('broken', { exact: true }).count()).toBe(0);
     await page.getByRole('link', { name: 'Notifications' }).click();
     await page
       .getByText(/^Your order .* is confirmed$/)
@@ -355,6 +355,7 @@ async function rebuilds(): Promise<void> {
     await panel.getByText(/^Both were equal: /).waitFor();
     await panel.getByText('retired', { exact: true }).waitFor();
     const { startedAt } = await lastRebuild();
+    page.on('dialog', (dialog) => void dialog.accept());
     await tabTo(page, 'button', 'Go back to the retired one');
     await page.keyboard.press('Enter');
     for (

@@ -132,6 +132,7 @@ test('orders with events that nobody can handle wait, the others flow, and once 
   for (const group of GROUPS) expect(await json('parked', 'redrive', group, '--all')).toEqual({ group, records: 2 });
   for (const orderId of ['o-future', 'o-spoilt'])
     expect(await running.waitForOrder(orderId)).toMatchObject({ status: 'confirmed' });
+  await until(async () => (await json<Row[]>('parked', 'list')).length === 0);
   expect(await tradewind('parked', 'list')).toMatchObject({ code: 0, out: 'There is no parked record.' });
   expect((await tradewind('parked', 'list', '--dropped', '--group', 'orders.saga')).out).toMatch(
     /o-future .*dropped by operator:olga: written by hand/,

@@ -166,6 +166,9 @@ test('a port that is in use has an error of its own', async () => {
       code: 'port-in-use',
       message: `another program listens on 127.0.0.1:${port}`,
     });
+    await expect(listen(keep, { ...options, port, setting: 'ADMIN_PORT' })).rejects.toThrow(
+      `:${port}, which ADMIN_PORT names`,
+    );
   });
 });
 

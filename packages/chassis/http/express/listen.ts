@@ -21,6 +21,8 @@ const { createServer } = process.getBuiltinModule('node:http');
 export interface ListenOptions {
   /** The port to listen on; 0 picks a free one. */
   port: number;
+  /** The variable that chooses the port. An error names it. */
+  setting?: string;
   /**
    * The address to listen on. Default 127.0.0.1. `::` is every address of IPv6 and IPv4, or of IPv4 alone if the kernel
    * has no IPv6.
@@ -125,7 +127,7 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
   server.on('clientError', respondToClientError);
   server.on('connect', refuseTunnel);
   const upgraded = acceptHandshakes(server);
-  await (options.bind?.(server) ?? bindServer(server, options.port, host));
+  await (options.bind?.(server) ?? bindServer(server, options, host));
   const { port, address } = server.address() as AddressInfo;
   return {
     port,
@@ -154,9 +156,10 @@ function toUrl(host: string, port: number): string {
   return `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-function bindServer(server: Server, port: number, host: string): Promise<void> {
+function bindServer(server: Server, { port, setting }: ListenOptions, host: string): Promise<void> {
+  const address = `${host}:${port}${setting ? `, which ${setting} names` : ''}`;
   return new Promise((resolve, reject) => {
-    server.once('error', (cause) => reject(toListenError(cause, `${host}:${port}`)));
+    server.once('error', (cause) => reject(toListenError(cause, address)));
     server.listen(port, toBindHost(host), BACKLOG, resolve);
   });
 }

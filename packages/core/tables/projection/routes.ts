@@ -2,6 +2,7 @@ import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import type { z } from 'zod';
 import { groupOf } from '../../views/declared-view.ts';
+import { conditionOf } from '../../views/rebuild/condition.ts';
 import { rebuildErrors } from '../../views/rebuild/errors.ts';
 import { rebuildQuery, toRebuildBody } from '../../views/rebuild/routes.ts';
 import { neverRebuilt, type RebuildState } from '../../views/rebuild/state.ts';
@@ -118,7 +119,8 @@ async function requestRebuild(running: RunningProjection, { from, acceptDifferen
 
 async function describe(running: RunningProjection | undefined, isBrief = false) {
   const state = (await running?.store.progressOf(running.projection.name).read())?.state;
-  if (!running || !state) return { behind: 0, rebuild: toRebuildBody(neverRebuilt), generations: [] };
+  if (!running || !state)
+    return { behind: 0, condition: 'being-built' as const, rebuild: toRebuildBody(neverRebuilt), generations: [] };
   return describeStored(running, state, isBrief);
 }
 
@@ -133,7 +135,9 @@ async function describeStored(running: RunningProjection, state: ProjectionState
   if (cut) rebuild.error = { code: 'log-incomplete', detail: cut };
   const gaps = await findProjectionGaps(running, state, Boolean(cut));
   const generations = isBrief ? [] : [await describeRows(running, state)];
-  return { behind: countBehind(state.positions, ends), rebuild, generations, ...(gaps.length > 0 && { gaps }) };
+  const behind = countBehind(state.positions, ends);
+  const condition = conditionOf({ isBuilt: state.phase.type === 'whole', gaps, parked, behind });
+  return { behind, condition, rebuild, generations, ...(gaps.length > 0 && { gaps }) };
 }
 
 async function describeRows({ store, projection }: RunningProjection, { version, positions }: ProjectionState) {

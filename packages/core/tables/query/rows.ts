@@ -1,5 +1,6 @@
 import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
+import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { z } from 'zod';
 import type { RuleCaller } from '../../http/spec.ts';
@@ -43,7 +44,7 @@ export async function runQuery(
   };
   const result = await transaction
     .runFor(caller.tenant, (db) => query.run(db, input, context), through)
-    .catch(blameInput);
+    .catch((error: unknown) => blame(query, error));
   if (query.single) return { rows: toSingle(query, result), isPaged: false };
   const rows = rowsIn(result);
   if (!rows) throw new TypeError(`the query ${query.name} must return a list of rows, or say "single: true"`);
@@ -52,11 +53,17 @@ export async function runQuery(
   return { rows, isPaged: used.size > 0 };
 }
 
-/** A value may fit the input's schema, and not the type of its column: a number beyond `int`, or a text that is no UUID. */
-function blameInput(error: unknown): never {
-  const { code, where, message } = asRecord(error);
-  const isOfParameter = /^22/.test(String(code)) && /\$\d+/.test(String(where));
-  throw isOfParameter ? requestInvalid([{ pointer: '/query', detail: String(message) }]) : error;
+/**
+ * Names the query in the error of its statement, unless the input is at fault. A value may fit the input's schema, and not
+ * the type of its column: a number beyond `int`, or a text that is no UUID.
+ */
+function blame({ name }: Query, error: unknown): never {
+  const { code, where, message, stack } = asRecord(error);
+  if (/^22/.test(String(code)) && /\$\d+/.test(String(where)))
+    throw requestInvalid([{ pointer: '/query', detail: String(message) }]);
+  if (!sqlstate(error)) throw error;
+  const named = `${String(message)}, in the query ${name}`;
+  throw Object.assign(error as Error, { message: named, stack: String(stack).replace(String(message), () => named) });
 }
 
 function toSingle({ name, row }: Query, result: unknown): unknown[] {

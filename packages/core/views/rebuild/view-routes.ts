@@ -9,6 +9,7 @@ import { rebuildRoutes, rebuildSchemaWith, statusQuery, toRebuildBody } from './
 import { neverRebuilt } from './state.ts';
 import type { RebuildWorker } from './worker.ts';
 import { endsOfLog } from './catch-up.ts';
+import { conditionOf, conditions } from './condition.ts';
 import { gapKinds } from './gap.ts';
 import type { Generations } from './generations.ts';
 import { findServed, findViewGaps } from './view-gaps.ts';
@@ -42,6 +43,9 @@ export const viewSchema = z
     version: statusSchema.shape.version,
     group: z.string().meta({ description: 'Its consumer group, under whose name its records are parked.' }),
     behind: count.meta({ description: 'Records of the log that it has yet to read.' }),
+    condition: z
+      .enum(conditions)
+      .meta({ description: 'Whether its rows are whole and current, or else the gravest trouble.' }),
     rebuild: rebuildSchema,
     generations: statusSchema.shape.generations,
     gaps: z
@@ -103,19 +107,22 @@ async function describeView(
   running: RunningView,
   { brief, countUpTo }: z.infer<typeof viewQuery>,
 ): Promise<ViewStatus> {
-  const { service, view, catalogues } = running;
+  const { service, view, catalogues, parking } = running;
   const all = await catalogues.all();
-  const [{ version, generations, ...rebuild }, behind, gaps] = await Promise.all([
+  const [{ version, generations, ...rebuild }, behind, gaps, { records: parked }] = await Promise.all([
     statusOf(running, all, { isBrief: brief === 'true', countUpTo }),
     countBehind(running, all),
     findViewGaps(running, all),
+    parking.lot.standing(parking.group),
   ]);
+  const isBuilt = [...all.values()].some(({ live }) => live !== undefined);
   return {
     service,
     name: view.name,
     version,
     group: groupOf(service, view),
     behind,
+    condition: conditionOf({ isBuilt, gaps, parked, behind }),
     rebuild,
     generations,
     ...(gaps.length > 0 && { gaps }),

@@ -89,7 +89,7 @@ function afterAttempt(
   const declared = policy ? `attempt ${failed} of ${policy.attempts} failed: ` : '';
   return {
     error: new OutcomeError(
-      { type: 'dead', reason: (hasNoAttemptLimit ? 'it has failed for a day: ' : declared) + reason },
+      { type: 'dead', reason: (hasNoAttemptLimit ? 'it has failed for a day: ' : declared) + reason, attempts: failed },
       { cause },
     ),
     backoff: { failed: 0, at: now, waitMs: 0, dead: dead ?? copy.time },

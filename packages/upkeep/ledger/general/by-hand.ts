@@ -4,6 +4,7 @@ import { LEVEL_KINDS } from '@tradewind/event-store/levels/kinds.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
 import type { AuditContext, Handlers } from '../audit.ts';
 import type { CheckResult, HandAction } from '../check-result.ts';
 import type { KeptTable, StateTable } from '../tables.ts';
@@ -62,7 +63,7 @@ export class ActionsByHand {
   #explain(breach: { subject: string; detail: string }) {
     const [action] = this.#steps.get(breach.subject) ?? this.#letters.get(breach.subject) ?? [];
     return action
-      ? { ...breach, detail: `${breach.detail} (${action.by} has ${action.what}: ${action.reason})` }
+      ? { ...breach, detail: `${breach.detail} (${describePrincipal(action.by)} has ${action.what}: ${action.reason})` }
       : breach;
   }
 }

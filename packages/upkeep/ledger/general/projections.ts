@@ -1,9 +1,11 @@
 import { databaseName } from '@tradewind/core/services/access.ts';
 import { progressSchemaOf } from '@tradewind/core/tables/postgres/progress.ts';
-import { isProjection } from '@tradewind/core/tables/projection/definition.ts';
+import { isProjection, type Projection } from '@tradewind/core/tables/projection/definition.ts';
 import { readEnds } from '@tradewind/core/tables/projection/log-ends.ts';
 import { countBehind, type ProjectionState } from '@tradewind/core/tables/projection/state.ts';
+import { groupOf } from '@tradewind/core/views/declared-view.ts';
 import type { AuditContext, AuditRun } from '../audit.ts';
+import type { Breaches } from '../breaches.ts';
 import { firstRow, standardSnapshot } from '../postgres/snapshot.ts';
 import type { OwnSource } from '../sources.ts';
 
@@ -46,6 +48,7 @@ export function projectionsFollowLog(context: AuditContext): AuditRun {
             `this person is erased, and still in ${columns.join(', ')}: rebuild ${service}.${name}`,
           );
       }
+      inFlight += await judgeSetAside(context, all, breaches);
       const says = 'each projection has read the log, and keeps nothing that an erasure has found';
       return [
         {
@@ -60,6 +63,22 @@ export function projectionsFollowLog(context: AuditContext): AuditRun {
       ];
     },
   };
+}
+
+/** An event that was dropped is missing from its projection's tables. @returns the number of those that are parked */
+async function judgeSetAside(
+  context: AuditContext,
+  all: (Projection & { service: string })[],
+  breaches: Breaches,
+): Promise<number> {
+  const names = new Map(all.map((each) => [groupOf(each.service, each), `${each.service}.${each.name}`]));
+  let parked = 0;
+  for await (const { group, state, key } of context.setAside()) {
+    if (!names.has(group)) continue;
+    if (state === 'parked') parked += 1;
+    else breaches.add(`${names.get(group)} ${key}`, 'its tables lack an event that was dropped');
+  }
+  return parked;
 }
 
 async function readStored(url: string, name: string): Promise<Stored | undefined> {

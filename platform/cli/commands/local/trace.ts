@@ -1,4 +1,5 @@
 import { SECRET_HEADER } from '@tradewind/console/secret-header.ts';
+import { placeOf } from '@tradewind/console/traces/attributes.ts';
 import type { TraceSummary, TraceView } from '@tradewind/console/traces/store.ts';
 import { openConsoleSecret } from '@tradewind/run/running-system/console-secret.ts';
 import type { Command } from 'commander';
@@ -15,7 +16,7 @@ export function trace(parent: Command, context: CommandContext): void {
   addCommand(parent, 'trace [id]', {
     summary: 'show the trace of a request or a saga, or list the newest',
     description:
-      "Prints the spans that the console of the running `tradewind start` has for a trace's id or a saga's id. A restart forgets them.",
+      "Prints the spans that the console of the running `tradewind start` has for a trace's id, a saga's id, or the `instance` of a problem. A restart forgets them.",
     examples: ['local trace', 'local trace 7f3a --json'],
     exits: { 0: 'shown' },
   }).action(async (id: string | undefined, { json }: { json?: true }, command: Command) => {
@@ -32,11 +33,11 @@ export function trace(parent: Command, context: CommandContext): void {
     }
     const found = await askConsole<TraceView>(platform, `traces/${encodeURIComponent(id)}`);
     if (found.spans.length === 0) throw new UserError(`there is no trace of ${id}; a restart forgets all traces`);
-    const rows = found.spans.map(({ service, name, duration, error = '' }) => [
-      service,
-      name,
-      duration.toFixed(1),
-      error,
+    const rows = found.spans.map((span) => [
+      span.service,
+      span.logLevel ? `logs ${span.logLevel}: ${span.name}` : span.name,
+      span.duration.toFixed(1),
+      [placeOf(span), span.error].filter(Boolean).join(': '),
     ]);
     writeResult(context, json, found, () => formatTable(['SERVICE', 'SPAN', 'MS', 'ERROR'], rows));
   });

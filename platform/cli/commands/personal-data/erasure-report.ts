@@ -3,6 +3,7 @@ import { textsIn } from '@tradewind/core/privacy/mentions.ts';
 import type { Obstacle } from '@tradewind/core/privacy/obstacles.ts';
 import type { FoundEvent } from '@tradewind/core/privacy/search.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { formatCount } from '../../number-format.ts';
 import { formatTable } from '../../table.ts';
 import { formatTables, type TablesReport } from './own-tables.ts';
@@ -109,7 +110,7 @@ function headline({ subject, dryRun, erasure, sealedEvents, obstacles }: Erasure
   const sealed = `sealed values of ${formatCount(sealedEvents, 'event')}, and all their copies,`;
   if (erasure) {
     const now = sealedEvents > 0 ? ` The ${sealed} can no longer be read; every process forgets them within 5 s.` : '';
-    return `${subject} was erased at ${erasure.at} by ${erasure.by}.${now}`;
+    return `${subject} was erased at ${erasure.at} by ${describePrincipal(erasure.by)}.${now}`;
   }
   return dryRun
     ? `Dry run: nothing changed. An erasure of ${subject} would make the ${sealed} unreadable for ever.`

@@ -1,3 +1,4 @@
+import { describeCondition, type Condition } from '@tradewind/core/views/rebuild/condition.ts';
 import { describeGap, type Gap } from '@tradewind/core/views/rebuild/gap.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
@@ -18,6 +19,7 @@ const MAX_COUNTED = 1_000_000;
 interface Listed {
   name: string;
   behind: number;
+  condition?: Condition;
   rebuild: Rebuild;
   generations: Generation[];
   gaps?: Gap[];
@@ -82,6 +84,11 @@ function formatListed(listed: Listed[], all: Projection[]): string {
     formatTable(['GENERATION', rowsHead, 'RECORDS'], generations),
     ...listed.flatMap(({ name, rebuild: { error } }) =>
       error && ['events-parked', 'log-incomplete'].includes(error.code) ? `${name}: ${error.detail}` : [],
+    ),
+    ...listed.flatMap(({ name, condition }) =>
+      condition === 'being-built' || condition === 'lacks-parked-events'
+        ? `${name}: ${describeCondition(condition)}`
+        : [],
     ),
     ...listed.flatMap(({ name, gaps = [] }) => gaps.map((gap) => describeGap(name, gap))),
   ].join('\n\n');

@@ -1,4 +1,4 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { FilterProps, LookupProps } from '../extension.d.ts';
 
 /** An input field that opens the page of the id that is typed in. */
@@ -20,19 +20,21 @@ export function Lookup({ label, at }: LookupProps) {
  * Filter fields whose values are stored in the URL. The inputs are not recreated when the URL changes, and so keep the
  * focus.
  */
-export function Filter({ values, at }: FilterProps) {
+export function Filter({ values, at, onType }: FilterProps) {
   const form = useRef<HTMLFormElement>(null);
   const inputs = () => [...(form.current?.querySelectorAll('input') ?? [])];
   const names = Object.keys(values);
-  useEffect(() => {
+  const typed = () => Object.fromEntries(names.map((name, place) => [name, inputs()[place]?.value ?? '']));
+  useLayoutEffect(() => {
     for (const [place, input] of inputs().entries()) input.value = Object.values(values)[place] ?? '';
+    onType?.(typed());
   }, [JSON.stringify(values)]);
   const go = (event: SubmitEvent) => {
     event.preventDefault();
-    location.hash = at(Object.fromEntries(names.map((name, place) => [name, inputs()[place]?.value ?? ''])));
+    location.hash = at(typed());
   };
   return (
-    <form ref={form} class="inline" onSubmit={go}>
+    <form ref={form} class="inline" onSubmit={go} onInput={() => onType?.(typed())}>
       {names.map((name) => (
         <input key={name} aria-label={name} placeholder={name} />
       ))}

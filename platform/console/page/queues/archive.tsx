@@ -1,5 +1,6 @@
 import type { ArchivedLetter } from '@tradewind/core/commands/dead-letters/schemas.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';
 import { formatTime } from '../format.ts';
@@ -48,7 +49,7 @@ function Archive({ service, cursor }: { service: string; cursor: string | undefi
             reason={reason}
             attempts={attempts}
             at={diedAt}
-            note={`Archived by ${archived.by}, ${formatTime(archived.at)}: ${archived.reason}`}
+            note={`Archived by ${describePrincipal(archived.by)}, ${formatTime(archived.at)}: ${archived.reason}`}
             isSettled
           />
         ))}

@@ -1,19 +1,20 @@
-import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import type { CommandReport } from '@tradewind/core/commands/report.ts';
-import { deadLettersPath, describeReport, reportPath } from '@tradewind/core/commands/dead-letters/describe.ts';
+import { deadLettersPath, describeReport } from '@tradewind/core/commands/dead-letters/describe.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { href, toQuery } from '../address.ts';
 import { ApiProblem, ask, call } from '../api.ts';
 import type { PageProps } from '../extension.d.ts';
 import { countOf, formatCount } from '../format.ts';
-import { Action } from '../parts/action.tsx';
+import { Action, askReason } from '../parts/action.tsx';
 import { Filter } from '../parts/find.tsx';
 import { Empty, Failure, Panel, Tabs } from '../parts/layout.tsx';
 import { Pager } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 import { Archives, useArchivingServices } from './archive.tsx';
+import { Deaths } from './deaths.ts';
+import { useReports } from './reports.ts';
 import { StuckMessage } from './stuck-message.tsx';
 
 interface DeadLetter {
@@ -26,7 +27,7 @@ interface DeadLetter {
 
 /** The timeout for reading dead letters. RabbitMQ moves each message to show it, which takes long for thousands. */
 const DEADLINE_MS = 60_000;
-const REPORTS_AT_ONCE = 5;
+const GONE = 'Somebody else has redriven or archived it meanwhile. If it dies again, it is listed here anew.';
 
 /** The page that lists dead letters, the commands that failed on every attempt, by queue. */
 export function DeadLettersPage({ query }: PageProps) {
@@ -47,6 +48,8 @@ function Queues({ query }: Pick<PageProps, 'query'>) {
   const { search, queue: paged, cursor } = Object.fromEntries(query);
   const { status } = usePlatform();
   const [told, tell] = useState('');
+  const [typed, setTyped] = useState(search);
+  const { current: deaths } = useRef(new Deaths());
   const queues = status?.queues.filter(({ dead }) => dead !== 0);
   return (
     <>
@@ -57,7 +60,11 @@ function Queues({ query }: Pick<PageProps, 'query'>) {
       {queues?.length === 0 ? (
         <Empty>There is no dead letter.</Empty>
       ) : (
-        <Filter values={{ search }} at={(values) => href(['dead-letters'], values)} />
+        <Filter
+          values={{ search }}
+          at={(values) => href(['dead-letters'], values)}
+          onType={(values) => setTyped(values['search'])}
+        />
       )}
       {queues?.map(({ queue, dead }) => (
         <Queue
@@ -65,6 +72,8 @@ function Queues({ query }: Pick<PageProps, 'query'>) {
           queue={queue}
           dead={dead}
           search={search}
+          isNarrowed={Boolean(search || typed)}
+          deaths={deaths}
           cursor={queue === paged ? cursor : undefined}
           tell={tell}
         />
@@ -77,11 +86,14 @@ interface QueueProps {
   queue: string;
   dead: number | null;
   search: string | undefined;
+  /** Whether a search is applied or typed. An action on all would then reach more than the operator means. */
+  isNarrowed: boolean;
+  deaths: Deaths;
   cursor: string | undefined;
   tell(text: string): void;
 }
 
-function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
+function Queue({ queue, dead, search, isNarrowed, deaths, cursor, tell }: QueueProps) {
   const path = `dead-letters/${encodeURIComponent(queue)}`;
   const page = path + toQuery({ search, cursor });
   const { value, error, refresh } = usePolled(
@@ -89,30 +101,32 @@ function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
       ask<{ letters: DeadLetter[]; nextCursor?: string; cutAt?: number }>(page, 'GET', DEADLINE_MS).catch(
         pointTo(`list --queue ${queue}`),
       ),
-    60_000,
+    () => (deaths.isWatching() ? 2_000 : 60_000),
     page,
   );
-  // Reading dead letters moves them, so they are reloaded seldom, and when their number changes.
+  // Reading dead letters moves them, so they are reloaded seldom, when their number changes, and for a while after an action.
   const counted = useRef(dead);
   useEffect(() => {
     if (counted.current !== dead) refresh();
     counted.current = dead;
   }, [dead]);
+  const report = (text: string) => (deaths.watch(), tell(text), refresh());
   const redrive = async (id?: string) => {
     const { redriven } = await ask<{ redriven: number }>(
       id === undefined ? `${path}/redrive` : `${path}/${encodeURIComponent(id)}/redrive`,
       'POST',
       DEADLINE_MS,
     ).catch(pointTo(`redrive ${queue} ${id ?? '--all'}`));
-    tell(`${countOf(redriven, 'command')} put back into ${queue}.`);
-    refresh();
+    report(redriven > 0 ? `${countOf(redriven, 'command')} put back into ${queue}.` : `Nothing was redriven. ${GONE}`);
   };
   const { letters = [], nextCursor, cutAt } = value ?? {};
   const canArchive = useArchivingServices().some((service) => queue.startsWith(`${service}.`));
   const reportOf = useReports(queue, canArchive ? letters : []);
-  const archive = (ids?: string[]) => requestArchive(queue, ids).then((text) => text && (tell(text), refresh()));
+  const archive = (ids?: string[]) => requestArchive(queue, ids).then((text) => text && report(text));
   const superseded = letters.filter((letter) => reportOf(letter).superseded).map(({ id }) => id);
-  const aside = !search && <QueueActions redrive={redrive} archive={canArchive && archive} superseded={superseded} />;
+  const aside = !isNarrowed && (
+    <QueueActions queue={queue} dead={dead} redrive={redrive} archive={canArchive && archive} superseded={superseded} />
+  );
   return (
     <Panel title={queue} aside={aside}>
       <Failure error={error} />
@@ -122,7 +136,10 @@ function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
           <StuckMessage
             key={id}
             {...letter}
-            note={describeReport(reportOf(letter))}
+            note={
+              describeReport(reportOf(letter)) ??
+              (deaths.isRepeated(letter) ? 'It was redriven, and has died again.' : undefined)
+            }
             isSettled={reportOf(letter).superseded !== undefined}
           >
             <WaitingSaga {...reportOf(letter)} />
@@ -142,14 +159,22 @@ function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
 }
 
 function QueueActions(props: {
+  queue: string;
+  dead: number | null;
   redrive(): Promise<void>;
   archive: false | ((ids?: string[]) => Promise<unknown>);
   superseded: string[];
 }) {
-  const { redrive, archive, superseded } = props;
+  const { queue, dead, redrive, archive, superseded } = props;
+  const all = dead === null ? 'all dead letters' : countOf(dead, 'dead letter');
   return (
     <div class="actions">
-      <Action run={() => redrive()}>Redrive all</Action>
+      <Action
+        run={() => redrive()}
+        confirm={`Put ${all} back into ${queue}? Each command runs again, even if its saga has ended.`}
+      >
+        Redrive all…
+      </Action>
       {archive && superseded.length > 0 && (
         <Action run={() => archive(superseded)}>Archive {formatCount(superseded.length)} superseded…</Action>
       )}
@@ -163,32 +188,22 @@ function WaitingSaga({ saga, superseded }: CommandReport) {
   return saga && !saga.hasEnded && !superseded ? <a href={href(['sagas', saga.name, saga.id])}>Open its saga</a> : null;
 }
 
-/** Polls what has become of the commands of these dead letters. A service that does not answer leaves them unmarked. */
-function useReports(queue: string, letters: DeadLetter[]): (letter: Pick<DeadLetter, 'envelope'>) => CommandReport {
-  const paths = [...new Set(letters.map(({ envelope }) => reportPath(queue, envelope)))];
-  const read = async (path: string) => [path, await call<CommandReport>('GET', path).catch(() => ({}))] as const;
-  const { value } = usePolled(
-    async () => new Map(await mapInBatches(paths, REPORTS_AT_ONCE, read)),
-    15_000,
-    paths.join(),
-  );
-  return ({ envelope }) => value?.get(reportPath(queue, envelope)) ?? {};
-}
-
 /** Asks for a reason, and archives these dead letters or all. @returns what to tell, unless the operator backs out */
 async function requestArchive(queue: string, ids: string[] | undefined): Promise<string | undefined> {
   const which = ids ? countOf(ids.length, 'dead letter') : 'all dead letters';
-  const reason = prompt(
+  const reason = askReason(
     `This archives ${which} of ${queue} for good. A saga that still waits sends its command again. Why do you archive?`,
   );
-  if (reason === null) return undefined;
+  if (reason === undefined) return undefined;
   const body = { queue, reason, ...(ids ? { ids } : { all: true }) };
   const { archived, complete } = await call<{ archived: number; complete: boolean }>(
     'POST',
     `${deadLettersPath(queue)}/archive`,
     { body },
   );
-  return `${countOf(archived, 'dead letter')} archived from ${queue}.${complete ? '' : ' There are more.'}`;
+  if (archived === 0) return `Nothing was archived. ${GONE}`;
+  const missed = ids && archived < ids.length ? ' Somebody else has redriven or archived the others.' : '';
+  return `${countOf(archived, 'dead letter')} archived from ${queue}.${complete ? missed : ' There are more.'}`;
 }
 
 /**

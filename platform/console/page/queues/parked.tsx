@@ -1,10 +1,11 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { useRef, useState } from 'preact/hooks';
 import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';
 import { countOf, formatCount, formatTime } from '../format.ts';
-import { Action } from '../parts/action.tsx';
+import { Action, askReason } from '../parts/action.tsx';
 import { Filter } from '../parts/find.tsx';
 import { Empty, Failure, Panel, Tabs, Unknown } from '../parts/layout.tsx';
 import { Pager } from '../parts/table.tsx';
@@ -61,10 +62,12 @@ export function ParkedPage({ rest: [named], query }: PageProps) {
 function useRecords(group: string, query: URLSearchParams) {
   const { key, cursor } = Object.fromEntries(query);
   const state = query.get('state') === 'dropped' ? 'dropped' : 'parked';
-  const end = (Number(cursor) || 0) + PAGE_SIZE;
-  const path = `/parked/${group}${toQuery({ state, key, limit: String(Math.min(end + 1, MAX_LISTED)) })}`;
+  const wanted = Number(cursor) || 0;
+  const path = `/parked/${group}${toQuery({ state, key, limit: String(Math.min(wanted + PAGE_SIZE + 1, MAX_LISTED)) })}`;
   const { value, error, refresh } = usePolled(() => call<{ records: ParkedRecord[] }>('GET', path), 2_000, path);
   const listed = value?.records.length ?? 0;
+  // A page whose records are all gone gives way to the last one that has some.
+  const end = Math.min(wanted, PAGE_SIZE * Math.floor(Math.max(0, listed - 1) / PAGE_SIZE)) + PAGE_SIZE;
   const records = value?.records.slice(end - PAGE_SIZE, end);
   const next = listed > end ? String(end) : undefined;
   return { state, key, cursor, records, next, isCut: listed === MAX_LISTED, error, refresh };
@@ -75,19 +78,33 @@ function Lot({ group, query }: { group: string; query: URLSearchParams }) {
   const { state, key, cursor, records, next, isCut, error, refresh } = useRecords(group, query);
   const at = (values: Record<string, string | undefined>) => href(['parked', group], { state, key, ...values });
   const [told, tell] = useState('');
-  const redrive = async (key?: string) => {
-    const { records } = await call<{ records: number }>('POST', `${base}/redrive`, { body: { key } });
-    tell(`${countOf(records, 'record')} will be handled again. One that fails again stays here.`);
+  const [typed, setTyped] = useState(key);
+  const redrive = async (keys: (string | undefined)[]) => {
+    let sum = 0;
+    for (const each of keys)
+      sum += (await call<{ records: number }>('POST', `${base}/redrive`, { body: { key: each } })).records;
+    tell(
+      sum > 0
+        ? `${countOf(sum, 'record')} will be handled again. One that fails again stays here.`
+        : 'Nothing was redriven: no such record is parked any more.',
+    );
     refresh();
   };
-  const drop = async ({ id }: ParkedRecord) => {
-    const reason = prompt('A dropped record is never handled, and this cannot be undone. Why do you drop it?');
-    if (reason !== null) await call('POST', `${base}/${id}/drop`, { body: { reason } }).then(refresh);
+  const redriveAll = async () => {
+    const path = base + toQuery({ state, key: typed, limit: String(MAX_LISTED) });
+    const { records: found, complete } = await call<{ records: ParkedRecord[]; complete: boolean }>('GET', path);
+    const which = `${complete ? '' : 'at least '}${countOf(found.length, 'record')}${typed ? ` of ${typed}` : ''}`;
+    if (confirm(`Have ${group} handle ${which} again?`))
+      await redrive(typed ? [...new Set(found.map((record) => record.key))] : [undefined]);
+  };
+  const drop = async (record: ParkedRecord) => {
+    const reason = askReason('A dropped record is never handled, and this cannot be undone. Why do you drop it?');
+    if (reason !== undefined) await call('POST', `${base}/${record.id}/drop`, { body: { reason } }).then(refresh);
   };
   const aside = (
     <>
-      <Filter values={{ key }} at={at} />
-      {state === 'parked' && records?.[0] && <Action run={() => redrive(key)}>Redrive all</Action>}
+      <Filter values={{ key }} at={at} onType={(values) => setTyped(values['key'])} />
+      {state === 'parked' && records?.[0] && <Action run={redriveAll}>Redrive all…</Action>}
     </>
   );
   const states = ['parked', 'dropped'].map((each) => ({
@@ -102,7 +119,7 @@ function Lot({ group, query }: { group: string; query: URLSearchParams }) {
       <p role="status">{told}</p>
       {records?.length === 0 && (
         <Empty>
-          No record {key && 'of this key '}is {state}.
+          No record {key && 'of this key or id '}is {state}.
         </Empty>
       )}
       <ul class="entries">
@@ -110,7 +127,7 @@ function Lot({ group, query }: { group: string; query: URLSearchParams }) {
           <ParkedMessage
             key={record.id}
             record={record}
-            redrive={() => redrive(record.key)}
+            redrive={() => redrive([record.key])}
             drop={() => drop(record)}
           />
         ))}
@@ -122,12 +139,12 @@ function Lot({ group, query }: { group: string; query: URLSearchParams }) {
 }
 
 function ParkedMessage(props: { record: ParkedRecord; redrive(): Promise<void>; drop(): Promise<void> }) {
-  const { envelope, code, reason, attempts, lastAt, dropped } = props.record;
+  const { key, envelope, code, reason, attempts, lastAt, dropped } = props.record;
   return (
-    <StuckMessage envelope={envelope} reason={`${code}: ${reason}`} attempts={attempts} at={lastAt}>
+    <StuckMessage orderKey={key} envelope={envelope} reason={`${code}: ${reason}`} attempts={attempts} at={lastAt}>
       {dropped ? (
         <span>
-          Dropped by {dropped.by}, {formatTime(dropped.at)}: {dropped.reason}
+          Dropped by {describePrincipal(dropped.by)}, {formatTime(dropped.at)}: {dropped.reason}
         </span>
       ) : (
         <>

@@ -8,6 +8,8 @@ import { usePlatform } from '../platform.ts';
 interface Props {
   /** The message's envelope. A record that could not be decoded may lack any field. */
   envelope: Partial<Envelope> | null | undefined;
+  /** The key by which a parked record stays in order. */
+  orderKey?: string;
   reason: string;
   attempts: number;
   at: string | number;
@@ -20,7 +22,7 @@ interface Props {
 }
 
 /** Shows a parked record or a dead letter. */
-export function StuckMessage({ envelope, reason, attempts, at, note, isSettled, children }: Props) {
+export function StuckMessage({ envelope, orderKey, reason, attempts, at, note, isSettled, children }: Props) {
   const { system } = usePlatform();
   const { type, correlationid } = envelope ?? {};
   const [firstLine, ...stack] = reason.split('\n');
@@ -31,6 +33,7 @@ export function StuckMessage({ envelope, reason, attempts, at, note, isSettled, 
           <strong>{typeof type === 'string' ? nameOfMessage(type, system) : 'Unreadable'}</strong>
           {typeof correlationid === 'string' && <IdLink id={correlationid} />}
           <span class="quiet">
+            <OrderKey name={orderKey} />
             {formatTime(at)} · {attempts > 0 ? countOf(attempts, 'attempt') : 'not tried'}
           </span>
         </p>
@@ -44,5 +47,13 @@ export function StuckMessage({ envelope, reason, attempts, at, note, isSettled, 
       </div>
       <div class="actions">{children}</div>
     </li>
+  );
+}
+
+function OrderKey({ name }: { name: string | undefined }) {
+  return name === undefined ? null : (
+    <>
+      key <code>{name}</code> ·{' '}
+    </>
   );
 }

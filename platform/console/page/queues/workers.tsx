@@ -1,6 +1,10 @@
+import type { Outline } from '@tradewind/core/parts/outline-types.ts';
+import { describeHeld } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
+import { href } from '../address.ts';
 import { call, messageOf } from '../api.ts';
-import { formatTime } from '../format.ts';
+import { formatDuration, formatTime } from '../format.ts';
 import { Action } from '../parts/action.tsx';
 import { Badge, Failure, Panel } from '../parts/layout.tsx';
 import { Table } from '../parts/table.tsx';
@@ -10,13 +14,40 @@ import { usePolled } from '../poll.ts';
 const PAUSE_PATH = /^(\/worker-states\/[^/]+)\/pause$/;
 const TONES = { running: 'good', probing: 'bad', paused: 'busy' } as const;
 
+function pathsOf(system: Outline | undefined): string[] {
+  return system?.routes.flatMap(({ path }) => PAUSE_PATH.exec(path)?.[1] ?? []) ?? [];
+}
+
+/** Polls the workers of all services of a system. Those of a service that does not answer are left out. */
+export function useWorkers(system: Outline | undefined) {
+  const paths = pathsOf(system);
+  const { value, refresh } = usePolled(() => Promise.allSettled(paths.map(readWorkers)), 2_000, paths.join());
+  const failure = value?.find((each) => each.status === 'rejected');
+  return { workers: value?.flatMap((each) => (each.status === 'fulfilled' ? each.value : [])), failure, refresh };
+}
+
+/** Says why these workers are held, which keeps sagas waiting. */
+export function HeldWorkers({ held }: { held: (WorkerReport | undefined)[] }) {
+  return (
+    <>
+      {[...new Set(held)].map(
+        (each) =>
+          each && (
+            <p key={each.worker} class="failure">
+              {describeHeld(each, formatDuration(Math.max(0, Date.now() - Date.parse(each.since ?? ''))))}. Its commands
+              wait. <a href={href(['queues'])}>Show the workers</a>
+            </p>
+          ),
+      )}
+    </>
+  );
+}
+
 /** Lists the workers of all services with their states, and lets an operator pause or resume each. */
 export function Workers() {
-  const paths = usePlatform().system.routes.flatMap(({ path }) => PAUSE_PATH.exec(path)?.[1] ?? []);
-  const { value, refresh } = usePolled(() => Promise.allSettled(paths.map(readWorkers)), 2_000);
-  if (paths.length === 0) return null;
-  const failure = value?.find((each) => each.status === 'rejected');
-  const workers = value?.flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
+  const { system } = usePlatform();
+  const { workers, failure, refresh } = useWorkers(system);
+  if (pathsOf(system).length === 0) return null;
   return (
     <Panel title="Workers" aside="Commands wait while their worker is paused, or probes a provider that is down">
       <Failure error={failure && messageOf(failure.reason)} />
@@ -38,7 +69,7 @@ export function Workers() {
                 {verb === 'pause' ? 'Pause' : 'Resume'}
               </Action>,
               since && <time dateTime={since}>{formatTime(since)}</time>,
-              (by ? [`by ${by}`, reason] : [lastError]).filter(Boolean).join(': '),
+              (by ? [`by ${describePrincipal(by)}`, reason] : [lastError]).filter(Boolean).join(': '),
             ],
           };
         })}

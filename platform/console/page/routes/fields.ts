@@ -92,6 +92,32 @@ export function toValue({ name, required, field }: Member, draft: Draft): unknow
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
+/**
+ * Converts a value into form input, as the reverse of `toValue`.
+ * @throws Error for a value that the fields cannot hold, so that nothing is lost unnoticed
+ */
+export function toDraft({ name, field }: Pick<Member, 'name' | 'field'>, value: unknown): Draft {
+  if (value === undefined || (value === null && field.nullable)) return emptyDraft(field);
+  if (field.kind === 'list' && Array.isArray(value))
+    return value.map((each) => toDraft({ name, field: field.item }, each));
+  const draft = field.kind === 'object' ? toDrafts(field.members, value) : toText(field, value);
+  if (draft === undefined)
+    throw new Error(`The fields cannot show what the JSON has in ${name}. Change it, or send it as JSON.`);
+  return draft;
+}
+
+function toDrafts(members: Member[], value: unknown): Draft | undefined {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
+  if (Object.keys(value).some((key) => !members.some(({ name }) => name === key))) return undefined;
+  return members.map((member) => toDraft(member, (value as Record<string, unknown>)[member.name]));
+}
+
+function toText(field: Field, value: unknown): string | undefined {
+  if (field.kind === 'json') return JSON.stringify(value, null, 2);
+  if (field.kind === 'choice') return field.choices.includes(value) ? String(field.choices.indexOf(value)) : undefined;
+  return typeof value === (field.kind === 'text' ? 'string' : field.kind) ? String(value) : undefined;
+}
+
 /** Parses the text of one control. For a choice, the text is its index in the list of options. */
 function readText(name: string, field: Field, text: string): unknown {
   if (field.kind === 'text') return text;

@@ -1,14 +1,16 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
-import { useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { href } from '../address.ts';
 import { ApiProblem, isUncertain, messageOf, newTraceId, parseJson, send } from '../api.ts';
 import { formatDuration } from '../format.ts';
 import { Badge, Failure, Panel } from '../parts/layout.tsx';
+import { useNeedsTenant } from '../parts/tenants.tsx';
 import { usePlatform } from '../platform.ts';
 import { SagaLinks } from '../sagas/links.tsx';
 import { Control, Members } from './controls.tsx';
-import { emptyDraft, toValue, type Draft, type Field } from './fields.ts';
+import { emptyDraft, toDraft, toValue, type Draft, type Field, type Member } from './fields.ts';
+import { useKept } from './kept.ts';
 import { toTarget, type Operation } from './operations.ts';
 
 interface Answer {
@@ -34,27 +36,27 @@ const SHOWN = 100_000;
 /** A form that calls one route, and shows the response. */
 export function RouteForm({ operation }: { operation: Operation }) {
   const { id, method, path, summary, body } = operation;
-  const inPath = useDraft('path', { kind: 'object', members: operation.inPath });
-  const inQuery = useDraft('query', { kind: 'object', members: operation.inQuery });
-  const fields = useDraft('body', body ?? JSON_FIELD);
-  const json = useDraft('body', JSON_FIELD);
-  const [asJson, setAsJson] = useState(false);
-  const [token, setToken] = useState('');
-  const { answer, error, uncertain, sending, run } = useSending(operation);
-  const shown = asJson ? json : fields;
-  const valuesOf = (member: typeof inPath) => toValue(member, member.draft) as Record<string, unknown>;
+  const [token, setToken] = useKept('token', '');
+  const inPath = useDraft(operation, 'path', { kind: 'object', members: operation.inPath });
+  const needsTenant = useNeedsTenant() && token.trim() === '';
+  const inQuery = {
+    ...useDraft(operation, 'query', { kind: 'object', members: operation.inQuery }),
+    field: {
+      kind: 'object',
+      members: operation.inQuery.map((each) => (each.name === 'tenant' ? { ...each, required: needsTenant } : each)),
+    } satisfies Field,
+  };
+  const { shown, asJson, toggle, misfit } = useBody(operation);
+  const { answer, error, uncertain, sending, isRepeat, run } = useSending(operation);
+  const valuesOf = (member: Member & { draft: Draft }) => toValue(member, member.draft) as Record<string, unknown>;
+  const read = () => ({
+    target: toTarget(path, valuesOf(inPath), valuesOf(inQuery)),
+    body: body && toValue(shown, shown.draft),
+    token: token.trim() || undefined,
+  });
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    if (method === 'DELETE' && !confirm(`Send ${id}?`)) return;
-    void run(() => ({
-      target: toTarget(path, valuesOf(inPath), valuesOf(inQuery)),
-      body: body && toValue(shown, shown.draft),
-      token: token.trim() || undefined,
-    }));
-  };
-  const toggle = () => {
-    if (!asJson) json.change(toJsonText(() => toValue(fields, fields.draft)));
-    setAsJson(!asJson);
+    if (method !== 'DELETE' || confirm(`Send ${id}?`)) void run(read);
   };
   return (
     <div class="stack">
@@ -65,19 +67,10 @@ export function RouteForm({ operation }: { operation: Operation }) {
             field.kind === 'object' ? (
               <Members key={each.name} {...each} field={field} />
             ) : (
-              <Control key={each.name} {...each} required={false} field={field} />
+              <Control key={each.name} {...each} required={body?.kind !== 'json'} field={field} />
             ),
           )}
-          <details>
-            <summary>Send as somebody else</summary>
-            <Control
-              name="token"
-              required={false}
-              field={TOKEN_FIELD}
-              draft={token}
-              change={(text) => setToken(String(text))}
-            />
-          </details>
+          <Token token={token} change={setToken} />
           <div class="actions">
             <button class="primary" aria-busy={sending}>
               Send
@@ -89,7 +82,13 @@ export function RouteForm({ operation }: { operation: Operation }) {
             )}
           </div>
         </form>
-        <Failure error={error} />
+        <Failure error={misfit ?? error} />
+        {isRepeat && (
+          <p class="actions" role="status">
+            This request was sent already, and its answer is below.
+            <button onClick={() => void run(read, { isMeantTwice: true })}>Do it once more</button>
+          </p>
+        )}
         {uncertain && <Uncertainty idempotent={operation.idempotent} />}
       </Panel>
       <div aria-live="polite">{answer && <AnswerPanel answer={answer} />}</div>
@@ -97,14 +96,48 @@ export function RouteForm({ operation }: { operation: Operation }) {
   );
 }
 
-const TOKEN_FIELD: Field = {
-  kind: 'text',
-  hint: 'Without one you are an operator. `tradewind token --customer ID` makes one for a customer.',
-};
+/** The token that all forms send. It stays in view while it is filled in. */
+function Token({ token, change }: { token: string; change(token: string): void }) {
+  const tenant = usePlatform().system.hasTenants ? ' --tenant NAME' : '';
+  const hint = `Without one you are an operator. \`tradewind token --customer ID${tenant}\` makes one for a customer.`;
+  const [startsOpen] = useState(token !== '');
+  return (
+    <details open={startsOpen || undefined}>
+      <summary>Send as somebody else</summary>
+      <Control
+        name="token"
+        required={false}
+        field={{ kind: 'text', hint }}
+        draft={token}
+        change={(text) => change(String(text))}
+      />
+    </details>
+  );
+}
 
-function useDraft(name: string, field: Field) {
-  const [draft, change] = useState<Draft>(emptyDraft(field));
+/** A draft is kept with its field, so that a route whose schema has changed begins anew. */
+function useDraft({ id }: Operation, name: string, field: Field) {
+  const [draft, change] = useKept<Draft>(JSON.stringify([id, name, field]), emptyDraft(field));
   return { name, required: true, field, draft, change };
+}
+
+/** Holds the body as fields or as JSON, and carries it over from one to the other. */
+function useBody(operation: Operation) {
+  const fields = useDraft(operation, 'body', operation.body ?? JSON_FIELD);
+  const json = useDraft(operation, 'body', JSON_FIELD);
+  const [asJson, setAsJson] = useKept(`${operation.id} as JSON`, false);
+  const [misfit, setMisfit] = useState<string>();
+  const toggle = () => {
+    try {
+      if (!asJson) json.change(toJsonText(() => toValue(fields, fields.draft)));
+      else if (json.draft !== '') fields.change(toDraft(fields, toValue(json, json.draft)));
+      setAsJson(!asJson);
+      setMisfit(undefined);
+    } catch (error) {
+      setMisfit(messageOf(error));
+    }
+  };
+  return { shown: asJson ? json : fields, asJson, toggle, misfit };
 }
 
 /** Converts the form's fields to JSON text. If they are not valid yet, the text starts empty. */
@@ -116,37 +149,48 @@ function toJsonText(read: () => unknown): string {
   }
 }
 
+interface Outcome {
+  answer?: Answer;
+  error?: string;
+  uncertain?: boolean;
+  sending?: boolean;
+  /** Set if Send was pressed for the write that has just succeeded. */
+  isRepeat?: boolean;
+}
+
 /**
  * Sends the form's request. A write with an unknown outcome keeps its idempotency key, so that resending it takes
- * effect once.
+ * effect once. The write that has succeeded last is sent again only if the user says that they mean it.
  */
-function useSending({ method }: Operation) {
-  const [outcome, setOutcome] = useState<{ answer?: Answer; error?: string; uncertain?: boolean; sending?: boolean }>(
-    {},
-  );
-  const open = useRef(new Map<string, string>());
-  const attempt = async (request: Request) => {
+function useSending({ id, method }: Operation) {
+  const [outcome, setOutcome, current] = useKept<Outcome>(`${id} outcome`, {});
+  const [, setOpen, open] = useKept<Record<string, string | undefined>>(`${id} keys`, {});
+  const [, setDone, done] = useKept<string | undefined>('last write', undefined);
+  const attempt = async (request: Request, said: string) => {
     const { target, body, token } = request;
-    const said = JSON.stringify(request);
-    const before = open.current.get(said);
+    const before = open()[said];
     const [key, traceId, started] = [before ?? crypto.randomUUID(), newTraceId(), performance.now()];
-    const result = await send(method, target, { body, key, traceId, token, deadlineMs: DEADLINE_MS })
+    const result: Outcome = await send(method, target, { body, key, traceId, token, deadlineMs: DEADLINE_MS })
       .then(({ status, text }) => {
         const answer = { request, status, text, tookMs: performance.now() - started, traceId };
         return { answer, uncertain: isUncertain(new ApiProblem(answer.status, ''), before !== undefined) };
       })
       .catch((error: unknown) => ({ error: messageOf(error), uncertain: true }));
-    if (result.uncertain) open.current.set(said, key);
-    else open.current.delete(said);
-    return { ...result, uncertain: result.uncertain && method !== 'GET' };
+    if (method === 'GET') return { ...result, uncertain: false };
+    setOpen({ ...open(), [said]: result.uncertain ? key : undefined });
+    setDone(result.answer && result.answer.status < 300 ? said : undefined);
+    return result;
   };
-  const run = async (read: () => Request) => {
-    if (outcome.sending) return;
-    setOutcome({ sending: true });
+  const run = async (read: () => Request, { isMeantTwice = false } = {}) => {
+    if (current().sending) return;
     try {
-      setOutcome(await attempt(read()));
+      const request = read();
+      const said = JSON.stringify([id, request]);
+      if (said === done() && !isMeantTwice) return setOutcome({ answer: current().answer, isRepeat: true });
+      setOutcome({ sending: true });
+      setOutcome(await attempt(request, said));
     } catch (error) {
-      setOutcome({ error: messageOf(error) });
+      setOutcome({ answer: current().answer, error: messageOf(error) });
     }
   };
   return { ...outcome, run };

@@ -22,14 +22,18 @@ interface Props {
   name: string;
   /** The actions that apply to the listed state. */
   actions: InterventionAction[];
+  /** What is typed into the filter's fields, whether or not it was applied. */
   filter: SagaFilter;
+  /** Is called before a dry run, so that the list can show the same sagas. */
+  onPreview(): void;
   onChange(): void;
 }
 
 /** Resumes or cancels all sagas that match. A dry run comes first, and only the sagas that it has found are changed. */
-export function Intervene({ name, actions, filter, onChange }: Props) {
+export function Intervene({ name, actions, filter, onPreview, onChange }: Props) {
   const [last, setLast] = useState<InterventionResult & { action: InterventionAction; isDry: boolean }>();
   const preview = async (action: InterventionAction) => {
+    onPreview();
     const found = await interveneAll((cursor) =>
       requestIntervention(name, action, { ...filter, cursor, dryRun: true }),
     );

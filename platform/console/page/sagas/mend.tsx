@@ -24,7 +24,8 @@ interface Props {
 
 /** The panel in which an operator skips a step that the saga is at, or gives it its answer. */
 export function Mend({ story, pathOf, isUrgent, onChange }: Props) {
-  const { mendable = [], needsOperator } = story;
+  const { mendable = [] } = story;
+  const needsOperator = isUrgent ? story.needsOperator : undefined;
   // The form stays with the step that was opened, so that a saga which moves on meanwhile does not lose its next step.
   const [chosen, choose] = useState<string>();
   const [told, tell] = useState('');

@@ -1,6 +1,7 @@
 import type { SagaOutline } from '@tradewind/core/parts/outline-types.ts';
 import { PARENT_STEP } from '@tradewind/core/sagas/domain/flow.ts';
-import { describeAttribution } from '@tradewind/messages/principal.ts';
+import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
+import { describeAttribution, describePrincipal } from '@tradewind/messages/principal.ts';
 import type { LastError } from '@tradewind/core/sagas/inspection/last-errors.ts';
 import type { SagaStory, StepProgress } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
@@ -11,11 +12,12 @@ import { Action } from '../parts/action.tsx';
 import { Facts, Failure, Json, Panel } from '../parts/layout.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
+import { HeldWorkers, useWorkers } from '../queues/workers.tsx';
 import { Trace } from '../traces/trace.tsx';
 import { Flow, type Mark } from './flow.tsx';
 import { requestIntervention } from './intervene.tsx';
 import { Mend } from './mend.tsx';
-import { SagaState, useLastErrors, Waits } from './state.tsx';
+import { heldFor, SagaState, useLastErrors, Waits } from './state.tsx';
 import { describeEvent } from './story.ts';
 
 const MARKS: Record<SagaStory['progress'][number]['state'] | 'skipped' | 'tolerated', Mark | undefined> = {
@@ -47,14 +49,22 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
     () => call<SagaStory>('GET', sagaPath(name, id)),
     (last) => (hasEnded(last) ? 10_000 : 700),
   );
-  const lastErrors = useLastErrors(story);
+  const held = useHeld(story);
+  const lastErrors = useLastErrors(held ? undefined : story);
   const own = usePlatform().ownPages.find(({ showsSaga }) => showsSaga === name);
   return (
     <>
-      <Panel title={`${name} ${id}`} aside={<span aria-live="polite">{story && <SagaState {...story} />}</span>}>
+      <Panel
+        title={`${name} ${id}`}
+        aside={<span aria-live="polite">{story && <SagaState saga={story} held={held} />}</span>}
+      >
         <Failure error={error} />
-        {story && <Progress saga={saga} story={story} />}
-        {story && <Trouble story={story} lastErrors={lastErrors} />}
+        {story && (
+          <>
+            <Progress saga={saga} story={story} />
+            <Trouble story={story} held={held} lastErrors={lastErrors} />
+          </>
+        )}
         <div class="actions">
           {story && <Actions story={story} onChange={refresh} />}
           <a href={href(['sagas', name])}>Back to the list</a>
@@ -66,7 +76,7 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
           <Mend
             story={story}
             pathOf={(tail) => sagaPath(name, id, tail)}
-            isUrgent={story.needsOperator !== undefined || lastErrors.length > 0}
+            isUrgent={isInTrouble(story, held, lastErrors)}
             onChange={refresh}
           />
           <div class="columns wider-left">
@@ -82,11 +92,30 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
   );
 }
 
+function useHeld(story: SagaStory | undefined): WorkerReport | undefined {
+  const { system } = usePlatform();
+  const { workers = [] } = useWorkers(story?.waits && system);
+  return story && heldFor(story, workers);
+}
+
+function isInTrouble({ needsOperator }: SagaStory, held: WorkerReport | undefined, lastErrors: LastError[]): boolean {
+  return !held && (needsOperator !== undefined || lastErrors.length > 0);
+}
+
 /** Shows why a saga's commands fail, and what operators have done by hand. */
-function Trouble({ story: { needsOperator, byHand = [] }, lastErrors }: { story: SagaStory; lastErrors: LastError[] }) {
+function Trouble({
+  story: { needsOperator, byHand = [] },
+  held,
+  lastErrors,
+}: {
+  story: SagaStory;
+  held: WorkerReport | undefined;
+  lastErrors: LastError[];
+}) {
   return (
     <>
-      {needsOperator && (
+      <HeldWorkers held={[held]} />
+      {needsOperator && !held && (
         <p class="bad">
           The step {needsOperator.step} needs an operator. It has not succeeded since {formatTime(needsOperator.since)}.
         </p>
@@ -98,7 +127,7 @@ function Trouble({ story: { needsOperator, byHand = [] }, lastErrors }: { story:
       ))}
       {byHand.map(({ step, action, by, reason, at }) => (
         <p key={step}>
-          {by} has {action} {step} by hand, {formatTime(at)}: {reason}
+          {describePrincipal(by)} has {action} {step} by hand, {formatTime(at)}: {reason}
         </p>
       ))}
     </>

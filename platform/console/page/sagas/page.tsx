@@ -1,6 +1,9 @@
 import type { SagaOutline } from '@tradewind/core/parts/outline-types.ts';
+import { countInNeed, findHeld } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { InterventionAction } from '@tradewind/core/sagas/inspection/intervene-all.ts';
 import type { SagaList, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
+import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
+import { useState } from 'preact/hooks';
 import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';
@@ -8,14 +11,16 @@ import { formatCount, formatTime } from '../format.ts';
 import { Filter, Lookup } from '../parts/find.tsx';
 import { Empty, Failure, Panel, ServiceLink, Tabs, Unknown } from '../parts/layout.tsx';
 import { Pager, Table } from '../parts/table.tsx';
+import { WithTenant } from '../parts/tenants.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
+import { HeldWorkers, useWorkers } from '../queues/workers.tsx';
 import { Delays } from './delays.tsx';
 import { Flow, type Mark } from './flow.tsx';
 import { Intervene } from './intervene.tsx';
 import { OneSaga } from './one-saga.tsx';
 import { Outage } from './outage.tsx';
-import { SagaState, STATE_TITLES, useLastErrors, Waits } from './state.tsx';
+import { heldFor, SagaState, STATE_TITLES, useLastErrors, Waits } from './state.tsx';
 
 const PAGE_SIZE = '15';
 /** The label of each filter's field, by its name in the address and the route. */
@@ -23,7 +28,10 @@ const FILTERS = { step: 'step', reason: 'reason', olderThan: 'older than, as 15m
 /** The tab of this state has all sagas that need an operator, also those that are in another state. */
 const NEEDS_OPERATOR = 'compensation-failed';
 const selectionOf = (state: string) => (state === NEEDS_OPERATOR ? { needsOperator: 'true' } : { state });
-const countsOf = (open: SagaList | undefined) => ({ ...open?.counts, [NEEDS_OPERATOR]: open?.needOperator });
+const countsOf = (open: SagaList | undefined, workers: WorkerReport[]) => ({
+  ...open?.counts,
+  [NEEDS_OPERATOR]: open && countInNeed(open, workers),
+});
 const ACTIONS = new Map<string, InterventionAction[]>([
   ['all', ['resume', 'cancel']],
   ['open', ['resume', 'cancel']],
@@ -43,7 +51,12 @@ export function SagasPage({ rest: [name, id], query }: PageProps) {
   if (name === undefined && !saga)
     return <Empty>This system has no saga. A saga sends commands to services, and undoes them if one fails.</Empty>;
   if (!saga) return <Unknown what="saga" name={name} />;
-  if (id !== undefined) return <OneSaga key={`${saga.name} ${id}`} saga={saga} id={id} />;
+  if (id !== undefined)
+    return (
+      <WithTenant id={id} at={(scoped) => href(['sagas', saga.name, scoped])}>
+        <OneSaga key={`${saga.name} ${id}`} saga={saga} id={id} />
+      </WithTenant>
+    );
   const tabs = sagas.map((each) => ({ title: each.name, href: href(['sagas', each.name]), current: each === saga }));
   return (
     <>
@@ -70,6 +83,9 @@ function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }
         ? 3_600_000
         : 2_000 + 20 * ((last.ended?.confirmed ?? 0) + (last.ended?.cancelled ?? 0)),
   );
+  const { system } = usePlatform();
+  const { waiting = [] } = open ?? {};
+  const { workers = [] } = useWorkers(waiting.length > 0 ? system : undefined);
   const endedMark = (tone: Mark['tone'], n = 0) =>
     ended && { tone: n > 0 ? tone : ('quiet' as const), text: `${formatCount(n)}${ended.complete ? '' : '+'}` };
   const markOf = (step: string): Mark | undefined => {
@@ -80,6 +96,7 @@ function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }
     <>
       <Panel title={name} aside={<ServiceLink name={service} />}>
         <Failure error={openError ?? endedError} />
+        <HeldWorkers held={waiting.map((each) => findHeld(each, workers))} />
         <Outage saga={saga} told={open} />
         <Flow
           saga={saga}
@@ -88,16 +105,29 @@ function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }
         />
       </Panel>
       <Delays list={open} />
-      <Search name={name} open={open} query={query} />
+      <Search name={name} open={open} workers={workers} query={query} />
     </>
   );
 }
 
-function Search({ name, open, query }: { name: string; open: SagaList | undefined; query: URLSearchParams }) {
+function Search({
+  name,
+  open,
+  workers,
+  query,
+}: {
+  name: string;
+  open: SagaList | undefined;
+  workers: WorkerReport[];
+  query: URLSearchParams;
+}) {
   const [state, cursor] = [query.get('state') ?? 'all', query.get('cursor') ?? undefined];
   const fields = Object.entries(FILTERS);
   const filter = Object.fromEntries(fields.map(([field]) => [field, query.get(field) || undefined]));
   const at = (change: Record<string, string | undefined>) => href(['sagas', name], { state, ...filter, ...change });
+  const toFilter = (values: Record<string, string>) =>
+    Object.fromEntries(fields.map(([field, label]) => [field, values[label]?.trim() || undefined]));
+  const [typed, setTyped] = useState(filter);
   const isFiltered = Object.values(filter).some(Boolean);
   // A filter may make the service read thousands of sagas for one page, so such a list is polled less often.
   const list = usePolled(
@@ -105,7 +135,7 @@ function Search({ name, open, query }: { name: string; open: SagaList | undefine
     isFiltered ? 10_000 : 2_000,
     at({ cursor }),
   );
-  const counts: Record<string, number | undefined> = isFiltered ? {} : countsOf(open);
+  const counts: Record<string, number | undefined> = isFiltered ? {} : countsOf(open, workers);
   return (
     <Panel title="By state" aside={<Lookup label={open?.idField ?? 'id'} at={(id) => href(['sagas', name, id])} />}>
       <Tabs
@@ -119,13 +149,21 @@ function Search({ name, open, query }: { name: string; open: SagaList | undefine
       />
       <Filter
         values={Object.fromEntries(fields.map(([field, label]) => [label, filter[field] ?? '']))}
-        at={(values) => at(Object.fromEntries(fields.map(([field, label]) => [field, values[label]?.trim()])))}
+        at={(values) => at(toFilter(values))}
+        onType={(values) => setTyped(toFilter(values))}
       />
       <Conditions filter={filter} />
       <Failure error={list.error} />
-      <SagaTable name={name} list={list.value} />
+      <SagaTable name={name} list={list.value} workers={workers} onlyInNeed={state === NEEDS_OPERATOR} />
       <Pager cursor={cursor} next={list.value?.nextCursor} at={(next) => at({ cursor: next })} />
-      <Intervene key={at({})} name={name} actions={actionsOf(state, open)} filter={filter} onChange={list.refresh} />
+      <Intervene
+        key={at(typed)}
+        name={name}
+        actions={actionsOf(state, open)}
+        filter={typed}
+        onPreview={() => (location.hash = at(typed))}
+        onChange={list.refresh}
+      />
     </Panel>
   );
 }
@@ -142,44 +180,37 @@ function StepWithError({ step, waits }: { step: string } & Pick<SagaSummary, 'wa
   return <>{last ? `${last.step}: ${last.error}` : step}</>;
 }
 
-function SagaTable({ name, list }: { name: string; list: SagaList | undefined }) {
+function StepOrReason({ saga, isHeld }: { saga: SagaSummary; isHeld: boolean }) {
+  const { steps, stoppedAt = [], waits, reason, failure, needsOperator } = saga;
+  if (failure) return <>{`${failure.step}: ${failure.detail}`}</>;
+  if (needsOperator && !isHeld) return <StepWithError step={needsOperator.step} waits={waits} />;
+  return <>{steps.join(', ') || [stoppedAt.join(', '), reason].filter(Boolean).join(': ')}</>;
+}
+
+function SagaTable(props: { name: string; list: SagaList | undefined; workers: WorkerReport[]; onlyInNeed: boolean }) {
+  const { name, list, workers, onlyInNeed } = props;
   return (
     <Table
       label={`Sagas of ${name}`}
       columns={[list?.idField ?? 'id', 'state', 'step or reason', 'waits for', 'since', 'started']}
-      rows={list?.sagas.map(
-        ({
-          id,
-          state,
-          steps,
-          stoppedAt = [],
-          waits,
-          reason,
-          failure,
-          needsOperator,
-          startedAt,
-          updatedAt,
-          since = updatedAt,
-        }) => ({
+      rows={list?.sagas.flatMap((saga) => {
+        const { id, waits, startedAt, updatedAt, since = updatedAt } = saga;
+        const held = heldFor(saga, workers);
+        if (held && onlyInNeed) return [];
+        return {
           key: id,
           cells: [
             <a class="id long" href={href(['sagas', name, id])}>
               {id}
             </a>,
-            <SagaState state={state} needsOperator={needsOperator} />,
-            failure ? (
-              `${failure.step}: ${failure.detail}`
-            ) : needsOperator ? (
-              <StepWithError step={needsOperator.step} waits={waits} />
-            ) : (
-              steps.join(', ') || [stoppedAt.join(', '), reason].filter(Boolean).join(': ')
-            ),
+            <SagaState saga={saga} held={held} />,
+            <StepOrReason saga={saga} isHeld={held !== undefined} />,
             <Waits waits={waits} />,
             <time dateTime={since}>{formatTime(since)}</time>,
             <time dateTime={startedAt}>{formatTime(startedAt)}</time>,
           ],
-        }),
-      )}
+        };
+      })}
       empty={
         list?.nextCursor === undefined ? 'There is none.' : 'There is none among these. The next page may have some.'
       }

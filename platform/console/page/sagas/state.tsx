@@ -1,6 +1,8 @@
 import { describeWait } from '@tradewind/core/sagas/inspection/describe-wait.ts';
+import { findHeld } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import { fetchLastErrors, type LastError } from '@tradewind/core/sagas/inspection/last-errors.ts';
 import type { SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
+import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import type { Tone } from '../extension.d.ts';
 import { call } from '../api.ts';
 import { formatCount, formatTime } from '../format.ts';
@@ -27,7 +29,24 @@ export function Waits({ waits = [] }: Pick<SagaSummary, 'waits'>) {
   return <>{[...waits.slice(0, MAX_WAITS).map((wait) => describeWait(wait, formatTime)), ...more].join('; ')}</>;
 }
 
-export function SagaState({ state, needsOperator }: Pick<SagaSummary, 'state' | 'needsOperator'>) {
+/** Returns the held worker that keeps a saga waiting. A saga that waits only for such workers needs no operator. */
+export function heldFor(
+  { waits = [], needsOperator, failure }: SagaSummary,
+  workers: WorkerReport[],
+): WorkerReport | undefined {
+  const concerned = waits.filter(({ step }) => !failure && (!needsOperator || step === needsOperator.step));
+  return concerned.map((wait) => findHeld(wait, workers)).find(Boolean);
+}
+
+export function SagaState({
+  saga: { state, needsOperator },
+  held,
+}: {
+  saga: SagaSummary;
+  held: WorkerReport | undefined;
+}) {
+  if (held)
+    return <Badge tone="busy">{`${state}, ${held.status === 'paused' ? 'worker paused' : 'provider down'}`}</Badge>;
   if (needsOperator && state !== 'compensation-failed')
     return <Badge tone="bad">{`${state}, needs an operator`}</Badge>;
   return <Badge tone={TONES[state] ?? 'busy'}>{STATE_TITLES[state]}</Badge>;

@@ -1,5 +1,6 @@
 import type { Outline } from '@tradewind/core/parts/outline-types.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { nameOfMessage } from '../message-name.ts';
 
 /** The fields of the engine's events that say what happened. */
@@ -35,7 +36,7 @@ export function describeEvent({ name, data }: { name: string; data: unknown }, s
     reason,
     detail,
     steps.length > 0 && `${answer ? 'for' : 'next'} ${firstOf(steps)}`,
-    by && `by ${by}`,
+    by && `by ${describePrincipal(String(by))}`,
     outcome,
   ]
     .filter(Boolean)

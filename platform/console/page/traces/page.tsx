@@ -14,8 +14,12 @@ import { TracePanel, useTrace } from './trace.tsx';
 
 const PAGE_SIZE = 30;
 const FILTERS: { show: string; title: string; has(trace: TraceSummary): boolean }[] = [
-  { show: '', title: 'with messages', has: ({ correlationIds }) => correlationIds.length > 0 },
-  { show: 'failed', title: 'failed', has: ({ failed }) => failed },
+  {
+    show: '',
+    title: 'with messages or errors',
+    has: ({ correlationIds, failed }) => failed || correlationIds.length > 0,
+  },
+  { show: 'failed', title: 'failed', has: ({ failed, status }) => failed || status !== undefined },
   { show: 'all', title: 'all', has: () => true },
 ];
 
@@ -31,7 +35,7 @@ function OneTrace({ id }: { id: string }) {
     <>
       <p class="lead actions">
         <span>
-          {spans?.[0]?.traceId === id ? 'Request' : 'Id'} <code>{id}</code>
+          {spans?.length && !ids?.includes(id) ? 'Request' : 'Id'} <code>{id}</code>
         </span>
         {ids && <SagaLinks ids={ids.length > 0 ? [...new Set(ids)] : [id]} />}
       </p>
@@ -45,8 +49,11 @@ function cursorOf({ startedAt, traceId }: TraceSummary): string {
   return `${startedAt.toFixed(3)}-${traceId}`;
 }
 
-function mentions({ name, services, correlationIds, traceId }: TraceSummary, text: string): boolean {
-  return [name, traceId, ...services, ...correlationIds].join(' ').toLowerCase().includes(text.trim().toLowerCase());
+function mentions({ name, services, correlationIds, traceId, terms }: TraceSummary, text: string): boolean {
+  const wanted = text.trim().toLowerCase();
+  // Many a random id has the three digits of a status somewhere in it.
+  if (/^\d{3}$/.test(wanted)) return [...terms, ...correlationIds].some((each) => each.split('/').includes(wanted));
+  return [name, traceId, ...services, ...correlationIds, ...terms].join(' ').toLowerCase().includes(wanted);
 }
 
 function RecentTraces({ query }: { query: URLSearchParams }) {
@@ -60,8 +67,8 @@ function RecentTraces({ query }: { query: URLSearchParams }) {
   const next = traces?.[PAGE_SIZE];
   const aside = (
     <>
-      <Filter values={{ search }} at={(values) => href(['traces'], { show, ...values })} />
-      <Lookup label="id of a saga or trace" at={(id) => href(['traces', id])} />
+      <Filter values={{ search }} at={(values) => href(['traces'], { show: show || 'all', ...values })} />
+      <Lookup label="id or instance" at={(id) => href(['traces', id])} />
     </>
   );
   return (
@@ -80,12 +87,13 @@ function RecentTraces({ query }: { query: URLSearchParams }) {
         columns={['time', 'first span', 'id', 'services', { number: 'took' }]}
         rows={traces
           ?.slice(0, PAGE_SIZE)
-          .map(({ traceId, name, startedAt, endedAt, services, correlationIds, failed }) => ({
+          .map(({ traceId, name, startedAt, endedAt, services, correlationIds, failed, status }) => ({
             key: traceId,
             cells: [
               <time>{formatTime(startedAt)}</time>,
               <>
-                <a href={href(['traces', traceId])}>{name}</a> {failed && <Badge tone="bad">failed</Badge>}
+                <a href={href(['traces', traceId])}>{name}</a>{' '}
+                {(failed || status) && <Badge tone={failed ? 'bad' : 'quiet'}>{status ?? 'failed'}</Badge>}
               </>,
               correlationIds[0] !== undefined && <IdLink id={correlationIds[0]} />,
               <span class="dots" role="img" aria-label={services.join(', ')} title={services.join(', ')}>
@@ -99,7 +107,7 @@ function RecentTraces({ query }: { query: URLSearchParams }) {
         empty={
           <>
             There is none. <a href={href(['routes'])}>Send a request</a> from here, and it is traced. Where services are
-            processes of their own, tracing must be switched on first: see docs/operate/monitoring.md.
+            processes of their own, only failures are, until tracing is switched on: see docs/operate/monitoring.md.
           </>
         }
       />

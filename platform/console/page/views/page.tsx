@@ -1,12 +1,15 @@
 import type { ViewOutline } from '@tradewind/core/parts/outline-types.ts';
-import type { Traffic } from '../../status.ts';
-import type { PageProps } from '../extension.d.ts';
+import { describeCondition, type Condition } from '@tradewind/core/views/rebuild/condition.ts';
+import { describeGap } from '@tradewind/core/views/rebuild/gap.ts';
+import type { ViewStatus } from '@tradewind/core/views/rebuild/view-routes.ts';
+import type { PageProps, Tone } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
-import { ask, call } from '../api.ts';
+import { call } from '../api.ts';
 import { countOf } from '../format.ts';
 import { Filter } from '../parts/find.tsx';
 import { Badge, Empty, Facts, Failure, Panel, ServiceLink, Tabs, Unknown } from '../parts/layout.tsx';
 import { Pager, Table } from '../parts/table.tsx';
+import { TenantChoice } from '../parts/tenants.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 import { RebuildPanel } from './rebuild.tsx';
@@ -43,15 +46,27 @@ export function ViewsPage({ rest: [id], query }: PageProps) {
   );
 }
 
-function Summary({ view: { name, service, version, key, reads, group, tables } }: { view: ViewOutline }) {
-  const { lag, parked = 0 } = usePlatform().status?.groups.find((each) => each.group === group) ?? {};
-  const behind = lag ? (
-    <Badge tone="busy">{countOf(lag, 'record')} behind</Badge>
-  ) : (
-    <Badge tone="good">up to date</Badge>
-  );
+const TONES: Partial<Record<Condition, Tone>> = { current: 'good', behind: 'busy', 'being-built': 'busy' };
+
+function ConditionBadge({ condition, behind }: ViewStatus) {
   return (
-    <Panel title={name} aside={lag !== undefined && behind}>
+    <Badge tone={TONES[condition] ?? 'bad'}>
+      {condition === 'behind' && `${countOf(behind, 'record')} `}
+      {describeCondition(condition)}
+    </Badge>
+  );
+}
+
+function Summary({ view }: { view: ViewOutline }) {
+  const { name, service, version, key, reads, group, tables } = view;
+  const { parked = 0 } = usePlatform().status?.groups.find((each) => each.group === group) ?? {};
+  const { value, error } = usePolled(() => call<ViewStatus>('GET', `/views/${idOf(view)}?brief=true`), 1_000);
+  return (
+    <Panel title={name} aside={value && error === undefined && <ConditionBadge {...value} />}>
+      <Failure error={error} />
+      {value?.gaps?.map((gap) => (
+        <Failure key={gap.detail} error={describeGap(name, gap)} />
+      ))}
       <Facts
         facts={{
           service: <ServiceLink name={service} />,
@@ -79,29 +94,13 @@ function Rows({ view, query }: { view: ViewOutline; query: URLSearchParams }) {
   return (
     <Panel title="Rows" aside={Object.keys(filters).length > 0 && <Filter values={filters} at={at} />}>
       {hasTenants && tenant === undefined ? (
-        <TenantChoice at={(chosen) => at({ ...filters, tenant: chosen })} />
+        <TenantChoice at={(chosen) => at({ ...filters, tenant: chosen })}>
+          Each tenant has its own rows. Enter a tenant above
+        </TenantChoice>
       ) : (
         <RowTable view={view} filters={filters} cursor={query.get('cursor') ?? undefined} />
       )}
     </Panel>
-  );
-}
-
-/** Asks for a tenant. There is no list of tenants, so it offers those of the latest events. */
-function TenantChoice({ at }: { at(tenant: string): string }) {
-  const { value: traffic } = usePolled(() => ask<Traffic>('traffic'), 5_000);
-  const seen = traffic?.services.flatMap(({ latest }) => latest.flatMap(({ tenant }) => tenant ?? []));
-  const tenants = [...new Set(seen)].sort();
-  return (
-    <Empty>
-      Each tenant has its own rows. Enter a tenant above
-      {tenants.length > 0 ? ', or choose one that was active lately:' : '.'}
-      {tenants.map((tenant, place) => (
-        <span key={tenant}>
-          {place > 0 && ','} <a href={at(tenant)}>{tenant}</a>
-        </span>
-      ))}
-    </Empty>
   );
 }
 

@@ -23,7 +23,7 @@ const REQUESTS = {
   'Empty the tables, and rebuild': ['POST', 'rebuild'],
   'Go on with the rebuild': ['POST', 'rebuild'],
   'Accept the differences': ['POST', 'rebuild?acceptDifferences=true'],
-  'Go back to the retired one': ['POST', 'rebuild?from=retired'],
+  'Go back to the retired one': ['POST', 'rebuild?from=retired&acceptDifferences=true'],
   'Discard the candidate': ['DELETE', 'rebuild'],
   'Drop the retired one': ['DELETE', 'retired'],
 } as const;
@@ -40,6 +40,29 @@ function availableRequests({ state, generations, version }: Rebuild, inPlace: bo
 }
 
 const MAX_COUNTED = 10_000;
+
+function formatRows(rows: number): string {
+  return rows === MAX_COUNTED + 1 ? `${formatCount(MAX_COUNTED)}+` : formatCount(rows);
+}
+
+/** Says what a request takes away, so that the operator is asked first. */
+function describeLoss(request: keyof typeof REQUESTS, { generations, version }: Rebuild): string | undefined {
+  const rowsOf = (name: string) => {
+    const rows = generations.find((each) => each.name === name && each.version === version)?.rows;
+    return rows === undefined ? undefined : `${formatRows(rows)} ${rows === 1 ? 'row' : 'rows'}`;
+  };
+  const [live = 'no rows', candidate = 'no rows yet', retired] = ['live', 'candidate', 'retired'].map(rowsOf);
+  const replaces = retired && `The switch deletes the retired generation (${retired}) for good.`;
+  return {
+    'Rebuild from the log': replaces,
+    'Go on with the rebuild': replaces,
+    'Empty the tables, and rebuild': `This deletes all in the tables (${live}). Their queries answer 503 until they are filled again.`,
+    'Accept the differences': `The candidate (${candidate}) takes the place of the live generation (${live}). ${replaces ?? ''}`,
+    'Go back to the retired one': `The retired generation (${retired}) catches up with the log, and takes the place of the live one (${live}), even if they differ.`,
+    'Discard the candidate': `This deletes the candidate (${candidate}) for good. The live generation stays.`,
+    'Drop the retired one': `This deletes the retired generation (${retired}) for good, and those of versions that no longer run. You cannot go back to it then.`,
+  }[request];
+}
 
 /**
  * The panel for a view's generations, from which the user starts a rebuild and chooses between the old and the new one.
@@ -62,7 +85,11 @@ export function RebuildPanel({
       <div class="actions">
         {value &&
           availableRequests(value, inPlace).map((title) => (
-            <Action key={title} run={() => call(REQUESTS[title][0], `${base}/${REQUESTS[title][1]}`).then(refresh)}>
+            <Action
+              key={title}
+              confirm={describeLoss(title, value)}
+              run={() => call(REQUESTS[title][0], `${base}/${REQUESTS[title][1]}`).then(refresh)}
+            >
               {title}
             </Action>
           ))}
@@ -91,21 +118,25 @@ function Details({ rebuild }: { rebuild: Rebuild }) {
           key: `${version} ${name}`,
           cells: [
             version === rebuild.version ? name : `${name}, version ${version}`,
-            rows === MAX_COUNTED + 1 ? `${formatCount(MAX_COUNTED)}+` : formatCount(rows),
+            formatRows(rows),
             formatCount(folded),
           ],
         }))}
         empty="No generation is built yet."
       />
-      {comparison && <p class={comparison.equal ? 'quiet' : 'bad'}>{describeComparison(comparison)}</p>}
+      {comparison && <p class={state === 'differs' ? 'bad' : 'quiet'}>{describeComparison(comparison, state)}</p>}
     </>
   );
 }
 
-function describeComparison({ equal, live, candidate, differing, examples }: NonNullable<Rebuild['comparison']>) {
+function describeComparison(
+  { equal, live, candidate, differing, examples }: NonNullable<Rebuild['comparison']>,
+  state: Rebuild['state'],
+) {
   const describe = (side: number | string) => (typeof side === 'number' ? countOf(side, 'row') : side);
   if (equal) return `Both were equal: ${describe(live)}.`;
   const such = examples.length > 0 ? `, such as ${examples.join(', ')}` : '';
+  if (state === 'done') return `The last switch has changed ${countOf(differing, 'row')}${such}.`;
   return `They differ in ${countOf(differing, 'row')}${such}. Live: ${describe(live)}; candidate: ${describe(candidate)}.`;
 }
 

@@ -11,7 +11,7 @@ import { sendSpansToParent } from './span-channel.ts';
 const [, , name = '', kind, file = ''] = process.argv;
 // The OpenTelemetry SDK is loaded only if tracing is turned on.
 const tracing = readTracingSettings(process.env);
-const options = tracing.exports || tracing.samples ? { collect: sendSpansToParent() } : {};
+const options = { collect: sendSpansToParent(), onlyFailures: !tracing.exports && !tracing.samples };
 
 if (kind === 'manifest') {
   const { runGateway } = await import('@tradewind/gateway/run.ts');

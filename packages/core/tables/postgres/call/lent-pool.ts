@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import pg from 'pg';
 import { withUtcDates } from './dates.ts';
+import { blameCaller } from './frames.ts';
 
 /** The right of one call of the user's code to send statements in a transaction. */
 export interface Loan {
@@ -34,9 +35,10 @@ export class LentPool {
     const query = this.pool.query.bind(this.pool) as (...given: unknown[]) => never;
     this.pool.query = (...given: unknown[]) => {
       const loan = loans.getStore();
-      return loan
-        ? loans.run({ send: (statement) => loan.send(statement, undefined) }, query, ...given)
-        : query(...given);
+      if (!loan) return query(...given);
+      const sent: unknown = loans.run({ send: (statement) => loan.send(statement, undefined) }, query, ...given);
+      // With a callback, there is no promise.
+      return (sent && blameCaller(sent as Promise<unknown>)) as never;
     };
   }
 
@@ -65,6 +67,6 @@ abstract class LentClient extends EventEmitter {
     delete plain.name;
     const sent = this.loan?.send(plain, this) ?? Promise.reject(new Error(NO_LOAN));
     const done = typeof values === 'function' ? values : callback;
-    return done ? void sent.then((result) => done(undefined, result), done) : sent;
+    return done ? void sent.then((result) => done(undefined, result), done) : blameCaller(sent);
   }
 }

@@ -6,6 +6,7 @@ import { Refusal } from '@tradewind/messages/decider.ts';
 import type pg from 'pg';
 import { isUnsent } from '../../orm-statements.ts';
 import { toTablesError } from '../held-connection.ts';
+import { setFrames } from './frames.ts';
 import { NO_LOAN, type Loan } from './lent-pool.ts';
 import { Savepoints, type Sender } from './savepoints.ts';
 import type { StatementRollback } from './statement-rollback.ts';
@@ -138,8 +139,7 @@ export class UserCall implements Loan {
   #withServerReason(error: unknown): unknown {
     const { cause, stack = '' } = (error ?? {}) as Partial<Error>;
     if (error instanceof Refusal || !sqlstate(cause) || !errorMessage(error).startsWith('Failed query')) return error;
-    const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
-    return Object.assign(cause as Error, { stack: [`Error: ${errorMessage(cause)}`, ...frames].join('\n') });
+    return setFrames(cause as Error, stack);
   }
 
   #noteIdle(): void {

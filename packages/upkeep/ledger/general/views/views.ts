@@ -288,17 +288,28 @@ class ViewCheck {
   }
 
   /**
-   * Classifies a record. Once one is parked, the later ones of its key wait behind it.
-   * @returns undefined for a record that is dropped
+   * Classifies a record. Once one is parked, the later ones of its key wait behind it. One that is dropped counts as
+   * folded, so that a row which lacks its effect is a breach.
+   * @returns undefined for a dropped record that belongs to no row
    */
   #standingOf(record: LogRecord, parkedKeys: StateTable<true>): Standing | undefined {
-    if (isHistory(record)) return this.#setAside.get(record.envelope.id) ? undefined : 'folded';
-    const aside = this.#setAside.get(placeOf(record));
-    if (aside === 'dropped') return undefined;
+    const aside = this.#setAside.get(isHistory(record) ? record.envelope.id : placeOf(record));
+    if (aside === 'dropped' && !hasRow(this.#view, record)) return undefined;
+    if (isHistory(record)) return 'folded';
     const key = `${record.topic} ${record.key}`;
     if (aside === 'parked') parkedKeys.set(key, true);
     if (parkedKeys.get(key)) return 'parked';
     return record.offset < (this.#positions.get(partitionName(record)) ?? 0) ? 'folded' : 'lags';
+  }
+}
+
+/** A record without a place in a stream was put into the log by somebody else, so no row needs it. */
+function hasRow({ fold }: View, { envelope }: LogRecord): boolean {
+  if (envelope.streamversion === undefined) return false;
+  try {
+    return fold.withoutKeys.stepOf(envelope) !== undefined;
+  } catch {
+    return false;
   }
 }
 
