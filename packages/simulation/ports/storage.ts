@@ -33,24 +33,33 @@ export function storagePorts(
   const { name, needs } = declared;
   const clock: Clock = { ...process.trueClock, scheduling: runtime.clock.scheduling };
   const wakeup = hosting?.wakeup ?? simulation.wakeups.forProcess(process);
-  const kept = simulation.durable.of(name);
-  const enqueue = enqueueInCommit(simulation, process);
-  const open = (told: Wakeup) =>
-    memoryEventStore({ topic: topicOf(name), name, clock, wakeup: told, enqueue, durable: kept.store });
-  const openHosted = () => simulation.storeNotices.openStore(process, { service: name, local: wakeup }, open);
-  const store = needs.store && (hosting ? openHosted() : open(wakeup));
-  const lot = hasParkingLot(declared) && memoryParkingLot({ clock, durable: kept.lot });
-  const restorable = simulation.plan.restorable === true;
+  const lot = hasParkingLot(declared) && memoryParkingLot({ clock, durable: simulation.durable.of(name).lot });
   return {
     wakeup,
-    restorable,
-    ...(store && { store: faultyStore(simulation, process, store, name) }),
-    ...(store && restorable && { continuity: faultyContinuity(simulation, process, store, name) }),
+    restorable: simulation.plan.restorable === true,
+    ...(needs.store && storePorts(simulation, process, { name, clock, wakeup, isHosted: hosting !== undefined })),
     ...(lot && {
       lot: faultyParkingLot(simulation, process, lot, { service: name, database: databaseOf(name, needs.store) }),
     }),
     keys: declared.personal && simulation.durable.keys,
     log: accessOf(declared).log && simulation.aroundLog(faultyLog(simulation, process, name, hosting?.log)),
     adapters: ownAdapters(simulation, process, declared, runtime),
+  };
+}
+
+function storePorts(
+  simulation: Simulation,
+  process: SimulatedProcess,
+  { name, clock, wakeup, isHosted }: { name: string; clock: Clock; wakeup: Wakeup; isHosted: boolean },
+): Pick<ServicePorts, 'store' | 'continuity'> {
+  const [durable, enqueue] = [simulation.durable.of(name).store, enqueueInCommit(simulation, process)];
+  const open = (told: Wakeup) =>
+    memoryEventStore({ topic: topicOf(name), name, clock, wakeup: told, enqueue, durable });
+  const store = isHosted
+    ? simulation.storeNotices.openStore(process, { service: name, local: wakeup }, open)
+    : open(wakeup);
+  return {
+    store: faultyStore(simulation, process, store, name),
+    ...(simulation.plan.restorable && { continuity: faultyContinuity(simulation, process, store, name) }),
   };
 }

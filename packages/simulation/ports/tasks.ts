@@ -66,6 +66,9 @@ export function faultyTasks(
 /** Creates the function by which a commit on one database queues its commands, and claims those of its own process. */
 export function enqueueInCommit(simulation: Simulation, process: SimulatedProcess) {
   const { durable, wakeups, oneDatabase, system, sentCommands } = simulation;
+  const claim = () => {
+    for (const { running } of simulation.togetherWith(process.machine)) running?.tasks?.claim();
+  };
   return (messages: Task[]): boolean => {
     if (!oneDatabase) return false;
     const routed = messages.map((message) => queuesOf(durable.tasks, message));
@@ -76,8 +79,7 @@ export function enqueueInCommit(simulation: Simulation, process: SimulatedProces
         durable.tasks.enqueue(queue, encodeTask(message));
         wakeups.wake(queueChannel(queue));
       }
-    if (messages.length > 0 && !process.dead)
-      for (const { running } of simulation.togetherWith(process.machine)) running?.tasks?.claim();
+    if (messages.length > 0 && !process.dead) claim();
     return true;
   };
 }

@@ -88,19 +88,28 @@ export function startTimerPoller(
     while (!signal.aborted) {
       const due = await readDue(now, after);
       for (const { id } of due) seen.add(id);
-      const fresh = due.filter(({ id }) => !passedOver.has(id));
-      const again = due.filter(({ id }) => (passedOver.get(id) ?? Infinity) <= clock.elapsed());
-      const page = [...fresh, ...again].slice(0, BATCH_SIZE);
+      const page = pageOf(due);
       const done = (await Promise.all(page.map(attempt))).flat();
       for (const { id, dueAt } of done) handled.add(`${dueAt} ${id}`);
-      const isOutOfService = done.length === 0 && !page.some(({ id }) => passedOver.has(id));
-      if (page.length < BATCH_SIZE || isOutOfService) break;
+      if (isLast(page, done)) break;
       after = Math.max(...page.map(({ dueAt }) => dueAt));
     }
     for (const id of passedOver.keys()) if (!seen.has(id)) passedOver.delete(id);
     const hasProgressed = [...handled].some((each) => !handledBefore.has(each));
     handledBefore = handled;
     return after !== undefined && hasProgressed ? 'again' : undefined;
+  }
+
+  /** Timers that were passed over come last, and only when their time is up. */
+  function pageOf(due: Timer[]): Timer[] {
+    const fresh = due.filter(({ id }) => !passedOver.has(id));
+    const again = due.filter(({ id }) => (passedOver.get(id) ?? Infinity) <= clock.elapsed());
+    return [...fresh, ...again].slice(0, BATCH_SIZE);
+  }
+
+  /** A round ends with a page that is not full, or when an outage has failed every timer of a page. */
+  function isLast(page: Timer[], done: Timer[]): boolean {
+    return page.length < BATCH_SIZE || (done.length === 0 && !page.some(({ id }) => passedOver.has(id)));
   }
 
   /** @returns the timer, if it was handled */
