@@ -116,7 +116,10 @@ export async function buildProcess<Opened extends OpenedService, Door extends Ga
     hints,
     /** Ends a rest, for work that no hint announces. */
     wake,
-    /** @param componentOf returns what starts and stops a service, such as the service with a port of its own */
+    /**
+     * @param logger is told of each start and stop. It is silent in a pod and in the simulation, whose services log for themselves.
+     * @param componentOf returns what starts and stops a service, such as the service with a port of its own
+     */
     async start(logger: Logger, componentOf: (built: BuiltService<Opened>) => LifecycleComponent): Promise<void> {
       const components = services.map(componentOf);
       await untilPeersAreAwake?.();
@@ -154,9 +157,9 @@ function sharePorts<Opened extends OpenedService>(
       form.isCanary
         ? asCanary({ ...opened.ports, wakeup }, clock)
         : { ...opened.ports, wakeup, sharedCommits: share(opened) };
-  const sharedProcess = new SharedProcess(form.type === 'laptop' ? form : {});
+  const sharedProcess = new SharedProcess(form.type === 'embedded' ? form : {});
   const ofAll = { wakeup, sagaDirectory: new SagaDirectory(), sharedProcess };
-  if (form.type === 'laptop')
+  if (form.type === 'embedded')
     return (opened) => ({ ...opened.ports, ...ofAll, sharedCommits: share(opened), rebuildsChanged: true });
   // A commit reaches the queues and the other services only if they are in its database.
   const sharedCommits = share();

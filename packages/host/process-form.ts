@@ -13,7 +13,7 @@ export type ProcessForm =
   /** One service, whose replicas share its database. A canary leaves its failures to the other replicas. */
   | { type: 'pod'; isCanary?: boolean }
   /** All services, each with a database of its own, and no other process: `tradewind start`. It rests as pods or as `serve` does. */
-  | { type: 'laptop'; restsLike: 'pods' | 'serve'; isDebugged?: boolean | undefined }
+  | { type: 'embedded'; restsLike: 'pods' | 'serve'; isDebugged?: boolean | undefined }
   /** All services on one database, beside other such processes: `tradewind serve` and `embed`. */
   | { type: 'one-database'; replicas: Replicas };
 
@@ -31,7 +31,7 @@ export function scheduleOf(form: ProcessForm, clock: Clock): { scheduler: Schedu
       const options = { holdsBelowMs: QUICK_JOB_MS, keepsLeases: true, restingScanMs: QUIET_MS };
       return { scheduler: new Scheduler(clock, options), hinted: [] };
     }
-    case 'laptop':
+    case 'embedded':
       return form.restsLike === 'serve'
         ? { scheduler: new Scheduler(clock), hinted }
         : { scheduler: new Scheduler(clock, { holdsBelowMs: 0, keepsLeases: true }), hinted: [] };
@@ -56,7 +56,7 @@ export function openHints(form: ProcessForm, local: Wakeup, clock: Clock): HintW
       const routesOf = (service: Service): Route[] => [...service.routes, announceRoutes(service), outlet.route];
       return { hints: outlet, close, expose: (each) => ({ ...each, routes: routesOf(each), interruptWaits: close }) };
     }
-    case 'laptop':
+    case 'embedded':
       return { hints: new SharedWakeup(local, clock) };
     case 'one-database':
       return form.replicas.shareHints(local);

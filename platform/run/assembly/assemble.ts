@@ -124,7 +124,7 @@ async function build(options: AssemblyOptions, closing: Closing, isRehearsal = f
   const built = await buildProcess({
     form: replicas
       ? { type: 'one-database', replicas }
-      : { type: 'laptop', restsLike: options.restsLike ?? 'serve', isDebugged: options.isDebugged },
+      : { type: 'embedded', restsLike: options.restsLike ?? 'serve', isDebugged: options.isDebugged },
     services,
     clock: systemClock,
     closing,

@@ -30,7 +30,7 @@ export interface CallRequest {
 }
 
 /** One run of a worker's `run`, from its start until its promise settles, which may be never. */
-interface Call extends CallRequest {
+interface RunningCall extends CallRequest {
   since: number;
   began: number;
   isOverdue: boolean;
@@ -50,7 +50,7 @@ export class WorkerCalls {
   readonly gate: CallGate;
   readonly #context: Pick<PartContext, 'runtime'>;
   readonly #workers = new Set<string>();
-  readonly #calls = new Map<string, Set<Call>>();
+  readonly #calls = new Map<string, Set<RunningCall>>();
   readonly #registry: ProcessRegistry<{ overdue: OverdueWorker[] }>;
   #cancelHeartbeat: (() => void) | undefined;
   #hasHeartbeat = false;
@@ -89,7 +89,7 @@ export class WorkerCalls {
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
     const controller = new AbortController();
     const giveUp = (error: Error) => (reject(error), controller.abort(error));
-    const call: Call = {
+    const call: RunningCall = {
       ...request,
       since: clock.now(),
       began: clock.elapsed(),
@@ -166,7 +166,7 @@ export class WorkerCalls {
     for (const call of this.#all()) this.#giveUpSoon(call);
   }
 
-  #giveUpSoon(call: Call): void {
+  #giveUpSoon(call: RunningCall): void {
     const { clock } = this.#context.runtime;
     const giveUp = () => {
       call.timers.forEach((cancel) => cancel());
@@ -175,7 +175,7 @@ export class WorkerCalls {
     call.timers.push(clock.after(call.isOverdue ? 0 : this.#abortAtAgeMs - (clock.elapsed() - call.began), giveUp));
   }
 
-  #end(call: Call, isLate: boolean): void {
+  #end(call: RunningCall, isLate: boolean): void {
     const { causationid } = call.lineage;
     const ofCommand = this.#calls.get(causationid);
     call.timers.forEach((cancel) => cancel());
@@ -184,7 +184,7 @@ export class WorkerCalls {
     if (isLate && !this.#isStopping) call.onLateEnd?.();
   }
 
-  #passDeadline(call: Call): void {
+  #passDeadline(call: RunningCall): void {
     const { worker, deadlineMs } = call;
     const limit =
       deadlineMs === undefined
@@ -194,7 +194,7 @@ export class WorkerCalls {
     call.giveUp(workerErrors.error('worker-deadline-passed', `the worker ${worker} has not returned within ${limit}`));
   }
 
-  #markOverdue(call: Call): void {
+  #markOverdue(call: RunningCall): void {
     if (call.isOverdue) return;
     call.isOverdue = true;
     const { clock, logger } = this.#context.runtime;
@@ -213,7 +213,7 @@ export class WorkerCalls {
   /** Tells the other processes and the console of the slow calls, for as long as there are any. */
   async #heartbeat(): Promise<void> {
     const { clock, logger } = this.#context.runtime;
-    const ageOf = (call: Call) => clock.elapsed() - call.began;
+    const ageOf = (call: RunningCall) => clock.elapsed() - call.began;
     for (const call of this.#all().filter(({ deadlineMs }) => deadlineMs === undefined)) {
       if (ageOf(call) >= DEFAULT_DEADLINE_MS) this.#passDeadline(call);
       else if (ageOf(call) >= OVERDUE_AFTER_MS) this.#markOverdue(call);
@@ -235,7 +235,7 @@ export class WorkerCalls {
     );
   }
 
-  #all(): Call[] {
+  #all(): RunningCall[] {
     return [...this.#calls.values()].flatMap((calls) => [...calls]);
   }
 
