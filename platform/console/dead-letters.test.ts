@@ -23,3 +23,8 @@ test('a search finds a letter far behind the first page, and says if it has not 
     cutAt: 10_000,
   });
 });
+
+test('a page that has been emptied gives way to the one before', async () => {
+  const { letters } = await readDeadLetters(queueOf(100), 'q', { cursor: '100' });
+  expect([letters.length, letters[0]?.id]).toEqual([100, '0']);
+});
