@@ -11,7 +11,7 @@ test.each([{ name: 'no bug', foundAs: 'is sound' }, ...projectionBugs])(
     const env = { ...process.env, TEST_DATABASE_URL: await testServer() };
     const { stdout } = await promisify(execFile)(
       process.execPath,
-      [path.join(import.meta.dirname, 'conformance/play-planted.ts'), name],
+      [path.join(import.meta.dirname, '../../../test/planted-bugs/play-projection.ts'), name],
       { env },
     );
     expect(stdout).toContain(foundAs);

@@ -15,10 +15,10 @@ test.each([
 
 test('each kind has one owner, which gives it the listed schema', () => {
   const root = new URL('../../../', import.meta.url);
-  const sources = globSync('{packages,platform}/**/*.ts', { cwd: root }).map((file) =>
+  const sources = globSync('{packages,platform}/**/!(*.test).ts', { cwd: root }).map((file) =>
     readFileSync(new URL(file, root), 'utf8'),
   );
-  const owned = [...sources.join().matchAll(/new TypedLevels<([\w[\]]+)[^>]*>\(\s*'(\w+)'/g)].map(
+  const owned = [...sources.join().matchAll(/new TypedLevels<([\w[\]]+(?:<\w+>)?)[^>]*>\(\s*'(\w+)'/g)].map(
     ([, schema, kind]) => [kind, schema],
   );
   // The owner and the history are read by SQL, before the store is opened. Nothing reads `tenantsDeleted`.

@@ -38,7 +38,13 @@ export const LEVEL_KINDS = {
   workerState: { name: 'limits:state:', schema: 'WorkerState', tenant: 'in-data', lives: 'for-good' },
   workerShares: { name: 'limits:', schema: 'Entries<Share>', tenant: 'in-data', lives: 'with-processes' },
   slowCalls: { name: 'slow-calls', schema: 'SlowCalls', tenant: 'in-data', lives: 'with-processes' },
-  roster: { name: 'sagas:roster', schema: 'Roster', tenant: 'none', lives: 'with-processes', isWrittenAtStart: true },
+  roster: {
+    name: 'sagas:roster',
+    schema: 'Entries<RosterEntry>',
+    tenant: 'none',
+    lives: 'with-processes',
+    isWrittenAtStart: true,
+  },
   sagaTimeouts: { name: 'sagas:timeouts:', schema: 'Timeouts', tenant: 'none', lives: 'for-good' },
   // Nothing writes this level, but a store may have it.
   tenantsDeleted: { name: 'store:deleted:tenants', schema: 'object', tenant: 'none', lives: 'for-good' },
