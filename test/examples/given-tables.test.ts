@@ -64,7 +64,7 @@ test("a seed's log shows a fold that depends on the order of streams", async () 
   });
   await expect(
     given(accounts)
-      .whenSimulated(new URL('bookshop.ts', import.meta.url))
+      .whenSimulated(new URL('../../packages/core/tables/conformance/bookshop.ts', import.meta.url))
       .thenSound(),
   ).rejects.toThrow('depends on the order');
 });

@@ -84,7 +84,7 @@ describe('after its services are gone from the declaration', () => {
   });
 
   test("a tenant's export is the same as before, and fails without the keys", async () => {
-    bed.checkout.file = `${import.meta.dirname}/kennels-later.ts`;
+    bed.checkout.file = `${import.meta.dirname}/conformance/kennels-later.ts`;
     bed.running = await bed.database.serve({ ...later, abandoned: ['kennel', 'office'] }, bed.env);
     expect(before.join()).toContain('owner-of-north');
     expect(dataIn(await exportNorth())).toEqual(before);
