@@ -141,7 +141,13 @@ test('after a move by logical replication a service takes no write until `recove
     'select record_id as id from parking.records',
   ))
     await sql(target.server.url('north'), `select parking.drop('north.view.loans.v1', ${id}, 0, 'olga', 'torn')`);
-  expect(await platform.checkLedger()).toMatchObject({ holds: true, inFlight: 0 });
+  // Only the rows of the two dropped events are wrong.
+  const { invariants, inFlight } = await platform.checkLedger();
+  const wrong = invariants.flatMap(({ breaches }) => breaches.first.map(({ subject }) => subject));
+  expect({ wrong: wrong.sort(), inFlight }).toEqual({
+    wrong: [expect.stringContaining('torn1'), expect.stringContaining('torn2')],
+    inFlight: 0,
+  });
 
   // This finds a sequence that a later migration adds, and that nothing advances.
   for (const database of DATABASES) {
