@@ -4,6 +4,7 @@ import { asRecord } from './as-record.ts';
 import type { Named } from './contract.ts';
 import { safeParseOnce } from './conversions.ts';
 import type { MessageDefinition } from './define-message.ts';
+import { describeIssues } from './describe-issues.ts';
 import type { Envelope, Lineage, NewEvent } from './envelope.ts';
 import { CodedError, messageErrors } from './errors.ts';
 
@@ -101,7 +102,8 @@ export function parseMadeData(
 }
 
 function dataOf(parsed: z.ZodSafeParseResult<unknown>, type: string): unknown {
-  if (!parsed.success) throw messageErrors.error('message-invalid', `${type}: ${parsed.error.message}`);
+  if (!parsed.success)
+    throw messageErrors.error('message-invalid', `${type}: ${describeIssues(parsed.error).join('; ')}`);
   return parsed.data;
 }
 

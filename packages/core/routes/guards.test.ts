@@ -125,6 +125,7 @@ describe('a mistake in the functions of a route', () => {
     await start([t.route('POST', '/wrong', { uses: [note], answers: shown, ...right, ...functions } as never)]);
     expect([(await bed.send('POST /wrong')).status, bed.happened('pad')]).toEqual([500, []]);
     expect(bed.logged.map((line) => JSON.parse(line).err?.message).join()).toContain(says);
+    if ('answer' in functions) expect(bed.logged.join()).toMatch(/POST \/wrong is declared here.*guards\.test\.ts/);
   });
 });
 

@@ -225,6 +225,8 @@ export interface OwnRoute extends OwnRouteDefinition<OwnRequest, Usable, Answers
   operationId: string;
   roles: RouteSpec['roles'];
   uses: readonly Usable[];
+  /** Its stack has the user's line, for the error of an answer that does not fit. */
+  declaredAt: Error;
   params?: z.ZodObject | undefined;
   query?: z.ZodObject | undefined;
   body?: z.ZodType | undefined;

@@ -113,7 +113,8 @@ export function route(method: Method, path: string, definition: OwnRouteOptions)
   if (!Array.isArray(options.roles ?? [])) refuseDeclaration(`the option roles of ${subject} must be a list`);
   const spec = toRouteSpec('get', path, { ...options, shared: shared === true });
   const operationId = operationIdOf(method, path);
-  const declared = { operationId, uses: [], answers: {}, ...definition, method, path, roles: spec.roles } as OwnRoute;
+  const derived = { method, path, roles: spec.roles, declaredAt: new Error(`${subject} is declared here`) };
+  const declared = { operationId, uses: [], answers: {}, ...definition, ...derived } as OwnRoute;
   const fault =
     findFault(declared) ??
     findWrongSchema(declared, spec.params) ??

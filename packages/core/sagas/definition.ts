@@ -71,6 +71,8 @@ export interface CommandStep extends AnyStep {
   mayStay?: boolean;
   /** Set if the step declares neither `attempts` nor `timeout`. */
   declaresNoLimit?: boolean;
+  /** Its stack has the user's line, for the faults that are found when none of their code runs. */
+  declaredAt: Error;
 }
 
 export interface EventStep extends AnyStep {

@@ -473,6 +473,20 @@ test('an answer that the step does not list cancels the saga, is named, and coun
     'answered by tradewind.bank.screened.v1, which the step lists neither',
   );
   expect(bed.happened('bank')).toEqual(['screened', 'refunded']);
+  expect(bed.logged.join()).toMatch(
+    /lists neither.*the step screen of the saga trip is declared here.*sagas\.test\.ts/,
+  );
+});
+
+test("data that does not fit a step's command is logged with its field, and the line of that step", async () => {
+  const wrong = saga(trips, 'trip', { input: ride, id: 'tripId' });
+  await startAll(
+    tripService(wrong.step(bank.Screen, { done: bank.Screened, mayStay: true, data: () => ({ tripId: 7 }) })),
+  );
+  await book().catch(() => undefined);
+  expect(bed.logged.join()).toMatch(
+    /screen\.v1: tripId: .*the step screen of the saga trip is declared here.*sagas\.test\.ts/,
+  );
 });
 
 test("a rejection that the step has forgotten to list is not undone, so another's seat stays taken", async () => {

@@ -49,7 +49,8 @@ export function commandStep(saga: string, send: CommandType, options: CommandOpt
     refuseDeclaration(`${what} needs one attempt or more`);
   const step = { reason: `${name}-rejected`, ...options, ...answersOf(what, options), name, send, attempts, data };
   const limit = { ...timeoutOf(what, timeout), declaresNoLimit: (options.attempts ?? timeout) === undefined };
-  return { ...step, kind: 'command', ...flowingOf(what, options), ...limit } as CommandStep;
+  const declaredAt = new Error(`${what} is declared here`);
+  return { ...step, kind: 'command', ...flowingOf(what, options), ...limit, declaredAt } as CommandStep;
 }
 
 function checkCommand(saga: string, send: CommandType): void {

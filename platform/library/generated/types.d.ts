@@ -3288,6 +3288,8 @@ declare module 'tradewind/internal/core/routes/own-route-types.ts' {
     operationId: string;
     roles: RouteSpec['roles'];
     uses: readonly Usable[];
+    /** Its stack has the user's line, for the error of an answer that does not fit. */
+    declaredAt: Error;
     params?: z.ZodObject | undefined;
     query?: z.ZodObject | undefined;
     body?: z.ZodType | undefined;
@@ -3442,6 +3444,8 @@ declare module 'tradewind/internal/core/sagas/definition.ts' {
     mayStay?: boolean;
     /** Set if the step declares neither `attempts` nor `timeout`. */
     declaresNoLimit?: boolean;
+    /** Its stack has the user's line, for the faults that are found when none of their code runs. */
+    declaredAt: Error;
   }
   export interface EventStep extends AnyStep {
     kind: 'event';

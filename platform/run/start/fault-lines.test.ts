@@ -30,6 +30,14 @@ test('an error is told with its place, and again only after a while', () => {
   );
 });
 
+test("an error of a helper names the helper's caller too", () => {
+  const { lines, log } = open();
+  const err = thrownAt(5, 'no template');
+  err.stack += '\n    at file:///inn/desk.ts:5:9\n    at run (file:///inn/desk.ts:10:7)';
+  log('a request failed unexpectedly', { err });
+  expect(lines).toEqual(['desk: a request failed with 500: /inn/desk.ts:5: no template (called from /inn/desk.ts:10)']);
+});
+
 test("the place of a wrapped error is its cause's, and a parked record is told without the stack", () => {
   const { lines, log } = open();
   log('a record was not handled', { group: 'g', err: new Error('wrapped', { cause: thrownAt(7, 'no room') }) });

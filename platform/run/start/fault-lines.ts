@@ -4,8 +4,8 @@ import { UNCAUGHT } from '@tradewind/chassis/system/log-uncaught.ts';
 import type { LogEntry } from '@tradewind/chassis/system/logger.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { escapeControls } from '../loader/escape-controls.ts';
-import { describeAt } from '../loader/faults/describe-fault.ts';
-import { findLocation } from '../loader/faults/find-location.ts';
+import { describeAt, shortenPaths } from '../loader/faults/describe-fault.ts';
+import { findCaller, findLocation } from '../loader/faults/find-location.ts';
 
 const HOLD_BACK_MS = 30_000;
 const MAX_LENGTH = 500;
@@ -84,8 +84,13 @@ function toErrorFault(entry: LogEntry): Fault | undefined {
   const handling = describeHandling(entry);
   if (!place && !handling) return undefined;
   const what = handling ?? entry.message;
-  const text = `${what}: ${describeAt(place, err)}`;
+  const text = `${what}: ${describeAt(place, err)}${describeCaller(err, place)}`;
   return { key: place ? `${what} ${place}` : text, text };
+}
+
+function describeCaller(error: unknown, place: string | undefined): string {
+  const caller = findCaller(error, place);
+  return caller ? shortenPaths(` (called from ${caller})`) : '';
 }
 
 /**

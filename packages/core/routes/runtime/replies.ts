@@ -2,6 +2,7 @@ import { COOKIE_BREAK, type ResponseSpec, type RouteResponse } from '@tradewind/
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { compiledIfHot } from '@tradewind/messages/compiled-schemas.ts';
 import { withoutConversions } from '@tradewind/messages/conversions.ts';
+import { describeIssues } from '@tradewind/messages/describe-issues.ts';
 import { z } from 'zod';
 import { isPlainJson } from '../../http/json-schemas.ts';
 import { toShownState } from '../../state/snapshot.ts';
@@ -39,9 +40,9 @@ function mediaTypeOf(schema: z.ZodType, said: string | undefined): string {
  * Checks what a route's function has returned against its `answers`, and makes the response.
  * @throws TypeError, which names no value of the body
  */
-export function toResponse({ method, path, answers }: OwnRoute, reply: unknown): RouteResponse {
+export function toResponse({ method, path, answers, declaredAt }: OwnRoute, reply: unknown): RouteResponse {
   const refuse = (what: string): never => {
-    throw new TypeError(`${method} ${path} answers with ${what}`);
+    throw new TypeError(`${method} ${path} answers with ${what}`, { cause: declaredAt });
   };
   const { status, body: given, headers: own, version } = asRecord(reply);
   if (typeof status !== 'number' || !Object.hasOwn(answers, status))
@@ -62,10 +63,7 @@ function toContent(
   if (!schema) return { headers };
   // The values come from states and rows, where the conversions of a shared schema have run already.
   const { data: body, error } = compiledIfHot(withoutConversions(schema)).safeParse(given);
-  if (error)
-    return refuse(
-      `a body that does not fit: ${error.issues.map((each) => `${each.path.join('.')}: ${each.message}`).join('; ')}`,
-    );
+  if (error) return refuse(`a body that does not fit: ${describeIssues(error).join('; ')}`);
   return toSendable(body, headers, isPlainJson(schema));
 }
 

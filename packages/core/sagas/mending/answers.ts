@@ -3,6 +3,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
+import { describeIssues } from '@tradewind/messages/describe-issues.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { asStored } from '../../parts/own-events.ts';
 import type { StepDefinition } from '../definition.ts';
@@ -63,7 +64,7 @@ function parse(event: EventType, data: unknown): unknown {
   // A schema drops a field that it does not know, so a misspelt optional field would be lost in silence.
   const isLost = (field: string) => fieldsOf(event)?.includes(field) === false && !Object.hasOwn(kept, field);
   const faults = [
-    ...(parsed.error?.issues.map(({ path, message }) => `${path.join('.') || 'the data'}: ${message}`) ?? []),
+    ...(parsed.error ? describeIssues(parsed.error) : []),
     ...Object.keys(asRecord(data)).flatMap((field) => (isLost(field) ? `${field}: there is no such field` : [])),
   ];
   if (faults.length > 0) refuse(`The data does not fit ${nameOf(event)}. ${faults.slice(0, 10).join('; ')}.`);

@@ -207,9 +207,15 @@ export class SagaCommands {
     return { id: toCommandId({ saga: qualifiedName(this.#definition), step, resumed, id }), subject, isOwn: true };
   }
 
-  #dataOf({ send, data }: CommandStep, saga: Underway, instance: string): unknown {
+  #dataOf({ send, data, declaredAt }: CommandStep, saga: Underway, instance: string): unknown {
     const { input, answers, occasion, sources } = this.#arguments.forData(saga, instance);
-    return checkMadeData(send, data(input, answers, occasion), sources);
+    const made = data(input, answers, occasion);
+    try {
+      return checkMadeData(send, made, sources);
+    } catch (error) {
+      if (error instanceof Error) error.cause ??= declaredAt;
+      throw error;
+    }
   }
 
   #undoAttributes(id: string, saga: Underway, instance: string): UndoAttributes {

@@ -31,6 +31,7 @@ import { Family, type Kin } from './family.ts';
 import { SagaInputs, type Addressed } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { createSender } from './sender.ts';
+import { warnIfUnclear } from './unclear-answer.ts';
 
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
   context: Pick<
@@ -210,6 +211,7 @@ export class Sagas implements Kin {
     const cause = causeOf(envelope);
     const consumer = qualifiedName(this.definition);
     for (const [at, addressed] of all.entries()) {
+      warnIfUnclear(this.#options.context.runtime.logger, this.definition, addressed, envelope);
       const inbox = { consumer, messageId: at === 0 ? envelope.id : `${envelope.id}#${at}` };
       if ('start' in addressed) {
         const { id, toInput } = this.#toStart(addressed.start, envelope.tenant);

@@ -2,6 +2,7 @@ import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { describeIssues } from '@tradewind/messages/describe-issues.ts';
 import type { z } from 'zod';
 import type { RuleCaller } from '../../http/spec.ts';
 import { rowsIn } from '../orm-statements.ts';
@@ -81,7 +82,7 @@ export function parseRow({ name, row: schema }: Query, found: unknown): Row {
   for (const issue of first.error.issues) mend(row, issue);
   const second = schema.safeParse(row);
   if (second.success) return second.data;
-  const faults = second.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
+  const faults = describeIssues(second.error);
   throw new TypeError(`a row of the query ${name} does not fit its schema: ${faults.join('; ')}`);
 }
 

@@ -33,7 +33,8 @@ export function locate(error: unknown): string | undefined {
   return place && shortenPaths(place);
 }
 
-function shortenPaths(text: string): string {
+/** Makes the paths in a text relative to the current folder. */
+export function shortenPaths(text: string): string {
   const folder = process.cwd().replaceAll(/[^\w/]/g, '\\$&');
   return text.replaceAll('file://', '').replaceAll(new RegExp(`(?<=^|[ '"])${folder}/`, 'g'), '');
 }

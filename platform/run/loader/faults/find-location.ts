@@ -15,10 +15,19 @@ const MAX_CAUSES = 8;
 /** Returns the innermost line of the user's files that a thrown value came from, as `file:line`. */
 export function findLocation(error: unknown): string | undefined {
   for (const each of causesFirst(error)) {
-    const place = findImport(each) ?? (hasStack(each) ? findInStack(each.stack) : searchFor(each).certain);
+    const place = findImport(each) ?? (hasStack(each) ? placesIn(each.stack)[0] : searchFor(each).certain);
     if (place) return place;
   }
   return undefined;
+}
+
+/**
+ * Returns the next line of the user's files in an error's own stack, since a helper often throws for its caller's mistake.
+ * @param place what `findLocation` has returned
+ */
+export function findCaller(error: unknown, place: string | undefined): string | undefined {
+  const places = hasStack(error) ? placesIn(error.stack) : [];
+  return places[0] === place ? places.find((each) => each !== place) : undefined;
 }
 
 /** Returns the lines that may have thrown a value without a stack; undefined if the value has a stack. */
@@ -49,12 +58,11 @@ function hasStack(error: unknown): error is { stack: string } {
   return isErrorLike(error) && typeof error.stack === 'string';
 }
 
-function findInStack(stack: string): string | undefined {
-  for (const [, place = '', line] of stack.matchAll(PLACE)) {
+function placesIn(stack: string): string[] {
+  return [...stack.matchAll(PLACE)].flatMap(([, place = '', line]) => {
     const url = place.startsWith('file:') ? place : pathToFileURL(place).href;
-    if (isUsersFile(url) && importedFiles.has(fileURLToPath(url))) return `${fileURLToPath(url)}:${line}`;
-  }
-  return undefined;
+    return isUsersFile(url) && importedFiles.has(fileURLToPath(url)) ? `${fileURLToPath(url)}:${line}` : [];
+  });
 }
 
 /** Returns the line of the import that failed with this error. Node.js names at most its file. */
