@@ -13,6 +13,7 @@ export const sagaBugs: Mutant[] = [
   {
     name: 'timeout-taken-for-failure',
     description: 'a step that timed out counts as rejected, and is not compensated',
+    system: 'test/systems/ferry/system.ts',
     patches: [
       {
         file: domain,
