@@ -15,6 +15,7 @@ const adapters = [
   '**/main.ts',
   'packages/host/**',
   'packages/gateway/run.ts',
+  'packages/core/systems/load.ts',
   // Entry points, and programs that use the shop from outside.
   'services/shop/{edition,start,up-compose,console-pod}.ts',
   'services/shop/console/search.ts',

@@ -37,7 +37,7 @@ type EmitsOf<Used> = Used extends { emits?: infer Emits extends string }
 
 const METHODS: readonly string[] = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] satisfies Method[];
 
-const OPTIONS: KnownOptions<Omit<OwnRoute, 'method' | 'path'>> = {
+const OPTIONS: KnownOptions<Omit<OwnRoute, 'method' | 'path' | 'declaredAt'>> = {
   roles: 'guard',
   owner: 'guard',
   shared: 'plain',

@@ -481,7 +481,7 @@ test('an answer that the step does not list cancels the saga, is named, and coun
 test("data that does not fit a step's command is logged with its field, and the line of that step", async () => {
   const wrong = saga(trips, 'trip', { input: ride, id: 'tripId' });
   await startAll(
-    tripService(wrong.step(bank.Screen, { done: bank.Screened, mayStay: true, data: () => ({ tripId: 7 }) })),
+    tripService(wrong.step(bank.Screen, { done: bank.Screened, mayStay: true, data: () => ({ tripId: 7 as never }) })),
   );
   await book().catch(() => undefined);
   expect(bed.logged.join()).toMatch(

@@ -123,8 +123,11 @@ export function consumerFailuresConformance(use: () => TasksTestBed): void {
     await until('its queue is gone', async () => (await findDepth(tasks, queue)) === undefined);
     stale.resume();
     await until('its queue is back', async () => (await findDepth(tasks, queue)) !== undefined);
-    await tasks.publish([task(fanout, '', 'news')]);
-    await until('it got the news', () => stale.received().includes('news'));
+    // The queue is bound a moment after it has come back, and a broadcast in between does not reach it.
+    await until('it got the news', async () => {
+      await tasks.publish([task(fanout, '', 'news')]);
+      return stale.received().includes('news');
+    });
     await stale.kill();
     await watching.stop();
   });

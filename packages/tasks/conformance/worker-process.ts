@@ -34,6 +34,9 @@ export async function forkWorker(
       throw new Error(`${script} ended with ${code}`);
     }),
   ]);
+  // A test that fails does not kill its worker, which must not keep the test run from ending.
+  child.unref();
+  child.channel?.unref();
   return {
     received: () => report.received,
     finished: () => report.finished,
