@@ -49,8 +49,8 @@ export const declaredBugs: Mutant[] = [
   inReceipt(
     'rejected-step-undone',
     'a step that was rejected is undone all the same',
-    'return !answer.events.some(({ type }) => unless.includes(parseWireType(type).type));',
-    'return true;',
+    "if (answer.outcome !== 'events') return answer.outcome === 'accepted';",
+    "return answer.outcome === 'events' || answer.outcome === 'accepted';",
   ),
   inReceipt(
     'begun-command-forgotten',
