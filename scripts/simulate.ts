@@ -49,7 +49,7 @@ try {
   }
 
   async function run(): Promise<boolean> {
-    if (MUTANTS) return testMutants(number('SEEDS', 400, 1));
+    if (MUTANTS) return testMutants(number('SEEDS', 800, 1));
     const { report, lines } = await runCommand({
       file,
       scenarios,
