@@ -10,7 +10,7 @@ export const RECOVERED_SCOPE = '';
 
 /**
  * The lengths, in base64url characters, of the two parts of an event's `keydigest`: the digest of the idempotency key,
- * and that of the request. Migration 006 computes the first part too.
+ * and that of the request. The SQL function `recovered_key` computes the first part too.
  */
 const KEY_LENGTH = 12;
 const REQUEST_LENGTH = 6;

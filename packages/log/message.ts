@@ -1,10 +1,11 @@
 import { logErrors, MAX_MESSAGE_BYTES, type Message, type Position } from './port.ts';
 
-/** An encoded message whose commit the server has confirmed. */
-export interface PlacedRecord extends Position {
+/** A message whose commit the server has confirmed. It is a copy, which readers may keep. */
+export interface PlacedRecord extends Position, Message {
   /** When the log appended the record, in epoch milliseconds. */
   at: number;
-  line: string;
+  /** The length of the message as it is stored. */
+  size: number;
 }
 
 /** The offset of a `PlacedRecord` that has overtaken an open commit. The log shows the record once that commit has ended. */

@@ -3,7 +3,12 @@
  * any other client of a Kafka cluster, puts a key in the same partition.
  */
 export function partitionForKey(key: string, partitions: number): number {
-  return (murmur2(Buffer.from(key, 'utf8')) & 0x7fffffff) % partitions;
+  return hashOfKey(key) % partitions;
+}
+
+/** Returns the number whose remainder is a key's partition. */
+export function hashOfKey(key: string): number {
+  return murmur2(Buffer.from(key, 'utf8')) & 0x7fffffff;
 }
 
 const SEED = 0x9747b28c;

@@ -12,7 +12,7 @@ const AT_ONCE = 10;
 const IS_LONG = Boolean(process.env['EXPLORE']);
 
 /** Every run has these: an append, a migration under its lock, and a transaction of the work queue. */
-const ALWAYS = [/from append_group/, /^select pg_advisory_lock/i, /\*\/ select pg_advisory_xact_lock\(0, 0\)/];
+const ALWAYS = [/write_appends/, /^select pg_advisory_lock/i, /\*\/ select pg_advisory_xact_lock\(0, 0\)/];
 
 async function listCases(isPooled: boolean): Promise<Case[]> {
   const statements = await listStatements({ isolation: 'repeatable read', isPooled });

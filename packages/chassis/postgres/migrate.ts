@@ -22,7 +22,7 @@ export interface Migrations {
   schemas?: readonly string[];
   /**
    * Only for Tradewind's own adapters: the tables that its fence guards. A file named `*.fenced.sql`, and those after
-   * it, run only once the fence is up.
+   * it, run only once the fence is up. So a later file that only adds may be named to sort before one that has run.
    */
   guarded?: readonly string[];
 }
@@ -93,7 +93,7 @@ async function runWithFence(client: PostgresClient, history: History): Promise<v
 
 async function run(
   dbClient: PostgresClient,
-  { schema, table, folder }: History,
+  { schema, table, folder, guarded }: History,
   leftOut: string[] = [],
 ): Promise<void> {
   // The library is slow to load, and Jest cannot load it for a user's test that only imports a view.
@@ -107,6 +107,7 @@ async function run(
     ignorePattern: `(${['\\..*', ...leftOut].join('|')})`,
     migrationsTable: table,
     direction: 'up',
+    checkOrder: !guarded,
     advisoryLockMode: 'wait',
     logger: silent,
   });
@@ -141,8 +142,8 @@ async function isUpToDate(connection: Connection, history: History): Promise<boo
   );
 }
 
-/** Lists the files from the first one that has not run in its place. */
-async function listPending(connection: Connection, { schema, table, folder }: History): Promise<string[]> {
+/** Lists the files that have not run. Where their order is checked, it lists all from the first one that is out of place. */
+async function listPending(connection: Connection, { schema, table, folder, guarded }: History): Promise<string[]> {
   const files = (await readdir(folder)).sort();
   const name = [schema, table].map((part) => pg.escapeIdentifier(part)).join('.');
   const found = await connection.query({ text: 'select where to_regclass($1) is not null', values: [name] });
@@ -150,6 +151,7 @@ async function listPending(connection: Connection, { schema, table, folder }: Hi
   // The table numbers its rows. After a move that copied no sequences, the next row would collide.
   await advanceSequences(connection, [{ table: name, column: 'id' }]);
   const { rows } = await connection.query<{ name: string }>(`select name from ${name} order by run_on, id`);
+  if (guarded) return files.filter((file) => !rows.some((row) => `${row.name}.sql` === file));
   return from(files, (file, at) => file !== `${rows[at]?.name}.sql`);
 }
 

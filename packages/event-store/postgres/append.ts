@@ -5,13 +5,12 @@ import type { QueuesInCommit } from '@tradewind/tasks/postgres/claims.ts';
 import type { OutboxLane } from '../outbox.ts';
 import { storeErrors, type AppendEffects, type CallerTransaction, type StreamWrite, type Version } from '../port.ts';
 import type { Database } from './database.ts';
-import { toStoreError, isTransientConflict } from './errors.ts';
+import { toStoreError } from './errors.ts';
 import { GroupSender } from './group-sender.ts';
 import { GroupStatement, type GroupRow } from './group-statement.ts';
 import { JointGroups, type JointStore } from './joint-groups.ts';
-import { toRecords, type EventPosition } from './placed-events.ts';
+import { toRecords } from './placed-events.ts';
 import { findConflict, recordHeads, shareHeads } from './stream-heads.ts';
-import { SingleAppendStatements } from './single-append.ts';
 import { prepareAppend, type PreparedAppend } from './prepare.ts';
 
 /** The most advisory locks that one group takes, since all databases of a server share its lock table. */
@@ -39,7 +38,7 @@ type AppendResult = PromiseSettledResult<Version[]>;
 /** What one statement has done. */
 interface Sent extends Pick<GroupRow, 'hasClaimed'> {
   results: AppendResult[];
-  places: EventPosition[];
+  records: PlacedRecord[];
 }
 
 /** Sends appends in groups, each one statement and one commit. */
@@ -47,7 +46,6 @@ export class Appender implements JointStore {
   readonly database: Database;
   readonly #options: Options;
   readonly #groups: GroupSender<PreparedAppend, Version[]>;
-  readonly #single = new SingleAppendStatements();
   readonly #statement: GroupStatement;
   /** The groups of the commits to several stores of which this one is the first, by the schemas of those stores. */
   readonly #joint = new Map<string, JointGroups>();
@@ -131,8 +129,7 @@ export class Appender implements JointStore {
 
   async #sendToServer(group: PreparedAppend[]): Promise<AppendResult[]> {
     try {
-      const [append] = group;
-      const sent = (group.length === 1 && append && (await this.#sendSingle(append))) || (await this.#sendGroup(group));
+      const sent = await this.#sendGroup(group);
       this.#reportCommitted(group, sent);
       return await this.#retryShort(group, sent.results);
     } catch (error) {
@@ -143,45 +140,19 @@ export class Appender implements JointStore {
     }
   }
 
-  #reportCommitted(group: PreparedAppend[], { results, places, hasClaimed }: Sent): void {
+  #reportCommitted(group: PreparedAppend[], { results, records, hasClaimed }: Sent): void {
     const { committed, placed, timed } = this.#options;
-    const written = group.flatMap((append, at) => {
-      const result = results[at];
-      return result?.status === 'fulfilled' ? { append, versions: result.value } : [];
-    });
-    if (places.length > 0) placed(toRecords(written, places), hasClaimed);
-    else if (written.some(({ append }) => append.writes.some(({ keys }) => keys.length > 0))) committed('log');
-    if (written.some(({ append }) => append.tasks.length > 0 && !append.isQueued)) committed('tasks');
-    if (written.some(({ append }) => append.timers.length > 0))
-      timed(Math.min(...written.map(({ append }) => append.firstDueAt ?? Infinity)));
-  }
-
-  /**
-   * Tries the cheaper single-append statement.
-   * @returns undefined if there is none for this append, or it wrote nothing: the group statement then says why.
-   */
-  async #sendSingle(append: PreparedAppend): Promise<Sent | undefined> {
-    if (append.tasks.length > 0 && this.#options.queues) return undefined;
-    const single = this.#single.build(append, this.#options.clock.now());
-    if (!single) return undefined;
-    try {
-      const { rows } = await this.#options.database.send<{ place: EventPosition | null }>(
-        single.statement,
-        single.values,
-      );
-      if (rows.length !== single.events) return undefined;
-      const before = append.writes.map((write) => write.expected ?? 0);
-      return { results: [done(append, before)], places: rows.flatMap(({ place }) => (place ? [place] : [])) };
-    } catch (error) {
-      if (isTransientConflict(error)) return undefined;
-      throw error;
-    }
+    const written = group.filter((_, at) => results[at]?.status === 'fulfilled');
+    if (records.length > 0) placed(records, hasClaimed);
+    else if (written.some(({ writes }) => writes.some(({ events }) => events.length > 0))) committed('log');
+    if (written.some(({ tasks, isQueued }) => tasks.length > 0 && !isQueued)) committed('tasks');
+    if (written.some(({ timers }) => timers.length > 0))
+      timed(Math.min(...written.map(({ firstDueAt }) => firstDueAt)));
   }
 
   async #sendGroup(group: PreparedAppend[], statement = this.#statement): Promise<Sent> {
-    const outcome = await statement.send([group], this.#options.clock.now());
-    const [row] = outcome.refused ? [] : outcome.stores;
-    if (!row) throw new Error('append_group has returned no row');
+    const [row] = await statement.send([group], this.#options.clock.now());
+    if (!row) throw new Error('the statement of an append has returned no row');
     return toSent(group, row);
   }
 
@@ -209,14 +180,15 @@ export class Appender implements JointStore {
 }
 
 function toSent(group: PreparedAppend[], row: GroupRow): Sent {
-  return { results: resultsOf(group, row), places: row.places ?? [], hasClaimed: row.hasClaimed };
+  const { heads, places, hasClaimed } = row;
+  return { results: resultsOf(group, row), records: places ? toRecords(group, heads, places) : [], hasClaimed };
 }
 
 function resultsOf(group: PreparedAppend[], { failures, heads }: GroupRow): AppendResult[] {
   let next = 0;
   return group.map((append, at) => {
     const { writes } = append;
-    const before = heads?.slice(next, (next += writes.length)) ?? [];
+    const before = heads.slice(next, (next += writes.length));
     const failure = failures?.[at];
     if (!failure) return done(append, before);
     recordHeads(append, before);
@@ -225,7 +197,7 @@ function resultsOf(group: PreparedAppend[], { failures, heads }: GroupRow): Appe
 }
 
 function done(append: PreparedAppend, before: Version[]): AppendResult {
-  const value = append.writes.map((write, place) => (before[place] ?? 0) + write.envelopes.length);
+  const value = append.writes.map((write, place) => (before[place] ?? 0) + write.events.length);
   recordHeads(append, value);
   return { status: 'fulfilled', value };
 }

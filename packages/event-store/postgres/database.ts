@@ -5,7 +5,7 @@ import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { advanceSequences, findLaggingSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
-import { toPrefaceExpression } from '@tradewind/chassis/postgres/shared/preface.ts';
+import { toPrefaceExpression, type Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import { FENCE_PASS } from '@tradewind/chassis/postgres/standard.ts';
 import type pg from 'pg';
 import type { Continuity } from '../continuity/port.ts';
@@ -23,10 +23,10 @@ export interface Statement {
 /** A small pool of connections to one database. */
 export interface Database {
   /**
-   * For a schema on a shared pool: the SQL expression by which another store's transaction switches to this store. `id`
-   * changes whenever that expression does.
+   * For a schema on a shared pool: the SQL expression by which another store's transaction switches to this store, and
+   * that by which one returns to it. `id` changes whenever they do.
    */
-  entry?: { id: string; schema: string; sql: string };
+  entry?: { id: string; schema: string; sql: string; returnSql: string };
   /**
    * Runs a statement.
    * @throws whatever the driver throws.
@@ -111,10 +111,9 @@ export function connect(
     if (!schema) return toDatabase(pool, run, withinFor(run));
     const { settings, precondition } = pinRun(run, schema);
     const pinned = { ...options, settings: { ...SETTINGS, ...settings }, preconditions: [precondition] };
-    const sql = toPrefaceExpression({ ...settings, search_path: schema }, [precondition]);
     return {
       ...toDatabase(new StandardPool(pinned), undefined, withinFor(run)),
-      entry: { id: `${schema}@${run}`, schema, sql },
+      entry: toEntry(`${schema}@${run}`, schema, settings, [precondition]),
     };
   };
   let last: { run: string; database: Database } | undefined;
@@ -122,7 +121,7 @@ export function connect(
   return {
     ...toDatabase(pool, undefined, withinFor(undefined)),
     ...(schema && {
-      entry: { id: schema, schema, sql: toPrefaceExpression({ ...UNPINNED, search_path: schema }, []) },
+      entry: toEntry(schema, schema, UNPINNED, []),
     }),
     bind: (run) => (last = last?.run === run ? last : { run, database: bind(run) }).database,
     identify: () =>
@@ -145,6 +144,11 @@ export function connect(
     advancePositions: () =>
       pool.withConnection((connection) => advanceSequences(connection, [POSITIONS])).catch(rethrowAsStoreError),
   };
+}
+
+function toEntry(id: string, schema: string, settings: Record<string, string>, preconditions: Precondition[]) {
+  const all = { ...settings, search_path: schema };
+  return { id, schema, sql: toPrefaceExpression(all, preconditions), returnSql: toPrefaceExpression(all, []) };
 }
 
 function toDatabase(

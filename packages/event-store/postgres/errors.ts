@@ -23,9 +23,6 @@ const TABLE_REPLACED = 'TW001';
 /** The SQLSTATE of an append to a stream that has expired, and of the expiry of a stream that was appended to. */
 const EXPIRY_CONFLICT = 'TW010';
 
-/** The SQLSTATE that takes back a commit to several stores. */
-export const JOINT_REFUSED = 'TW011';
-
 /** SQLSTATEs that appends get in normal operation, after which the connection stays open. */
 export const EXPECTED_SQLSTATES = [...INVALID_CLASSES, ...CONFLICTS, EXPIRY_CONFLICT];
 

@@ -2,15 +2,16 @@ import type { QueueEntry, QueuesInCommit } from '@tradewind/tasks/postgres/claim
 import type { Version } from '../port.ts';
 import type { Database, Statement } from './database.ts';
 import { isTransientConflict } from './errors.ts';
-import { APPENDED, PARAMETERS, refusedIn, toGroupText } from './group-sql.ts';
-import type { EventPosition } from './placed-events.ts';
-import { createGroupParameters, type PreparedAppend } from './prepare.ts';
+import { createGroupParameters } from './group-parameters.ts';
+import { APPENDED, PARAMETERS, toGroupText } from './group-sql.ts';
+import type { EventPlaces } from './placed-events.ts';
+import type { PreparedAppend } from './prepare.ts';
 
-/** What `append_group` has done in one store. */
+/** What a statement has found and done in one store. */
 export interface GroupRow {
   failures: ('stream-conflict' | 'level-short' | 'already-handled' | 'key-used' | null)[] | null;
-  heads: Version[] | null;
-  places: EventPosition[] | null;
+  heads: Version[];
+  places: EventPlaces | null;
   /** Whether the commit has claimed a command for a worker of this process. */
   hasClaimed?: boolean;
 }
@@ -18,11 +19,8 @@ export interface GroupRow {
 /** The most attempts for a group of appends that conflicts with another process's. */
 const ATTEMPTS = 5;
 
-/** The rows of the stores; or, if nothing was written, the indexes of the appends that a store has refused. */
-type Outcome = { stores: GroupRow[]; refused?: undefined } | { refused: number[] };
-
 /**
- * Runs `append_group` in one store or in several, and queues the commands, in one statement and one commit. In one store, each
+ * Appends to one store or to several, and queues the commands, in one statement and one commit. In one store, each
  * append fails alone. Over several, nothing is written if one fails.
  */
 export class GroupStatement {
@@ -40,36 +38,25 @@ export class GroupStatement {
    * @param groups the appends of each store. Those at the same index belong together.
    * @throws whatever the driver throws
    */
-  async send(groups: PreparedAppend[][], now: number, attempt = 1): Promise<Outcome> {
+  async send(groups: PreparedAppend[][], now: number, attempt = 1): Promise<GroupRow[]> {
     const entry = this.#enter(groups);
     try {
       return await this.#run(groups, now, entry);
     } catch (error) {
-      const refused = refusedIn(error);
-      if (refused) return this.#refuse(refused);
       const mayHelp = (await entry?.failed(error)) || isTransientConflict(error);
       if (!mayHelp || attempt === ATTEMPTS) throw error;
       return this.send(groups, now, attempt + 1);
     }
   }
 
-  async #run(groups: PreparedAppend[][], now: number, entry: QueueEntry | undefined): Promise<Outcome> {
-    const { rows } = await this.#stores[0].send<{
-      stale: number[] | null;
-      stores: GroupRow[];
-      claims: number[] | null;
-    }>(this.#statement(entry !== undefined), [
-      ...groups.flatMap((group) => createGroupParameters(group, now)),
-      ...(entry?.values ?? []),
-    ]);
-    const { stale, stores = [], claims } = rows[0] ?? {};
-    if (stale?.length) return this.#refuse(stale);
-    entry?.committed(claims ?? [], (append) => Boolean(stores[0]?.failures?.[append]));
-    return { stores: stores.map((row) => ({ ...row, hasClaimed: Boolean(claims?.length) })) };
-  }
-
-  #refuse(places: number[]): Outcome {
-    return { refused: [...new Set(places)].map((place) => place - 1) };
+  async #run(groups: PreparedAppend[][], now: number, entry: QueueEntry | undefined): Promise<GroupRow[]> {
+    const { rows } = await this.#stores[0].send<{ stores: GroupRow[]; claims: number[] | null }>(
+      this.#statement(entry !== undefined),
+      [...groups.flatMap((group) => createGroupParameters(group, now)), ...(entry?.values ?? [])],
+    );
+    const { stores = [], claims } = rows[0] ?? {};
+    if (claims) entry?.committed(claims, (append) => Boolean(stores[0]?.failures?.[append]));
+    return stores.map((row) => ({ ...row, hasClaimed: Boolean(claims?.length) }));
   }
 
   #statement(queues: boolean): Statement {
@@ -77,7 +64,7 @@ export class GroupStatement {
     const known = this.#statements.get(kind);
     if (known) return known;
     const stores = this.#stores;
-    const claims = queues ? `to_json(${this.#queues?.toSql(APPENDED, PARAMETERS * stores.length + 1)})` : 'null';
+    const claims = queues ? `to_json(${this.#queues?.toSql(APPENDED, PARAMETERS.length * stores.length + 1)})` : 'null';
     const name = stores.length === 1 ? kind : `${kind} in ${stores.map(({ entry }) => entry?.id).join()}`;
     const made = { name, text: toGroupText(stores, claims) };
     this.#statements.set(kind, made);
@@ -86,7 +73,7 @@ export class GroupStatement {
 
   /** Routes the commands anew for each attempt, and notes which appends need no rows in the outbox. */
   #enter(groups: PreparedAppend[][]): QueueEntry | undefined {
-    const tasksAt = (at: number) => groups.flatMap((group) => group[at]?.routes ?? []);
+    const tasksAt = (at: number) => groups.flatMap((group) => group[at]?.tasks ?? []);
     const entry = this.#queues?.enter(groups[0]?.map((_, at) => tasksAt(at)) ?? []);
     for (const group of groups) for (const [at, append] of group.entries()) append.isQueued = entry?.has(at) ?? false;
     return entry;

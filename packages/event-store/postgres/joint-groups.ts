@@ -72,11 +72,12 @@ export class JointGroups {
     const ofStores = this.#stores.map((_, at) => group.flatMap(({ appends }) => appends[at] ?? []));
     const outcome = await this.#statement.send(ofStores, this.#clock.now()).catch((error: unknown) => ({ error }));
     if ('error' in outcome) return this.#fail(group, outcome.error);
-    if (outcome.refused) {
-      const others = await this.#send(group.filter((_, at) => !outcome.refused.includes(at)));
-      return group.map((_, at) => (outcome.refused.includes(at) ? conflict() : (others.shift() ?? conflict())));
+    if (outcome.some(({ failures }) => failures)) {
+      const isRefused = (at: number) => outcome.some(({ failures }) => failures?.[at]);
+      const others = await this.#send(group.filter((_, at) => !isRefused(at)));
+      return group.map((_, at) => (isRefused(at) ? conflict() : (others.shift() ?? conflict())));
     }
-    const versions = outcome.stores.map((row, at) => this.#stores[at]?.committed(ofStores[at] ?? [], row) ?? []);
+    const versions = outcome.map((row, at) => this.#stores[at]?.committed(ofStores[at] ?? [], row) ?? []);
     return group.map((_, at) => ({ status: 'fulfilled', value: versions.map((ofStore) => ofStore[at] ?? []) }));
   }
 

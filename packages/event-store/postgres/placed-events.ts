@@ -2,29 +2,38 @@ import { UNCERTAIN_OFFSET, type PlacedRecord } from '@tradewind/log/message.ts';
 import type { Version } from '../port.ts';
 import type { PreparedAppend } from './prepare.ts';
 
-/** Where a store that holds its topic has put an event. `at` is in epoch milliseconds, and `offset` is null until it is certain. */
-export type EventPosition = [stream: string, version: Version, partition: number, offset: number | null, at: number];
-
-/** An append that was committed, with the version of each of its streams afterwards. */
-export interface Committed {
-  append: PreparedAppend;
-  versions: Version[];
+/** Where a store that holds its topic has put the events of a group. Each list has null for the events of a failed append. */
+export interface EventPlaces {
+  /** The time of all, in epoch milliseconds. */
+  at: number;
+  partitions: (number | null)[];
+  offsets: (number | null)[];
+  /** An offset is not certain yet if there is a gap before it. */
+  gaps: (number | null)[];
 }
 
-/** Returns the records that the view `log_records` has for these events. */
-export function toRecords(committed: Committed[], places: EventPosition[]): PlacedRecord[] {
-  const writes = new Map(
-    committed.flatMap(({ append, versions }) =>
-      append.writes.map((write, at) => [write.stream, { ...write, before: (versions[at] ?? 0) - write.keys.length }]),
-    ),
-  );
-  return places.flatMap(([stream, version, partition, offset, at]) => {
-    const write = writes.get(stream);
-    const index = version - (write?.before ?? 0) - 1;
-    const [key, envelope] = [write?.keys[index], write?.envelopes[index]];
-    if (envelope === undefined) return [];
-    const position = `"subject":${JSON.stringify(stream)},"streamversion":${version}`;
-    const line = `{"key":${JSON.stringify(key)},"envelope":${envelope.slice(0, -1)},${position}}}`;
-    return [{ partition, offset: offset ?? UNCERTAIN_OFFSET, at, line }];
-  });
+/**
+ * Returns the records that the view `log_records` has for the events of a committed group.
+ * @param heads the version that each stream had before
+ */
+export function toRecords(group: PreparedAppend[], heads: Version[], places: EventPlaces): PlacedRecord[] {
+  const { at, partitions, offsets, gaps } = places;
+  const records: PlacedRecord[] = [];
+  let next = 0;
+  for (const [write, { stream, events }] of group.flatMap(({ writes }) => writes).entries())
+    for (const [place, { event, json }] of events.entries()) {
+      const [partition, offset] = [partitions[next] ?? null, gaps[next] === null ? offsets[next] : UNCERTAIN_OFFSET];
+      next += 1;
+      if (partition === null) continue;
+      const envelope = Object.assign(event, { subject: stream, streamversion: (heads[write] ?? 0) + place + 1 });
+      records.push({
+        partition,
+        offset: offset ?? UNCERTAIN_OFFSET,
+        at,
+        key: event.partitionkey,
+        envelope,
+        size: json.length,
+      });
+    }
+  return records;
 }

@@ -1,7 +1,7 @@
 import type { Removing, Removal, StoreClock } from '../port.ts';
 import { storableMessageJson } from '../storable.ts';
 import type { Database } from './database.ts';
-import { lockKeys } from './prepare.ts';
+import { lockKeys } from './lock-keys.ts';
 
 const REMOVE = { name: 'remove-streams', text: 'select remove_streams($1, $2, $3, $4, $5, $6, $7)' };
 /** Every process removes levels, also in a store whose own migrations have made `snapshots` a view, where `remove_streams` fails. */

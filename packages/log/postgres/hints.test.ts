@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { partitionChannel } from '../group/member.ts';
 import { LogHints } from './hints.ts';
 
@@ -9,7 +10,9 @@ const record = (partition: number, id: string) => ({
   partition,
   offset: 0,
   at: 0,
-  line: `{"envelope":{"id":"${id}"}}`,
+  key: id,
+  envelope: { id } as Envelope,
+  size: 0,
 });
 
 test('a quiet hint that is held goes out once, with the next commit, and an urgent one is never held', () => {

@@ -1,7 +1,7 @@
 import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { partitionChannel } from '../group/member.ts';
-import { decodeMessage, type PlacedRecord } from '../message.ts';
+import type { PlacedRecord } from '../message.ts';
 import type { SubscribeOptions } from '../port.ts';
 
 /** Marks a hint about records for which no `isUrgent` is true. */
@@ -38,10 +38,7 @@ export class LogHints {
    */
   announce(topic: string, records: PlacedRecord[], holdsQuiet = false): void {
     const choosy = [...this.#choosy.values()].filter(({ topics }) => topics.includes(topic));
-    const isUrgent = ({ line }: PlacedRecord) => {
-      const { envelope } = decodeMessage(line);
-      return choosy.some((subscription) => subscription.isUrgent?.(envelope));
-    };
+    const isUrgent = ({ envelope }: PlacedRecord) => choosy.some((subscription) => subscription.isUrgent?.(envelope));
     for (const [partition, own] of Map.groupBy(records, (each) => each.partition)) {
       const channel = partitionChannel({ topic, partition });
       if (choosy.length === 0 || own.some(isUrgent)) this.#tell(channel);

@@ -1,4 +1,5 @@
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
+import { copyJson } from '@tradewind/messages/copy-json.ts';
 import { encodeMessage } from '../message.ts';
 import { partitionForKey } from '../partition.ts';
 import type { Message, Position } from '../port.ts';
@@ -71,10 +72,10 @@ export class PostgresPublisher {
     const at = Number(row[1]);
     let n = 0;
     const published = lots.map(({ topic, partitions, messages }) =>
-      messages.map(({ line }, index): PublishedRecord => {
+      messages.map(({ message: { key, envelope }, line }, index): PublishedRecord => {
         const offset = (firsts[(slots[n] ?? 0) - 1] ?? 0) + (places[n] ?? 0);
         n += 1;
-        return { topic: topic.name, partition: partitions[index] ?? 0, offset, at, line };
+        return { topic: topic.name, partition: partitions[index] ?? 0, offset, at, key, envelope, size: line.length };
       }),
     );
     this.#onPublished(published.flat());
@@ -115,7 +116,7 @@ function splitIntoBatches(topic: StoredTopic, messages: Message[], partitions: n
     let lot = all.at(-1);
     if (!lot || lot.size + line.length > MAX_STATEMENT_LENGTH)
       all.push((lot = { topic, partitions: [], messages: [], size: 0 }));
-    lot.messages.push({ message, line });
+    lot.messages.push({ message: copyJson(message) as Message, line });
     lot.partitions.push(partitionForKey(message.key, partitions));
     lot.size += line.length;
   }

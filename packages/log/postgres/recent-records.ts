@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { partitionChannel } from '../group/member.ts';
 import type { FetchResult, PartitionRead, TopicPartition } from '../group/store.ts';
-import { decodeMessage, UNCERTAIN_OFFSET, type PlacedRecord } from '../message.ts';
+import { UNCERTAIN_OFFSET, type PlacedRecord } from '../message.ts';
 import type { LogRecord } from '../port.ts';
 
 /** A member that lags by more than this reads from the database. */
@@ -13,10 +13,10 @@ const MAX_LENGTH = 8_000_000;
 export type PublishedRecord = PlacedRecord & TopicPartition;
 
 interface KeptRecord {
-  published: PublishedRecord;
+  /** Groups share the record, as they do when they share a fetch. */
+  record: LogRecord;
+  size: number;
   keptUntil: number;
-  /** Groups share the decoded record, as they do when they share a fetch. */
-  decoded: LogRecord | undefined;
 }
 
 /**
@@ -61,31 +61,26 @@ export class RecentRecords {
   /** @returns undefined unless the record at `from` is kept */
   read({ from, limit, ...where }: PartitionRead): FetchResult | undefined {
     const kept = this.#partitions.get(partitionChannel(where)) ?? [];
-    const start = from - (kept[0]?.published.offset ?? 0);
+    const start = from - (kept[0]?.record.offset ?? 0);
     if ((kept[start]?.keptUntil ?? -Infinity) <= this.#clock.elapsed()) return undefined;
-    const records = kept.slice(start, start + limit).map((each) => (each.decoded ??= decode(each.published)));
+    const records = kept.slice(start, start + limit).map(({ record }) => record);
     return { records, more: start + limit < kept.length };
   }
 
-  #keep(published: PublishedRecord, keptUntil: number): void {
-    const channel = partitionChannel(published);
+  #keep({ size, ...record }: PublishedRecord, keptUntil: number): void {
+    const channel = partitionChannel(record);
     const kept = this.#partitions.get(channel) ?? [];
     this.#partitions.set(channel, kept);
     // The answers of two connections may overtake each other. A reader of the earlier record must not stop after it.
-    if ((kept.at(-1)?.published.offset ?? -1) > published.offset) return this.#drop(kept, kept.length);
-    const fits = published.offset !== UNCERTAIN_OFFSET && this.#length + published.line.length <= MAX_LENGTH;
-    if (!fits || kept.at(-1)?.published.offset !== published.offset - 1) this.#drop(kept, kept.length);
+    if ((kept.at(-1)?.record.offset ?? -1) > record.offset) return this.#drop(kept, kept.length);
+    const fits = record.offset !== UNCERTAIN_OFFSET && this.#length + size <= MAX_LENGTH;
+    if (!fits || kept.at(-1)?.record.offset !== record.offset - 1) this.#drop(kept, kept.length);
     if (!fits) return;
-    kept.push({ published, keptUntil, decoded: undefined });
-    this.#length += published.line.length;
+    kept.push({ record, size, keptUntil });
+    this.#length += size;
   }
 
   #drop(kept: KeptRecord[], count: number): void {
-    for (const { published } of kept.splice(0, count)) this.#length -= published.line.length;
+    for (const { size } of kept.splice(0, count)) this.#length -= size;
   }
-}
-
-function decode({ topic, partition, offset, at, line }: PublishedRecord): LogRecord {
-  const { key, envelope } = decodeMessage(line);
-  return { topic, partition, offset, key, envelope, at };
 }
