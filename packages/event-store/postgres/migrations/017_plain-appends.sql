@@ -259,7 +259,7 @@ begin
     if route = 'rows' then
       insert into outbox_log (id)
       select unnest(array(select position from events e where e.stream = w.name and e.version > w.head))
-      from unnest(streams, heads) as w(name, head);
+      from unnest(streams, heads) as w(name, head) on conflict do nothing;
     end if;
   end if;
   if outgoing is not null then
