@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { CacheBudget } from '@tradewind/chassis/bytes/cache.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { VirtualClock } from '../../test/harness/virtual-clock.ts';
@@ -157,6 +158,43 @@ test('a long stream is folded from its snapshot', async () => {
   expect(kept).toMatchObject({ version: 25, snapshot: { version: 20, state: 210 } });
   expect(await sums().load(['a'])).toEqual([{ stream: 'a', version: 25, state: 325 }]);
   expect(await sums({ snapshotSchema: 'sum-2' }).load(['a'])).toEqual([{ stream: 'a', version: 25, state: 325 }]);
+});
+
+test('a load that has folded many events leaves a snapshot, and one of a few leaves none', async () => {
+  await write('a', 1, 2, 3);
+  await write('b', 1, 2);
+  await sums({ snapshotEvery: 3 }).load(['a', 'b']);
+  const kept = await store.load(['a', 'b'].map((stream) => ({ stream, snapshotSchema: 'sum-1' })));
+  expect(kept.map(({ snapshot }) => snapshot)).toEqual([{ version: 3, schema: 'sum-1', state: 6 }, undefined]);
+});
+
+test('readers who come while a stream is being folded share that, and still see what was committed before they came', async () => {
+  const [aggregates, { promise, resolve }] = [sums(), Promise.withResolvers<void>()];
+  await write('a', 1, 2);
+  gate = promise;
+  const first = aggregates.loadOne('a', true);
+  await write('a', 3);
+  const later = [aggregates.loadOne('a', true), aggregates.loadOne('a')];
+  resolve();
+  expect((await Promise.all([first, ...later])).map(({ state }) => state)).toEqual([3, 6, 6]);
+  expect(asked.flat().map(({ after }) => after)).toEqual([undefined, 2, 2]);
+});
+
+test('the states of all aggregates that share a budget stay within it', async () => {
+  const cacheBudget = new CacheBudget(250_000);
+  const decider = { initial: '', evolve: (_: string, { n }: Counted) => 'x'.repeat(n) };
+  const options = { store, clock, random: seededRandom(1), snapshotSchema: 'text', decider, cacheBudget };
+  const [pages, notes] = [0, 1].map(() => new Aggregates({ ...options, decode: ({ data }) => data as Counted }));
+  for (const [aggregates, stream] of [
+    [pages, 'a'],
+    [pages, 'b'],
+    [notes, 'c'],
+  ] as const) {
+    await write(stream, 100_000);
+    await aggregates?.load([stream]);
+  }
+  const cached = [pages?.cachedOrInitial('a'), pages?.cachedOrInitial('b'), notes?.cachedOrInitial('c')];
+  expect(cached.map((each) => each?.version)).toEqual([0, 1, 1]);
 });
 
 test('a snapshot that cannot be kept harms nothing', async () => {

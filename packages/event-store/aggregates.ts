@@ -1,3 +1,4 @@
+import { Cache, CacheBudget } from '@tradewind/chassis/bytes/cache.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { fold, type Decider } from '@tradewind/messages/decider.ts';
@@ -5,6 +6,11 @@ import type { Envelope, NewEvent } from '@tradewind/messages/envelope.ts';
 import { CacheTrust } from './cache-trust.ts';
 import type { AppendEffects, EventStore, LoadedStream, StreamRead, Version } from './port.ts';
 import { retryOnConflict } from './retry-on-conflict.ts';
+import { pagesFrom, versionReached } from './stream-pages.ts';
+
+/** The memory for cached states. The aggregates and sagas of a process share it. */
+export const STATE_CACHE_BYTES = 32_000_000;
+const SNAPSHOT_EVERY = 200;
 
 /** An aggregate's state with the stream version that it was folded from, which the next append expects. */
 export interface VersionedState<State> {
@@ -34,8 +40,10 @@ interface AggregatesOptions<State, Event> {
   snapshotCodec?: { write(state: State): unknown; read(json: unknown): State };
   /** Whether a state may be cached. Default: every state. */
   isCacheable?(state: State): boolean;
-  /** The number of states that are cached in memory. Default 10,000. */
+  /** The most states that are cached in memory. Default 10,000. */
   cacheSize?: number;
+  /** The memory that the cache shares with others. Default: 32 MB of its own. */
+  cacheBudget?: CacheBudget | undefined;
 }
 
 interface CommandHandler<State, Event> {
@@ -65,11 +73,16 @@ export interface CommandResult<State, Event> {
  */
 export class Aggregates<State, Event> {
   readonly #options: AggregatesOptions<State, Event>;
-  #cached = { epoch: 0, states: new Map<string, VersionedState<State>>() };
+  readonly #states: Cache<VersionedState<State>>;
+  /** The store's epoch that the cached states are of. */
+  #epoch = 0;
+  /** The loads of streams that are not cached, while they last. */
+  readonly #loading = new Map<string, Promise<unknown>>();
   readonly #trust = new CacheTrust();
 
   constructor(options: AggregatesOptions<State, Event>) {
     this.#options = options;
+    this.#states = new Cache(options.cacheBudget ?? new CacheBudget(STATE_CACHE_BYTES), options.cacheSize ?? 10_000);
   }
 
   /**
@@ -104,25 +117,67 @@ export class Aggregates<State, Event> {
   /**
    * Returns the states of `streams`, in that order. Cached states are used unchecked, unless `fresh` is set or the
    * cache has often been stale: then the store is asked for newer events.
+   * Callers who come while a stream is being folded wait for that, and then ask only for what is newer.
    */
   async load(streams: string[], fresh = false): Promise<VersionedState<State>[]> {
-    const cache = this.#cache;
-    const known = new Map(streams.map((stream) => [stream, cache.get(stream)]));
+    const awaited = streams.flatMap((stream) => this.#loading.get(stream) ?? []);
+    if (awaited.length > 0) await Promise.all(awaited);
+    const cold = streams.filter((stream) => !this.#cache.has(stream) && !this.#loading.has(stream));
+    const loading = this.#load(streams, fresh || awaited.length > 0);
+    for (const stream of cold) this.#loading.set(stream, loading);
+    try {
+      return await loading;
+    } finally {
+      for (const stream of cold) this.#loading.delete(stream);
+    }
+  }
+
+  async #load(streams: string[], fresh: boolean): Promise<VersionedState<State>[]> {
+    const known = new Map(streams.map((stream) => [stream, this.#cache.get(stream)]));
     const checks = fresh || !this.#trust.isTrusted;
     const wanted = streams.filter((stream) => checks || !known.get(stream));
-    const loaded =
-      wanted.length > 0
-        ? await this.#options.store.load(wanted.map((stream) => this.#wanted(stream, known.get(stream))))
-        : [];
-    if (cache !== this.#cache || loaded.some(({ stream, version }) => version < (known.get(stream)?.version ?? 0))) {
+    const folded = wanted.length > 0 ? await this.#fetch(wanted, known) : new Map<string, VersionedState<State>>();
+    if (!folded) {
       // The database was restored to an earlier state, or a stream has expired, so the cached states are invalid.
       for (const stream of streams) this.#cache.delete(stream);
-      return this.load(streams, true);
+      return this.#load(streams, true);
     }
-    const folded = new Map(loaded.map((each) => [each.stream, this.#fold(each, known.get(each.stream))]));
     for (const [stream, cached] of known)
       if (cached) this.#trust.observe((folded.get(stream) ?? cached).version > cached.version);
     return streams.map((stream) => folded.get(stream) ?? known.get(stream) ?? this.#initial(stream));
+  }
+
+  /**
+   * Brings states up to date, and caches them. Their first pages come in one round trip.
+   * @param known the states to go on from; the cache may hold others by now.
+   * @returns undefined if the store is no longer the one that a known state came from
+   */
+  async #fetch(streams: string[], known: Map<string, VersionedState<State> | undefined>) {
+    const { store, snapshotEvery = SNAPSHOT_EVERY } = this.#options;
+    const epoch = store.epoch?.() ?? 0;
+    const folded = new Map<string, VersionedState<State>>();
+    for (const first of await store.load(streams.map((stream) => this.#wanted(stream, known.get(stream))))) {
+      const { stream } = first;
+      const cached = known.get(stream);
+      const before = cached ?? { ...this.#initial(stream), epoch };
+      const after =
+        versionReached(first) < first.version ? await this.#foldPages(first, before) : this.#fold(first, before);
+      if (!after) return undefined;
+      this.#remember(after);
+      // No commit may pass a multiple of `snapshotEvery` for long, and until then each process would fold all this again.
+      if (!cached && after.version - (first.snapshot?.version ?? 0) >= snapshotEvery) this.#saveSnapshot(after);
+      folded.set(stream, after);
+    }
+    return folded;
+  }
+
+  async #foldPages(first: LoadedStream, before: VersionedState<State>): Promise<VersionedState<State> | undefined> {
+    let after: VersionedState<State> | undefined = before;
+    for await (const page of pagesFrom(this.#options.store, first)) {
+      after = this.#fold(page, after);
+      if (!after) break;
+    }
+    return after;
   }
 
   /**
@@ -146,19 +201,25 @@ export class Aggregates<State, Event> {
 
   /** Like `cacheAppended`, for a caller that already has the new state. */
   cacheCommitted(before: VersionedState<State>, { stream, version, state }: VersionedState<State>): void {
-    const { store, snapshotSchema: schema, snapshotEvery = 200, snapshotCodec } = this.#options;
+    const { snapshotEvery = SNAPSHOT_EVERY } = this.#options;
     if (!this.#isCurrent(before)) return;
-    this.#remember({ stream, version, state, ...this.#stamp() });
-    if (Math.floor(version / snapshotEvery) <= Math.floor(before.version / snapshotEvery)) return;
+    const after = { stream, version, state, ...this.#stamp() };
+    this.#remember(after);
+    if (Math.floor(version / snapshotEvery) > Math.floor(before.version / snapshotEvery)) this.#saveSnapshot(after);
+  }
+
+  #saveSnapshot({ stream, version, state }: VersionedState<State>): void {
+    const { store, snapshotSchema: schema, snapshotCodec } = this.#options;
     const json = snapshotCodec ? snapshotCodec.write(state) : state;
     if (json !== undefined) store.saveSnapshot(stream, { version, schema, state: json }).catch(() => undefined);
   }
 
   /** The cached states of the store's current epoch. */
-  get #cache(): Map<string, VersionedState<State>> {
+  get #cache(): Cache<VersionedState<State>> {
     const epoch = this.#options.store.epoch?.() ?? 0;
-    if (epoch !== this.#cached.epoch) this.#cached = { epoch, states: new Map() };
-    return this.#cached.states;
+    if (epoch !== this.#epoch) this.#states.clear();
+    this.#epoch = epoch;
+    return this.#states;
   }
 
   #initial(stream: string): VersionedState<State> {
@@ -175,40 +236,34 @@ export class Aggregates<State, Event> {
   }
 
   #wanted(stream: string, known: VersionedState<State> | undefined): StreamRead {
-    return known ? { stream, after: known.version } : { stream, snapshotSchema: this.#options.snapshotSchema };
+    const from = known ? { after: known.version } : { snapshotSchema: this.#options.snapshotSchema };
+    return { stream, ...from, isPaged: true };
   }
 
   /**
-   * Folds loaded events into a state.
-   * @param known the state that they follow; the cache may hold another one by now.
+   * Folds a page of events into the state that they follow.
+   * @returns undefined if that state is of an earlier epoch, or ahead of the stream
    */
-  #fold(loaded: LoadedStream, known: VersionedState<State> | undefined): VersionedState<State> {
+  #fold(page: LoadedStream, before: VersionedState<State>): VersionedState<State> | undefined {
+    if (!this.#isCurrent(before) || page.version < before.version) return undefined;
     const { decider, decode, snapshotCodec } = this.#options;
     const read = snapshotCodec?.read ?? ((json: unknown) => json as State);
-    const start = loaded.snapshot ? read(loaded.snapshot.state) : known ? known.state : decider.initial;
-    const after = {
-      stream: loaded.stream,
-      version: loaded.version,
-      ...(loaded.hasExpired && { hasExpired: loaded.hasExpired }),
+    return {
+      stream: page.stream,
+      version: versionReached(page),
+      ...(page.hasExpired && { hasExpired: page.hasExpired }),
       state: fold(
         decider,
-        loaded.events.map((each) => decode(each)),
-        start,
+        page.events.map((each) => decode(each)),
+        page.snapshot ? read(page.snapshot.state) : before.state,
       ),
       ...this.#stamp(),
     };
-    this.#remember(after);
-    return after;
   }
 
   #remember(loaded: VersionedState<State>): void {
     if ((this.#cache.get(loaded.stream)?.version ?? 0) > loaded.version) return;
-    this.#cache.delete(loaded.stream);
-    if (this.#options.isCacheable?.(loaded.state) === false) return;
-    this.#cache.set(loaded.stream, loaded);
-    if (this.#cache.size <= (this.#options.cacheSize ?? 10_000)) return;
-    // An entry is evicted only when the cache is full, since finding a Map's first key is slow after many deletions.
-    const oldest = this.#cache.keys().next().value;
-    if (oldest !== undefined) this.#cache.delete(oldest);
+    if (this.#options.isCacheable?.(loaded.state) === false) this.#cache.delete(loaded.stream);
+    else this.#cache.set(loaded.stream, loaded);
   }
 }

@@ -43,7 +43,7 @@ export interface Outbox {
   releaseLease(lane: OutboxLane, holder: string): Promise<void>;
   /**
    * Returns unpublished rows with an id above `floor`, in the order of ids. Rows that were passed to `removePublished`
-   * just before are left out, even if that call was not awaited.
+   * just before are left out, even if that call was not awaited. A page of large rows may end before `limit`.
    */
   scan(lane: OutboxLane, floor: number, limit: number): Promise<OutboxRow[]>;
   /**

@@ -74,6 +74,7 @@ export interface EventStore extends Partial<Removing>, Partial<StoreClock> {
 
   /**
    * Reads a page of all events after a position, keeping each stream's order. It waits for open appends, and holds up none.
+   * A page of large events may end before `limit`: see `isFullPage`.
    * @param options with `inBackground`, the read gives up sooner if an append stays open.
    */
   readAll(
@@ -286,6 +287,8 @@ export interface StreamRead {
   after?: Version;
   /** The schema name of the snapshots that the caller accepts. */
   snapshotSchema?: string;
+  /** Lets the events end before the stream's version, where they are many or large. `loadPages` reads on from there. */
+  isPaged?: boolean;
 }
 
 export interface LoadedStream {

@@ -28,8 +28,11 @@ export interface Log {
    */
   subscribe(subscription: SubscribeOptions, handle: (batch: LogRecord[]) => Promise<void>): Promise<Subscription>;
 
-  /** Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end. */
-  read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]>;
+  /**
+   * Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end.
+   * @param maxBytes the page may end before `limit` once it has this size. Default: `PAGE_BYTES`.
+   */
+  read(topic: string, partition: number, from: number, limit: number, maxBytes?: number): Promise<LogRecord[]>;
 
   /** On Kafka: like `read`, for a topic that holds no envelopes. It also returns the records of aborted transactions. */
   readForeign?: Log['read'];

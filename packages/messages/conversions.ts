@@ -208,7 +208,8 @@ function resultOfPipe(pipe: z.ZodType, next: Next): z.ZodType {
   return checks.length > 0 ? result.check(...(checks as z.core.$ZodCheck<unknown>[])) : result;
 }
 
-function withInner(schema: z.ZodType, next: Next): z.ZodType {
+/** Returns a copy of a schema in which each schema directly inside is replaced. */
+export function withInner(schema: z.ZodType, next: Next): z.ZodType {
   if (schema instanceof z.core.$ZodLazy) return next(schema._zod.innerType as z.ZodType);
   const definition = definitionOf(schema);
   const { shape, options, items } = definition;

@@ -38,9 +38,9 @@ export function explainIssue(
 export function findRounded(input: unknown, output: unknown): string[] | undefined {
   if (typeof output === 'number') return !Number.isSafeInteger(output) && losesDigits(input) ? [] : undefined;
   if (input === output || typeof output !== 'object') return undefined;
-  for (const name in output) {
+  for (const name of Array.isArray(output) ? output.keys() : Object.keys(output ?? {})) {
     const inner = findRounded(asRecord(input)[name], asRecord(output)[name]);
-    if (inner) return [name, ...inner];
+    if (inner) return [String(name), ...inner];
   }
   return undefined;
 }

@@ -1,9 +1,10 @@
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { z } from 'zod';
 import { toNativeSignal } from '../light-signal.ts';
+import { DEFAULT_BODY_LIMIT } from './body-rules.ts';
 import { authorize, decodeCaller } from './caller.ts';
 import { hasKey, readIdempotencyKey } from './idempotency.ts';
-import { validate } from './validation.ts';
+import { checkLargeBody, validate } from './validation.ts';
 import { checkStorable, parseJson } from './json.ts';
 import { readVersionCheck } from './preconditions.ts';
 import { Problem } from './problem.ts';
@@ -98,7 +99,7 @@ export function readDeadline(header: string | undefined): number | undefined {
 }
 
 /** Parses the JSON body; undefined if there is none. The schema decides whether one is required. */
-function parseBody({ headers, body }: RawRequest, { ownShape }: Route): unknown {
+function parseBody({ headers, body }: RawRequest, { ownShape, body: schema }: Route): unknown {
   if (body.length === 0) return undefined;
   if ((headers['content-encoding'] ?? 'identity').toLowerCase() !== 'identity')
     throw unsupported({ 'accept-encoding': 'identity' });
@@ -106,7 +107,9 @@ function parseBody({ headers, body }: RawRequest, { ownShape }: Route): unknown 
   const charset = parameters.map((part) => /^\s*charset="?([^"]*)"?\s*$/.exec(part)?.[1]).find(Boolean) ?? 'utf-8';
   if (!(ownShape ? ANY_JSON : JSON_ALONE).test(type.trim()) || !['utf-8', 'utf8'].includes(charset))
     throw unsupported({ accept: 'application/json' });
-  return parseJson(body);
+  const json = parseJson(body);
+  if (schema && body.length > DEFAULT_BODY_LIMIT) checkLargeBody(schema, json);
+  return json;
 }
 
 /**

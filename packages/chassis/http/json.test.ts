@@ -71,3 +71,10 @@ test('every value survives JSON.stringify and parsing', () => {
     { numRuns: 100 },
   );
 });
+
+test('a body whose values would fill the memory is refused unparsed, and a long text is not', () => {
+  expect(outcome(`[${'1,'.repeat(2_100_000)}`)).toBe('body-too-large');
+  expect(outcome(`[${'{},'.repeat(410_000)}{}]`)).toBe('body-too-large');
+  expect(outcome(`["${'{},'.repeat(410_000)}"]`)).toMatchObject({ value: { length: 1 } });
+  expect(outcome(`["${'{},'.repeat(410_000)}`)).toBe('malformed-json');
+});

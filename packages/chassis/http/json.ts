@@ -7,6 +7,9 @@ import { Problem } from './problem.ts';
  * overflowing the stack.
  */
 const MAX_DEPTH = 32;
+/** The most memory that a parsed body may take beside its texts. `{},` has three bytes, and takes more than twenty times as many. */
+const MAX_PARSED_BYTES = 32_000_000;
+const [VALUE_BYTES, CONTAINER_BYTES] = [16, 64];
 /** Keys that can lead to prototype pollution. */
 const RESERVED = new Set(['__proto__', 'constructor', 'prototype']);
 
@@ -14,11 +17,12 @@ const utf8 = new TextDecoder('utf-8', { fatal: true });
 
 /**
  * Parses JSON into a value that is safe to store and to hash.
- * @throws Problem `malformed-json` · `request-invalid` for valid JSON that is unsafe: duplicate or reserved keys, deep
+ * @throws Problem `malformed-json` · `body-too-large` for too many values · `request-invalid` for valid JSON that is unsafe: duplicate or reserved keys, deep
  *   nesting, numbers out of range, strings with NUL or half a surrogate pair
  */
 export function parseJson(bytes: Uint8Array): unknown {
   const text = decode(bytes);
+  checkParsedSize(text);
   let value: unknown;
   try {
     value = parseExactJson(text);
@@ -49,11 +53,28 @@ function findUnstorable(value: unknown): UnstorableValue | undefined {
   if (typeof value === 'number')
     return Number.isFinite(value) ? undefined : { at: [], detail: 'The number is out of range.' };
   if (typeof value !== 'object' || value === null) return undefined;
-  for (const [key, inner] of Object.entries(value)) {
-    const fault = findUnstorableText(key) ?? findUnstorable(inner);
-    if (fault) return { at: [key, ...fault.at], detail: fault.detail };
+  return findUnstorableIn(value as Record<string, unknown>);
+}
+
+function findUnstorableIn(container: Record<string | number, unknown>): UnstorableValue | undefined {
+  for (const key of Array.isArray(container) ? container.keys() : Object.keys(container)) {
+    const fault = (typeof key === 'string' ? findUnstorableText(key) : undefined) ?? findUnstorable(container[key]);
+    if (fault) return { at: [String(key), ...fault.at], detail: fault.detail };
   }
   return undefined;
+}
+
+/** Estimates the memory of a text's values without parsing it, and stops as soon as that is too much. */
+function checkParsedSize(text: string): void {
+  if (text.length * CONTAINER_BYTES <= MAX_PARSED_BYTES) return;
+  for (let at = 0, bytes = 0; at < text.length; at += 1) {
+    const mark = text[at];
+    if (mark === '"') at = findClosingQuote(text, at);
+    else if (mark === ',') bytes += VALUE_BYTES;
+    else if (mark === '{' || mark === '[') bytes += CONTAINER_BYTES;
+    if (bytes > MAX_PARSED_BYTES)
+      throw new Problem('body-too-large', 'The body has too many values. Send them in several requests.');
+  }
 }
 
 function findUnstorableText(text: string): UnstorableValue | undefined {
@@ -100,9 +121,11 @@ function isKeyNext(mark: string | undefined, open: OpenContainers): boolean | un
   return false;
 }
 
+/** @returns the length of the text if the string does not end */
 function findClosingQuote(text: string, opening: number): number {
   for (let end = opening; ;) {
     end = text.indexOf('"', end + 1);
+    if (end < 0) return text.length;
     let backslashes = 0;
     while (text[end - 1 - backslashes] === '\\') backslashes += 1;
     if (backslashes % 2 === 0) return end;

@@ -1,3 +1,4 @@
+import { findFirstFaults } from '@tradewind/messages/first-fault.ts';
 import { explainIssue, findRounded, TOO_LARGE } from '@tradewind/messages/large-integers.ts';
 import type { z } from 'zod';
 import { Problem } from './problem.ts';
@@ -34,11 +35,23 @@ export function validate<Schema extends z.ZodType>(
   const rounded = findRounded(value, parsed.data);
   if (rounded) throw requestInvalid([{ pointer: jsonPointer([part, ...rounded]), detail: TOO_LARGE }]);
   if (parsed.success) return parsed.data;
-  throw requestInvalid(
-    parsed.error.issues.map((issue) => ({
-      pointer: jsonPointer([part, ...issue.path]),
-      detail: explainIssue(issue, value),
-    })),
+  throw toProblem(parsed.error, value, part);
+}
+
+/**
+ * Refuses a large body at its first faults, before anything else is done with it.
+ * @throws Problem `request-invalid`
+ */
+export function checkLargeBody(schema: z.ZodType, value: unknown): void {
+  const error = findFirstFaults(schema, value);
+  if (error) throw toProblem(error, value, 'body');
+}
+
+function toProblem({ issues }: z.ZodError, value: unknown, part: string): Problem {
+  return requestInvalid(
+    issues
+      .slice(0, MAX_ERRORS)
+      .map((issue) => ({ pointer: jsonPointer([part, ...issue.path]), detail: explainIssue(issue, value) })),
   );
 }
 

@@ -43,7 +43,9 @@ export async function readPage(log: Pick<Log, 'ends' | 'read'>, request: PageReq
   const findBehind = () => ends.filter(({ partition, next }) => at(partition) < next);
   for (let behind = findBehind(); behind.length > 0 && !page.isFull; behind = findBehind()) {
     const share = Math.ceil(scan / behind.length);
-    const batches = await Promise.all(behind.map(({ partition }) => log.read(topic, partition, at(partition), share)));
+    const batches = await Promise.all(
+      behind.map(({ partition }) => log.read(topic, partition, at(partition), share, MAX_PAGE_BYTES)),
+    );
     // Retention may have deleted records since the ends were read.
     if (batches.some(([first]) => first && first.offset > at(first.partition))) resume(page.next, await readEnds());
     // On Kafka, a partition's last offsets may be transaction markers, which a read does not return.

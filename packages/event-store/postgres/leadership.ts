@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import type { OutboxLane, Outbox, OutboxRow } from '../outbox.ts';
 
 /** Tracks the outbox lanes for which this process's relay holds the lease. */
@@ -30,7 +31,7 @@ class Leadership {
         const left = this.#left;
         const rows = await outbox.scan(lane, floor, limit);
         if (lane === 'tasks' && !left.isWhole)
-          Object.assign(left, { upTo: Math.max(left.upTo, rows.at(-1)?.id ?? 0), isWhole: rows.length < limit });
+          Object.assign(left, { upTo: Math.max(left.upTo, rows.at(-1)?.id ?? 0), isWhole: !isFullPage(rows, limit) });
         return rows.map((row) => markLeft(row, left.upTo));
       },
       removePublished: async (lane, epoch, ids) => {

@@ -1,3 +1,4 @@
+import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { EventParts, OutboxLane, Outbox, OutboxRow } from '../outbox.ts';
 import type { Database, Statement } from './database.ts';
@@ -76,6 +77,14 @@ const WAITING_EVENTS = `
       order by e.position limit $2)
   ) as waiting order by id, has_row desc limit $2`;
 
+const WAITING_TASKS = `
+  select id, exchange, routing_key, envelope from outbox_tasks where id > $1 and id <> all($4::bigint[]) order by id limit $2`;
+
+/** Selects as many of the rows `waiting` as fill a page. */
+const PAGE = `
+  select * from waiting
+  where id <= coalesce(${pageEnd({ rows: 'table waiting', key: 'id', size: 'octet_length(envelope::text)' })}, id)`;
+
 /**
  * Removes published rows (`$4`) from the outbox and returns the next ones, in one round trip. The result has at least
  * one row, which says whether `$3` is still the lease's epoch. The lease row is locked, so that a removal and a change
@@ -94,19 +103,20 @@ const STEP: Record<OutboxLane, Statement> = {
         where single and position is not null and cardinality(ahead) + cardinality($4) <= ${MAX_LISTED} and exists (select from lease)
         returning 1),
       noted as materialized (select case when not exists (select from listed) then advance_position($4) end from lease),
-      relay as materialized (select position, ahead from relay_position where single)
+      relay as materialized (select position, ahead from relay_position where single),
+      waiting as materialized (${WAITING_EVENTS})
       select (select exists (select from noted)) as leads, rows.id::float8 as id, stream, version, envelope, parts
-      from (select case when $3 is null and holds_log() then close_abandoned_gaps() end) one left join lateral (${WAITING_EVENTS}) as rows on true`,
+      from (select case when $3 is null and holds_log() then close_abandoned_gaps() end) one left join lateral (${PAGE}) as rows on true`,
   },
   tasks: {
     name: 'step-tasks',
     text: `
       with leader as materialized (
         select set_config('synchronous_commit', 'off', true) from relay_leases where lane = 'tasks' and epoch = $3 for share),
-      removed as (delete from outbox_tasks where id = any($4::bigint[]) and exists (select from leader))
-      select (select exists (select from leader)) as leads, rows.* from (values (1)) one left join lateral (
-        select o.id::float8 as id, o.exchange, o.routing_key, o.envelope from outbox_tasks o
-        where o.id > $1 and o.id <> all($4::bigint[]) order by o.id limit $2) as rows on true`,
+      removed as (delete from outbox_tasks where id = any($4::bigint[]) and exists (select from leader)),
+      waiting as materialized (${WAITING_TASKS})
+      select (select exists (select from leader)) as leads, rows.id::float8 as id, exchange, routing_key, envelope
+      from (values (1)) one left join lateral (${PAGE}) as rows on true`,
   },
 };
 

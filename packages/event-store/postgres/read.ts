@@ -1,12 +1,25 @@
+import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
+import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Level, Snapshot, LoadedStream, StreamRead } from '../port.ts';
 import { storableJson } from '../storable.ts';
 import type { Database } from './database.ts';
 import { selectIfBuilt, VALUES } from './search-indexes.ts';
 
+const EVENT_BYTES = 'octet_length(envelope::text)';
+/** A load of up to this many events is not measured, which spares the usual load a second scan. */
+const FEW_EVENTS = 8;
+const KNOWN_VERSION = 'coalesce(w.after, n.version, 0)';
+const END_OF_LOAD = pageEnd({
+  rows: `select version, envelope from events where stream = w.stream and version > ${KNOWN_VERSION} order by version`,
+  key: 'version',
+  size: EVENT_BYTES,
+  bytes: 'w.bytes',
+});
+
 /**
- * The statement that loads streams. It returns one row for each event, or one for an empty stream; a stream's first row
- * has its snapshot.
+ * The statement that loads streams, each up to its `bytes` if it has any. It returns one row for each event, or one for
+ * an empty stream; a stream's first row has its snapshot.
  */
 const LOAD = {
   name: 'load',
@@ -15,10 +28,13 @@ const LOAD = {
       case when e.version is null or e.version = n.version + 1 then n.state end as state,
       e.version, e.envelope,
       case when h.version is null then (select true from tombstones where digest = tombstone_of(w.stream)) end as has_expired
-    from unnest($1::text[], $2::int[], $3::text[]) with ordinality as w(stream, after, schema, k)
+    from unnest($1::text[], $2::int[], $3::text[], $4::int[]) with ordinality as w(stream, after, schema, bytes, k)
     left join lateral (select version from events where stream = w.stream order by version desc limit 1) h on true
     left join snapshots n on n.stream = w.stream and n.schema = w.schema
-    left join events e on e.stream = w.stream and e.version > coalesce(w.after, n.version, 0)
+    left join lateral (
+      select version, envelope from events where stream = w.stream and version > ${KNOWN_VERSION}
+        and version <= coalesce(case when w.bytes > 0 and h.version - ${KNOWN_VERSION} > ${FEW_EVENTS} then ${END_OF_LOAD} end, h.version)
+      offset 0) e on true
     order by w.k, e.version`,
 };
 
@@ -34,10 +50,12 @@ const HANDLED = {
   text: 'select message_id as id from inbox where consumer = $1 and message_id = any($2::text[])',
 };
 
+/** The snapshot of a stream that has been deleted meanwhile is not saved. */
 const SAVE_SNAPSHOT = {
   name: 'save-snapshot',
   text: `
-    insert into snapshots as s (stream, version, schema, state) values ($1, $2, $3, $4)
+    insert into snapshots as s (stream, version, schema, state)
+    select $1::text, $2::int, $3, $4 where exists (select from events where stream = $1 and version = $2)
     on conflict (stream) do update set version = excluded.version, schema = excluded.schema, state = excluded.state
     where s.schema <> excluded.schema or s.version < excluded.version`,
 };
@@ -70,12 +88,16 @@ const LIST_LEVELS = {
     where starts_with(name, $1)`,
 };
 
-const READ_UP_TO = {
-  name: 'read-up-to',
-  text: `
+/** Builds the query for the first `$2` events that meet a condition, or for as many as fill a page. */
+function selectPage(condition: string): string {
+  const rows = `select position, envelope from events where ${condition} order by position limit $2`;
+  return `
     select e.position::float8 as position, stream, version, envelope from events e
-    where e.position > $1 and e.position <= $3 order by e.position limit $2`,
-};
+    where ${condition} and position <= coalesce(${pageEnd({ rows, key: 'position', size: EVENT_BYTES })}, ${Number.MAX_SAFE_INTEGER})
+    order by e.position limit $2`;
+}
+
+const READ_UP_TO = { name: 'read-up-to', text: selectPage('position > $1 and position <= $3') };
 
 /** The index of values has no order, so each page finds all mentions again. From this many on, a scan is used. */
 const MAX_MENTIONS = 10_000;
@@ -84,12 +106,7 @@ const FIND_MENTIONS = {
   name: 'find-mentions',
   text: `select position::float8 as position from events where ${VALUES} @> any ($1::jsonb[]) limit ${MAX_MENTIONS}`,
 };
-const READ_AT = {
-  name: 'read-at',
-  text: `
-    select e.position::float8 as position, stream, version, envelope from events e
-    where e.position = any ($1::bigint[]) order by e.position limit $2`,
-};
+const READ_AT = { name: 'read-at', text: selectPage('position = any ($1::bigint[])') };
 
 interface EventRow {
   position: number;
@@ -109,10 +126,12 @@ interface LoadRow {
 }
 
 export async function loadStreams(database: Database, wanted: StreamRead[]): Promise<LoadedStream[]> {
+  const bytesForEach = Math.ceil(PAGE_BYTES / wanted.length);
   const rows = await database.query<LoadRow>(LOAD, [
     wanted.map((each) => each.stream),
     wanted.map((each) => each.after ?? null),
     wanted.map((each) => (each.after === undefined ? (each.snapshotSchema ?? null) : null)),
+    wanted.map((each) => (each.isPaged ? bytesForEach : null)),
   ]);
   const streams = wanted.map(({ stream }): LoadedStream => ({ stream, version: 0, events: [] }));
   for (const row of rows) {

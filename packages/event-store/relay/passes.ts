@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
@@ -144,7 +145,7 @@ export class OutboxPasses {
     const highWaterMark = this.#highWaterMark.id;
     const [, scanned] = await Promise.all([this.deletePublished(), outbox.scan(lane, from, batch)]);
     const rows = this.#lease.epoch === undefined ? [] : scanned;
-    return { rows, isFull: rows.length === batch, highWaterMark };
+    return { rows, isFull: isFullPage(rows, batch), highWaterMark };
   }
 
   /**

@@ -1,3 +1,4 @@
+import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import type { Clock, Job } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { jobOf } from '@tradewind/chassis/scheduler/job.ts';
@@ -24,6 +25,8 @@ interface FetcherOptions {
 
 /** Most records in one response, over all partitions. */
 const MAX_FETCH_RECORDS = 2_000;
+/** Each partition may hold a batch at the same time, so they share this many bytes. */
+const MAX_HELD_BYTES = 2 * PAGE_BYTES;
 const RETRY_DELAY_MS = 250;
 const NO_RECORDS: FetchResult = { records: [], more: false };
 
@@ -89,8 +92,9 @@ export class Fetcher {
   async #fetch(ready: PartitionConsumer[]): Promise<void> {
     const { batch, store, clock, logger } = this.#options;
     const limit = Math.max(1, Math.min(batch, Math.floor(MAX_FETCH_RECORDS / ready.length)));
+    const maxBytes = MAX_HELD_BYTES / [...this.#options.consumers()].length;
     try {
-      const fetched = await store.fetch(ready.map((each) => each.nextFetch(limit)));
+      const fetched = await store.fetch(ready.map((each) => ({ ...each.nextFetch(limit), maxBytes })));
       const records = fetched.reduce((sum, each) => sum + each.records.length, 0);
       const full = fetched.some((each) => each.records.length >= limit);
       if (records > 0) this.#gathering.recordBatches(clock.elapsed(), { records, full });

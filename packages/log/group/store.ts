@@ -41,6 +41,8 @@ export interface AcquiredLease {
 export interface PartitionRead extends TopicPartition {
   from: number;
   limit: number;
+  /** As for `Log.read`. */
+  maxBytes?: number | undefined;
 }
 
 /** The records of one fetch. `more` says that there may be more to read at once. */

@@ -118,9 +118,9 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
       members.add(member);
       return member;
     },
-    read: (topic, partition, from, limit) => readPartition(cluster, { topic, partition }, from, limit),
-    readForeign: (topic, partition, from, limit) =>
-      readPartition(cluster, { topic, partition, decode: decodeForeign }, from, limit),
+    read: (topic, partition, ...page) => readPartition(cluster, { topic, partition }, ...page),
+    readForeign: (topic, partition, ...page) =>
+      readPartition(cluster, { topic, partition, decode: decodeForeign }, ...page),
     topicId: (topic) => fetchTopicId(cluster, topic),
     ...kafkaPositions(cluster),
     surveyGroups: () => surveyGroups(cluster),

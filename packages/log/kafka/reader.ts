@@ -1,3 +1,4 @@
+import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import type { LogRecord } from '../port.ts';
 import { partitionName, type TopicPartition } from '../group/store.ts';
 import type { KafkaCluster } from './cluster.ts';
@@ -9,9 +10,6 @@ import { decodeRecord } from './record.ts';
 const READ_CHANNEL = 'read';
 /** A fetch asks for this much for each wanted record, so that a short read does not decode megabytes. */
 const RECORD_BYTES = 2_000;
-const MAX_FETCH_BYTES = 4_000_000;
-/** A read of large records ends early after this much. */
-const MAX_READ_BYTES = 8_000_000;
 
 /** A partition, and how its records are decoded. Default: as envelopes. */
 type ReadPartition = TopicPartition & { decode?: typeof decodeRecord };
@@ -22,12 +20,13 @@ export async function readPartition(
   of: ReadPartition,
   from: number,
   limit: number,
+  maxBytes = PAGE_BYTES,
 ): Promise<LogRecord[]> {
   await cluster.requirePartition(of);
   const records: LogRecord[] = [];
-  const maxBytes = Math.min(MAX_FETCH_BYTES, limit * RECORD_BYTES);
-  for (let at = from, bytes = 0, more = true; more && records.length < limit && bytes < MAX_READ_BYTES;) {
-    const page = await cluster.retry(() => fetchPage(cluster, of, at, maxBytes));
+  const fetchBytes = Math.min(Math.ceil(maxBytes), limit * RECORD_BYTES);
+  for (let at = from, bytes = 0, more = true; more && records.length < limit && bytes < maxBytes;) {
+    const page = await cluster.retry(() => fetchPage(cluster, of, at, fetchBytes));
     bytes += page.bytes;
     records.push(...page.records);
     [at, more] = [page.next, page.more];

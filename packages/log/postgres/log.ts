@@ -142,8 +142,8 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
       members.set(member, subscription.topics);
       return member;
     },
-    async read(topic, partition, from, limit) {
-      const [fetched] = await reader.fetch([{ topic, partition, from, limit }]);
+    async read(topic, partition, from, limit, maxBytes) {
+      const [fetched] = await reader.fetch([{ topic, partition, from, limit, maxBytes }]);
       return fetched?.records ?? [];
     },
     ...{ ends, lag, groups, seek, truncate },

@@ -1,3 +1,5 @@
+import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
+import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import type { FetchResult, TopicPartition, PartitionRead } from '../group/store.ts';
 import { decodeMessages } from '../message.ts';
@@ -8,35 +10,30 @@ import type { TopicCache } from './topics.ts';
 
 /**
  * Builds the query that reads all partitions, with a row for each. Offsets have no gaps, so the first one gives the others.
- * Messages are joined to one JSON text, which is cheaper than a row for each. `$4` limits the stored bytes for each partition, but
+ * Messages are joined to one JSON text, which is cheaper than a row for each. `$4` limits the stored bytes of each partition, but
  * one record always comes.
  */
-const selectPages = ({
+function selectPages({
   sizes,
   size,
   records,
   id,
   from = 'wanted.from_offset',
-}: Record<'sizes' | 'size' | 'records' | 'id', string> & { from?: string }) => `
+}: Record<'sizes' | 'size' | 'records' | 'id', string> & { from?: string }): string {
+  const next = `${id} = wanted.id and record_offset >= ${from}`;
+  const rows = `select record_offset, ${size} as size from ${sizes} where ${next} order by record_offset limit wanted.most`;
+  return `
   select wanted.n, page.first, page.taken_at, page.messages
-  from unnest($1::int[], $2::bigint[], $3::int[]) with ordinality as wanted (id, from_offset, most, n)
-  cross join lateral (
-    select max(record_offset) as last
-    from (
-      select record_offset, sum(size) over (order by record_offset rows unbounded preceding) - size as before
-      from (
-        select record_offset, ${size} as size from ${sizes}
-        where ${id} = wanted.id and record_offset >= ${from}
-        order by record_offset limit wanted.most) as next_ones
-    ) as measured
-    where before < $4) as reach
+  from unnest($1::int[], $2::bigint[], $3::int[], $4::int[]) with ordinality as wanted (id, from_offset, most, bytes, n)
+  cross join lateral (select ${pageEnd({ rows, key: 'record_offset', size: 'size', bytes: 'wanted.bytes' })} as last offset 0) as reach
   cross join lateral (
     select min(record_offset) as first, string_agg(taken_at::text, ',') as taken_at, string_agg(message, ',') as messages
     from (
       select record_offset, taken_at, message from ${records}
-      where ${id} = wanted.id and record_offset between ${from} and reach.last
+      where ${next} and record_offset <= coalesce(reach.last, ${from} + wanted.most - 1)
       order by record_offset) as record) as page
   where page.first is not null`;
+}
 
 /** A further row without times names the store that holds a partition, and the offset from which it does. */
 const FETCH = {
@@ -56,7 +53,8 @@ const FETCH_FROM_STORE = {
   }),
 };
 
-const MAX_FETCH_BYTES = 8_000_000;
+/** The reads that share a statement share this many bytes. */
+const MAX_FETCH_BYTES = 2 * PAGE_BYTES;
 /** From this length on, in UTF-16 units, a result may have been cut off by the limit in bytes. */
 const minLengthOf = (bytes: number): number => bytes / 3;
 
@@ -136,11 +134,12 @@ export class PostgresReader {
   }
 }
 
-const bytesForEach = ({ length }: ResolvedRead[]): number => Math.floor(MAX_FETCH_BYTES / length);
+const bytesOf = ({ maxBytes = PAGE_BYTES }: ResolvedRead, all: ResolvedRead[]): number =>
+  Math.ceil(Math.min(maxBytes, MAX_FETCH_BYTES / all.length));
 
 function parametersOf(wanted: ResolvedRead[], id: 'id' | 'partition'): unknown[] {
   const columns = ([id, 'from', 'limit'] as const).map((column) => wanted.map((each) => each[column]));
-  return [...columns, bytesForEach(wanted)];
+  return [...columns, wanted.map((each) => bytesOf(each, wanted))];
 }
 
 function readKey({ id, from }: ResolvedRead): string {
@@ -152,13 +151,12 @@ function limitResult(limit: number, { records, more }: FetchResult = { records: 
 }
 
 function decodeRows(wanted: ResolvedRead[], rows: Page[]): Map<string, FetchResult> {
-  const full = minLengthOf(bytesForEach(wanted));
   const fetched = new Map<string, FetchResult>();
   for (const [n, first, taken, messages] of rows) {
     const where = wanted[Number(n) - 1];
     if (!where || taken === null) continue;
     const records = toLogRecords(where, Number(first), JSON.parse(`[${taken}]`) as number[], decodeMessages(messages));
-    fetched.set(readKey(where), { records, more: messages.length >= full });
+    fetched.set(readKey(where), { records, more: messages.length >= minLengthOf(bytesOf(where, wanted)) });
   }
   return fetched;
 }

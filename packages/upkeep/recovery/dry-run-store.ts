@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import { compareNames } from '@tradewind/event-store/memory/compare-names.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore, Level, Timer } from '@tradewind/event-store/port.ts';
@@ -50,6 +51,7 @@ export function dryRunStore(store: EventStore & Outbox): EventStore & Outbox {
     },
     async readAll(after, limit) {
       const stored = after < BEYOND_ALL ? await store.readAll(after, limit) : [];
+      if (isFullPage(stored, limit)) return stored;
       const from = Math.max(0, after - BEYOND_ALL);
       const later = events.slice(from, from + limit - stored.length);
       return [...stored, ...later.map((event, at) => ({ position: BEYOND_ALL + from + at + 1, event }))];

@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import type { CreatedPart, Part } from '@tradewind/core/parts/part.ts';
 import type { PartRecovery } from '@tradewind/core/parts/recovery.ts';
@@ -87,7 +88,7 @@ export class Run {
       after = last.position;
       done += page.length;
       this.options.onProgress?.({ phase: 'sagas', service, done, ...(total && { total }) });
-      if (page.length < PAGE) return;
+      if (!isFullPage(page, PAGE)) return;
     }
   }
 }

@@ -1,4 +1,5 @@
 import { isKeptEvent } from '@tradewind/core/sagas/domain/events.ts';
+import { eventsOf } from '@tradewind/event-store/stream-pages.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Keeper, Pass } from './job.ts';
@@ -33,9 +34,12 @@ export async function noteRemovedParts(keeper: Keeper, events: Envelope[]): Prom
 /** Finds the first event of an aggregate or of an open saga. */
 async function findUnended(store: Keeper['store'], firsts: Envelope[]): Promise<Envelope | undefined> {
   for (const first of firsts.filter((each) => ownerOf(each)?.separator === '-')) {
-    const whole = (await store.load([{ stream: first.subject }])).flatMap(({ events }) => events);
-    if (!whole.every(isKeptEvent) && !whole.some(({ type }) => type.startsWith('tradewind.engine.saga-ended.')))
-      return first;
+    let [hasBegun, hasEnded] = [false, false];
+    for await (const event of eventsOf(store, first.subject)) {
+      hasBegun ||= !isKeptEvent(event);
+      hasEnded ||= event.type.startsWith('tradewind.engine.saga-ended.');
+    }
+    if (hasBegun && !hasEnded) return first;
   }
   return undefined;
 }

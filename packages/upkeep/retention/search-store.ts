@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import { timesOf } from '@tradewind/core/retention/period.ts';
 import { placeOf, retentionProgress, type RetentionProgress } from '@tradewind/core/retention/runtime/progress.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -99,14 +100,14 @@ export class StoreSearch {
       const all: Page = await this.#keeper.store.readAll(after, PAGE, { inBackground: true });
       const end = all.findIndex(isEnd);
       const page = all.slice(0, end < 0 ? PAGE : end);
-      const last = page.at(-1);
+      const [last, isLast] = [page.at(-1), end >= 0 || !isFullPage(all, PAGE)];
       if (!last) return;
       yield {
         page: page.filter(({ position }) => !dryRun || !left.includes(position)),
         position: (after = last.position),
-        isLast: page.length < PAGE,
+        isLast,
       };
-      if (page.length < PAGE) return;
+      if (isLast) return;
       await rest({ done: storedTimeOf(last.event), of: horizon });
     }
   }

@@ -278,11 +278,14 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
 }
 
 declare module 'tradewind/event-store/aggregates.ts' {
+  import { CacheBudget } from 'tradewind/internal/chassis/bytes/cache.ts';
   import type { Clock } from 'tradewind/internal/chassis/clock.ts';
   import type { Random } from 'tradewind/internal/chassis/random.ts';
   import { type Decider } from 'tradewind/internal/messages/decider.ts';
   import type { Envelope, NewEvent } from 'tradewind/internal/messages/envelope.ts';
   import type { AppendEffects, EventStore, Version } from 'tradewind/event-store/port.ts';
+  /** The memory for cached states. The aggregates and sagas of a process share it. */
+  export const STATE_CACHE_BYTES = 32000000;
   /** An aggregate's state with the stream version that it was folded from, which the next append expects. */
   export interface VersionedState<State> {
     stream: string;
@@ -313,8 +316,10 @@ declare module 'tradewind/event-store/aggregates.ts' {
     };
     /** Whether a state may be cached. Default: every state. */
     isCacheable?(state: State): boolean;
-    /** The number of states that are cached in memory. Default 10,000. */
+    /** The most states that are cached in memory. Default 10,000. */
     cacheSize?: number;
+    /** The memory that the cache shares with others. Default: 32 MB of its own. */
+    cacheBudget?: CacheBudget | undefined;
   }
   interface CommandHandler<State, Event> {
     /** Returns the events that the command produces, or throws a `Refusal` if the state does not allow it. */
@@ -354,6 +359,7 @@ declare module 'tradewind/event-store/aggregates.ts' {
     /**
      * Returns the states of `streams`, in that order. Cached states are used unchecked, unless `fresh` is set or the
      * cache has often been stale: then the store is asked for newer events.
+     * Callers who come while a stream is being folded wait for that, and then ask only for what is newer.
      */
     load(streams: string[], fresh?: boolean): Promise<VersionedState<State>[]>;
     /**
@@ -469,6 +475,7 @@ declare module 'tradewind/event-store/port.ts' {
     rescheduleTimersAfter(latest: number, dueAt: number): Promise<void>;
     /**
      * Reads a page of all events after a position, keeping each stream's order. It waits for open appends, and holds up none.
+     * A page of large events may end before `limit`: see `isFullPage`.
      * @param options with `inBackground`, the read gives up sooner if an append stays open.
      */
     readAll(after: number, limit: number, options?: {
@@ -679,6 +686,8 @@ declare module 'tradewind/event-store/port.ts' {
     after?: Version;
     /** The schema name of the snapshots that the caller accepts. */
     snapshotSchema?: string;
+    /** Lets the events end before the stream's version, where they are many or large. `loadPages` reads on from there. */
+    isPaged?: boolean;
   }
   export interface LoadedStream {
     stream: string;
@@ -716,6 +725,22 @@ declare module 'tradewind/event-store/retry-on-conflict.ts' {
     clock: Clock;
     random: Random;
   }, work: (fresh: boolean) => Promise<T>): Promise<T | 'already-handled'>;
+}
+
+declare module 'tradewind/internal/chassis/bytes/cache.ts' {
+  interface Shrinkable {
+    readonly bytes: number;
+    shrink(): void;
+  }
+  /** The bytes that several caches may hold together. When they hold more, the largest cache gives way. */
+  export class CacheBudget {
+    #private;
+    readonly maxBytes: number;
+    constructor(maxBytes: number);
+    /** Notes that a cache has grown by this many bytes, or shrunk by a negative number. */
+    count(cache: Shrinkable, bytes: number): void;
+  }
+  export {};
 }
 
 declare module 'tradewind/internal/chassis/clock.ts' {
@@ -2635,12 +2660,15 @@ declare module 'tradewind/internal/core/parts/runtime/saga-directory.ts' {
 }
 
 declare module 'tradewind/internal/core/parts/runtime/shared-process.ts' {
+  import { CacheBudget } from 'tradewind/internal/chassis/bytes/cache.ts';
   import type { Withdrawal } from 'tradewind/internal/core/commands/withdrawal.ts';
   import { CallGate } from 'tradewind/internal/core/parts/runtime/call-gate.ts';
   /** What the services that run in one process share. */
   export class SharedProcess {
     /** A call that ends the process ends those of all its services, so they have one gate. */
     readonly calls: CallGate;
+    /** The memory for the cached states of all aggregates, sagas and schedules. */
+    readonly cacheBudget: CacheBudget;
     /** By queue: the consumer's way to take a notice at once, which in the queue would wait behind a backlog. */
     readonly noticeTakers: Map<string, (withdrawal: Withdrawal) => Promise<void>>;
     /** Whether a debugger may pause the process. A call that never ends then says nothing about its command. */
@@ -4344,7 +4372,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { SagaInputs } from 'tradewind/internal/core/sagas/runtime/inputs.ts';
   import { type TimerSettings } from 'tradewind/internal/core/sagas/runtime/saga-timers.ts';
   interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'>;
+    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf' | 'sharedProcess'>;
     /**
      * Returns the plan for a new saga.
      * @throws CodedError `saga-not-deployed`
@@ -4365,7 +4393,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
-      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "lot" | "personal" | "wakeup" | "sharedCommits" | "outboxOf">;
+      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "lot" | "personal" | "wakeup" | "sharedCommits" | "outboxOf" | "sharedProcess">;
       subject: import("tradewind/internal/core/sagas/definition.ts").SagaSubject | undefined;
       settings: TimerSettings;
       commands: SagaCommands;
@@ -5947,12 +5975,31 @@ declare module 'tradewind/internal/core/views/fold/fold.ts' {
   export type { Fold };
 }
 
+declare module 'tradewind/internal/core/views/fold/open-row.ts' {
+  type Row = Record<string, unknown>;
+  /** An item of a list that has passed its schema, with all keys and values that it held then. */
+  interface CheckedItem {
+    item: unknown;
+    trace: unknown[];
+  }
+  /**
+   * A large row that stays parsed between the events of one batch. Its value is what `JSON.parse` would make of the stored row,
+   * and the next handler may change it in place.
+   */
+  export interface OpenRow {
+    value: Row;
+    lists: ReadonlyMap<string, CheckedItem[]>;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/core/views/fold/step.ts' {
   import type { EventType } from 'tradewind/internal/messages/contract.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { PersonalField } from 'tradewind/internal/messages/personal.ts';
   import type { Folds } from 'tradewind/internal/core/retention/expires-with.ts';
   import type { AnyDefinition } from 'tradewind/internal/core/views/definition.ts';
+  import type { OpenRow } from 'tradewind/internal/core/views/fold/open-row.ts';
   /** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
   export interface Fold {
     /** The events that have a handler. */
@@ -5989,7 +6036,9 @@ declare module 'tradewind/internal/core/views/fold/step.ts' {
      * stands for no row.
      * @throws CodedError `view-fold-failed` · `view-row-invalid`
      */
-    apply(row: string | undefined): string | undefined;
+    apply: (row: string | undefined) => string | undefined;
+    /** Gives what `apply` gives, at less cost for a row with long lists. If it throws, the row is spoilt, and only `apply` tells why. */
+    applyOpen?: ((row: OpenRow) => OpenRow | undefined) | undefined;
   }
 }
 
@@ -6448,7 +6497,7 @@ declare module 'tradewind/internal/event-store/outbox.ts' {
     releaseLease(lane: OutboxLane, holder: string): Promise<void>;
     /**
      * Returns unpublished rows with an id above `floor`, in the order of ids. Rows that were passed to `removePublished`
-     * just before are left out, even if that call was not awaited.
+     * just before are left out, even if that call was not awaited. A page of large rows may end before `limit`.
      */
     scan(lane: OutboxLane, floor: number, limit: number): Promise<OutboxRow[]>;
     /**
@@ -10441,8 +10490,11 @@ declare module 'tradewind/log/port.ts' {
      * when it rejects, the same records come again after a delay that grows from 50 ms to 5 s.
      */
     subscribe(subscription: SubscribeOptions, handle: (batch: LogRecord[]) => Promise<void>): Promise<Subscription>;
-    /** Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end. */
-    read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]>;
+    /**
+     * Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end.
+     * @param maxBytes the page may end before `limit` once it has this size. Default: `PAGE_BYTES`.
+     */
+    read(topic: string, partition: number, from: number, limit: number, maxBytes?: number): Promise<LogRecord[]>;
     /** On Kafka: like `read`, for a topic that holds no envelopes. It also returns the records of aborted transactions. */
     readForeign?: Log['read'];
     /** On Kafka: returns the id that tells a topic from an earlier one of its name, if the brokers keep ids. */

@@ -72,6 +72,7 @@ export class AggregateDecider implements RunningAggregate {
       decode: (envelope) => decoder.decode(envelope),
       snapshotSchema: snapshotSchemaOf(rules, context.contract),
       snapshotCodec: { write: (state) => this.#toSnapshot(state), read: (json) => decodeState(json) },
+      cacheBudget: context.sharedProcess?.cacheBudget,
       isCacheable: (state) => freeze(state) !== 'opaque' || this.#warnOf(state),
       ...(rules.snapshots === undefined && { snapshotEvery: Infinity }),
     });

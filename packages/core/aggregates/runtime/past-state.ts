@@ -1,5 +1,6 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import { loadPages } from '@tradewind/event-store/stream-pages.ts';
 import { explainUnknownId } from '@tradewind/event-store/unknown-id.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -54,6 +55,17 @@ export function pastStateRoute(rules: AggregateRules, context: PartContext): Rou
   const { service, events: types } = context.contract;
   const decoder = new Decoder(Object.values(types));
   const { initial, evolve } = foldOf(rules);
+  const foldUpTo = async (stream: string, at: string | undefined) => {
+    let [state, past, latest] = [initial, [] as Envelope[], 0];
+    for await (const { events, version } of loadPages(context.store, { stream })) {
+      const end = events.findIndex((event) => isAfter(event, at));
+      const taken = end < 0 ? events : events.slice(0, end);
+      state = taken.reduce((before, event) => evolve(before, decoder.decode(event)), state);
+      [past, latest] = [[...past, ...taken].slice(-SHOWN_EVENTS), version];
+      if (end >= 0) break;
+    }
+    return { state, past, latest };
+  };
   const spec = toTenantedSpec('get', `/aggregates/${service}.${rules.name}/{id}`, {});
   return defineRoute({
     ...describeRoute(context, spec, `The state of one ${rules.name} at a version or a time.`),
@@ -64,33 +76,25 @@ export function pastStateRoute(rules: AggregateRules, context: PartContext): Rou
     responses: { 200: { description: 'Its state then.', schema: pastStateSchema } },
     problems: ['aggregate-unknown'],
     async handle({ params: { id }, query: { at }, tenant }) {
-      const [{ events: all = [] } = {}] = await context.store.load([
-        { stream: `${storedNameOf(rules)}-${scopedId(tenant, id)}` },
-      ]);
-      if (all.length === 0) {
+      const { past, state, latest } = await foldUpTo(`${storedNameOf(rules)}-${scopedId(tenant, id)}`, at);
+      if (latest === 0) {
         const why = await explainUnknownId(context.store, storedNameOf(rules), tenant, id);
         throw new Problem('aggregate-unknown', `There is no such ${rules.name}.${why}`);
       }
-      const past = all.slice(0, versionAt(all, at));
-      const state = past.reduce((before, event) => evolve(before, decoder.decode(event)), initial);
-      const events = past.slice(-SHOWN_EVENTS).map((event, place, shown) => ({
-        version: past.length - shown.length + place + 1,
+      const events = past.map((event) => ({
+        version: event.streamversion ?? 0,
         time: event.time,
         ...decoder.decode(event),
         ...attributionOf(event),
       }));
-      return {
-        status: 200,
-        body: { id, version: past.length, latest: all.length, state: toShownState(state), events },
-      };
+      const version = events.at(-1)?.version ?? 0;
+      return { status: 200, body: { id, version, latest, state: toShownState(state), events } };
     },
   });
 }
 
 /** The clocks of writers may differ, so a time ends the fold at the first event that is later. */
-function versionAt(events: Envelope[], at: string | undefined): number {
-  if (at === undefined) return events.length;
-  if (VERSION.test(at)) return Number(at);
-  const later = events.findIndex((event) => Date.parse(event.time) > Date.parse(at));
-  return later < 0 ? events.length : later;
+function isAfter({ streamversion = 0, time }: Envelope, at: string | undefined): boolean {
+  if (at === undefined) return false;
+  return VERSION.test(at) ? streamversion > Number(at) : Date.parse(time) > Date.parse(at);
 }

@@ -9,9 +9,10 @@ import type {
   StreamRead,
   StreamWrite,
 } from '@tradewind/event-store/port.ts';
+import { loadPages } from '@tradewind/event-store/stream-pages.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Replace } from '@tradewind/messages/personal.ts';
-import { isSealed, isSealedBox } from '../cipher.ts';
+import { isSealed, isSealedBox, type KeyName } from '../cipher.ts';
 import { valuesOf, type PersonalMessages } from '../personal-messages.ts';
 import type { Sealer } from '../sealer.ts';
 
@@ -40,7 +41,7 @@ export function sealedStore(store: EventStore, messages: PersonalMessages, seale
       return subjects.length > 0 ? appendSealed({ writes, effects }, subjects) : store.append(writes, effects);
     },
     async load(wanted) {
-      const loaded = await Promise.all((await store.load(wanted)).map((each) => snapshots.open(each)));
+      const loaded = await Promise.all((await store.load(wanted)).map((each, at) => snapshots.open(each, wanted[at])));
       return sealer.open((replace) =>
         loaded.map((each) => ({ ...each, events: each.events.map((event) => messages.replace(event, replace)) })),
       );
@@ -126,11 +127,7 @@ class SealedSnapshots {
   async save(stream: string, snapshot: Snapshot): Promise<void> {
     const { keyring } = this.#sealer;
     const epoch = keyring.epoch();
-    const { snapshot: last, events } = await this.#load({ stream, snapshotSchema: snapshot.schema });
-    const names = [
-      ...(isSealedBox(last?.state) ? last.state.keys : []),
-      ...events.flatMap((event) => this.#messages.keysIn(event)),
-    ];
+    const names = await this.#findKeys({ stream, snapshotSchema: snapshot.schema });
     const found = names.length > 0 ? [...(await keyring.toOpen(names))] : [];
     // The state may hold data of a person whose erasure this process has only just learned of.
     if (keyring.epoch() !== epoch) return;
@@ -139,13 +136,26 @@ class SealedSnapshots {
     await this.#store.saveSnapshot(stream, { ...snapshot, state });
   }
 
-  async open(loaded: LoadedStream): Promise<LoadedStream> {
+  async open(loaded: LoadedStream, { isPaged = false }: Partial<StreamRead> = {}): Promise<LoadedStream> {
     const { stream, snapshot } = loaded;
     if (!isSealedBox(snapshot?.state)) return loaded;
     const state = await this.#sealer.openBox(snapshot.state, [stream]);
     // A state has no marks, so all its values count as personal.
     this.#sealer.known.add(state);
-    return state === undefined ? this.#load({ stream, after: 0 }) : { ...loaded, snapshot: { ...snapshot, state } };
+    return state === undefined
+      ? this.#load({ stream, after: 0, isPaged })
+      : { ...loaded, snapshot: { ...snapshot, state } };
+  }
+
+  /** Lists the keys that a stream's last snapshot and the events after it are sealed with. */
+  async #findKeys(wanted: StreamRead): Promise<KeyName[]> {
+    const names = new Map<string, KeyName>();
+    for await (const { snapshot, events } of loadPages(this.#store, wanted)) {
+      const boxed = isSealedBox(snapshot?.state) ? snapshot.state.keys : [];
+      for (const name of [...boxed, ...events.flatMap((event) => this.#messages.keysIn(event))])
+        names.set(`${name.key} ${name.subject}`, name);
+    }
+    return [...names.values()];
   }
 
   async #load(wanted: StreamRead): Promise<LoadedStream> {

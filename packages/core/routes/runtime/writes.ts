@@ -3,10 +3,10 @@ import type { RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.
 import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import { IdempotentResponses, type RecoveredRequest } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import { eventsOf } from '@tradewind/event-store/stream-pages.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
-import { fold } from '@tradewind/messages/decider.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { isAggregate, type Aggregate } from '../../aggregates/aggregate.ts';
 import { commitCommand, checkOwned, exists } from '../../aggregates/runtime/commit-command.ts';
@@ -228,22 +228,25 @@ export class RouteWrites {
 
   /** @param count the number of the write's events. Default: those that have the cause of the last one. */
   async #load(place: Place, count?: number): Promise<Written | undefined> {
-    const { stream, version } = place;
-    const target = this.#targetOf(stream);
+    const target = this.#targetOf(place.stream);
     if (!target || !isAggregate(target)) return target && this.#toWritten(place);
-    const [{ events: all = [] } = {}] = await this.#context.store.load([{ stream }]);
-    if (all.length < version) return undefined;
-    const stored = all.slice(0, version);
-    const first = count === undefined ? findFirstOfLastCause(stored) : version - count;
+    const folded = await this.#foldUpTo(target, place, count);
+    return folded && { ...this.#toWritten(place), ...folded };
+  }
+
+  async #foldUpTo(target: Aggregate, { stream, version }: Place, count: number | undefined) {
     const decoder = new Decoder(Object.values(this.#context.contract.events));
-    const past = stored.map((each) => decoder.decode(each));
-    const written = {
-      ...this.#toWritten(place),
-      version,
-      state: fold(foldOf(target.rules), past),
-      events: past.slice(first),
-    };
-    return written;
+    const { initial, evolve } = foldOf(target.rules);
+    let [state, events, cause] = [initial, [] as Named[], undefined as string | undefined];
+    for await (const stored of eventsOf(this.#context.store, stream)) {
+      const [event, { streamversion = 0, causationid }] = [decoder.decode(stored), stored];
+      const begins = count === undefined ? causationid !== cause : streamversion <= version - count + 1;
+      if (begins) events = [];
+      events.push(event);
+      [state, cause] = [evolve(state, event), causationid];
+      if (streamversion === version) return { version, state, events };
+    }
+    return undefined;
   }
 
   #targetOf(stream: string): Aggregate | Saga | undefined {
@@ -254,10 +257,6 @@ export class RouteWrites {
     const id = unscopedId(stream.slice(`${this.#targetOf(stream)?.storedAs}-`.length));
     return { id, after: encodeWrite({ service: this.#context.contract.service, stream, version }) };
   }
-}
-
-function findFirstOfLastCause(events: Envelope[]): number {
-  return events.findLastIndex(({ causationid }) => causationid !== events.at(-1)?.causationid) + 1;
 }
 
 /** A store keeps a body as JSON. */

@@ -36,7 +36,16 @@ import { warnIfUnclear } from './unclear-answer.ts';
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
   context: Pick<
     PartContext,
-    'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf'
+    | 'contract'
+    | 'runtime'
+    | 'store'
+    | 'personal'
+    | 'wakeup'
+    | 'sharedCommits'
+    | 'log'
+    | 'lot'
+    | 'outboxOf'
+    | 'sharedProcess'
   >;
   /**
    * Returns the plan for a new saga.
@@ -86,6 +95,7 @@ export class Sagas implements Kin {
       decode: (envelope) => journal.decode(envelope),
       snapshotSchema: 'saga.1',
       cacheSize: 3_000,
+      cacheBudget: options.context.sharedProcess?.cacheBudget,
     }));
     const changes = (this.#changes = new SagaChanges({ ...options, definition, journal, states, commands, timers }));
     const streamOf = (id: string) => this.#streamOf(id);

@@ -62,6 +62,7 @@ export class ScheduleRuns {
       snapshotSchema: 'schedule.1',
       // A stream that has expired may begin again, and reach the version of a cached state.
       cacheSize: context.retention ? 0 : 1_000,
+      cacheBudget: context.sharedProcess?.cacheBudget,
     });
   }
 

@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { findLastEvent } from '@tradewind/event-store/last-event.ts';
@@ -78,7 +79,7 @@ export class Follower {
       if (page.length + outcome.streams.length > 0)
         await this.#save((before) => advance(before, position, outcome), began.epoch);
       duplicates.push(...outcome.duplicates);
-      if (page.length < PAGE) return ((this.#caughtUp = began), duplicates);
+      if (!isFullPage(page, PAGE)) return ((this.#caughtUp = began), duplicates);
       if (reviews)
         logger.info({ streams: this.#reservations.prefix, position }, 'stored unique values are being reserved');
     }
@@ -157,7 +158,7 @@ export class Follower {
 
 /** Whether a rule is new, and the store has more events than its first page. */
 function isWorthListing({ position }: Progress, page: unknown[]): boolean {
-  return position === 0 && page.length === PAGE;
+  return position === 0 && isFullPage(page, PAGE);
 }
 
 /** @throws Error if so many streams are unreadable that the rule would mean little */

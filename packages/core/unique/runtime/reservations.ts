@@ -1,5 +1,6 @@
 import type { Stored } from '@tradewind/event-store/levels/typed.ts';
 import type { LevelChange } from '@tradewind/event-store/port.ts';
+import { pagesFrom, versionReached } from '@tradewind/event-store/stream-pages.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { storedNameOf } from '../../parts/stored-names.ts';
 import { ruleIdOf, type UniqueRules } from '../rule.ts';
@@ -58,9 +59,13 @@ export class Reservations {
     if (streams.length === 0) return [];
     // The holdings are read first, so that none is newer than the events that replace it.
     const holdings = await this.holdings(streams);
-    const loaded = await this.#context.store.load(streams.map((stream) => ({ stream, after: 0 })));
-    const readings = loaded.map(async ({ stream, version, events }, at) => {
-      const { values, erased } = this.#values.of(events);
+    const loaded = await this.#context.store.load(streams.map((stream) => ({ stream, after: 0, isPaged: true })));
+    const readings = loaded.map(async (first, at) => {
+      const { stream } = first;
+      let [folded, version] = [this.#values.fold([]), 0];
+      for await (const page of pagesFrom(this.#context.store, first))
+        [folded, version] = [this.#values.fold(page.events, folded), versionReached(page)];
+      const { values, erased } = version > 0 ? this.#values.of(folded) : { values: {}, erased: [] };
       const digests = await this.digests.of(stream, values);
       return { stream, version, rule: this.rule, digests, erased, stored: holdings[at] ?? holdingLevels.absent };
     });

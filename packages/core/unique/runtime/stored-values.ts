@@ -12,6 +12,12 @@ export interface Fold {
   evolve(state: unknown, event: Named): unknown;
 }
 
+/** The state of an aggregate, and from its first placeholder on, the state that other placeholders give. */
+interface Folded {
+  state: unknown;
+  altered?: { state: unknown } | undefined;
+}
+
 /**
  * Computes the unique values of an aggregate from its opened events. All erased people have the same placeholder, so a
  * value that is made from one is left out. The user's code may have changed the placeholder beyond recognition. Such a
@@ -35,13 +41,21 @@ export class StoredValues {
     this.mayBePersonal = this.#personal.fields.length > 0;
   }
 
+  /** Folds the next events of an aggregate. */
+  fold(events: Envelope[], { state, altered }: Folded = { state: this.#initial }): Folded {
+    for (const event of events) {
+      if (altered || this.#personal.replace(event, alterPlaceholder) !== event)
+        altered = { state: this.#evolveAltered(altered ? altered.state : state, event) };
+      state = this.#evolve(state, event);
+    }
+    return { state, altered };
+  }
+
   /** @returns the values, and the fields that an erasure has emptied */
-  of(events: Envelope[]): { values: ByField; erased: string[] } {
-    const values = events.length > 0 ? valuesOf(this.#rules, events.reduce(this.#evolve, this.#initial)) : {};
-    if (events.every((event) => this.#personal.replace(event, alterPlaceholder) === event))
-      return { values, erased: [] };
-    const altered = events.reduce((state, event) => this.#evolveAltered(state, event), this.#initial);
-    const others = computableValuesOf(this.#rules, altered);
+  of({ state, altered }: Folded): { values: ByField; erased: string[] } {
+    const values = valuesOf(this.#rules, state);
+    if (!altered) return { values, erased: [] };
+    const others = computableValuesOf(this.#rules, altered.state);
     const erased = Object.keys(values).filter((field) => values[field] !== others[field]);
     return { values: withoutFields(values, erased), erased };
   }

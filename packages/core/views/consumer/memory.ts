@@ -1,7 +1,8 @@
+import { Cache, CacheBudget } from '@tradewind/chassis/bytes/cache.ts';
 import type { Folded, Intent, Known } from '../fold/changes.ts';
 
-/** The most UTF-16 units of keys and rows that are kept, for rows and for streams each. */
-const MAX_LENGTH = 1_000_000;
+/** The most memory for the rows and streams that a writer keeps. */
+const MAX_BYTES = 3_000_000;
 /** After a wrong guess, up to this many batches are loaded from the store. */
 const MAX_PAUSE = 1_024;
 
@@ -24,8 +25,9 @@ export interface Guess {
  * that it assumes.
  */
 export class WriterMemory {
-  readonly #rows = new Recent<string | undefined>((row) => row?.length ?? 0);
-  readonly #streams = new Recent<number>(() => 0);
+  readonly #budget = new CacheBudget(MAX_BYTES);
+  readonly #rows = new Cache<string | undefined>(this.#budget);
+  readonly #streams = new Cache<number>(this.#budget);
   #pause = 1;
   #pausedFor = 0;
 
@@ -33,7 +35,7 @@ export class WriterMemory {
   guess(intents: readonly (Intent | undefined)[], wanted: Names): Guess | undefined {
     if (this.#pausedFor > 0) return void (this.#pausedFor -= 1);
     const begun = new Set(intents.flatMap((each) => (each?.version === 1 ? each.stream : [])));
-    const [rows, streams] = [this.#rows.values, this.#streams.values];
+    const [rows, streams] = [this.#rows, this.#streams];
     const known: Known = { rows: pick(rows, wanted.keys), streams: pick(streams, wanted.streams) };
     if (wanted.streams.every((each) => streams.has(each) || begun.has(each)))
       return { known, assumed: wanted, missing: undefined };
@@ -66,39 +68,11 @@ export function checksAll({ keys, streams }: Names, folded: Folded): boolean {
   return !('error' in folded) && keys.every((key) => rows?.has(key)) && streams.every((each) => moved?.has(each));
 }
 
-function pick<Value>(values: ReadonlyMap<string, Value | undefined>, keys: string[]): Map<string, Value> {
+function pick<Value>(values: Pick<Cache<Value | undefined>, 'get'>, keys: string[]): Map<string, Value> {
   const picked = new Map<string, Value>();
   for (const key of keys) {
     const value = values.get(key);
     if (value !== undefined) picked.set(key, value);
   }
   return picked;
-}
-
-/** A map that drops the entries which were set longest ago. */
-class Recent<Value> {
-  readonly values = new Map<string, Value>();
-  readonly #lengthOf: (value: Value | undefined) => number;
-  #length = 0;
-
-  constructor(lengthOf: (value: Value | undefined) => number) {
-    this.#lengthOf = lengthOf;
-  }
-
-  set(key: string, value: Value): void {
-    this.#delete(key);
-    this.values.set(key, value);
-    this.#length += key.length + this.#lengthOf(value);
-    if (this.#length <= MAX_LENGTH) return;
-    // A map is slow to find its first entry after many deletions, so a quarter goes at once.
-    for (const oldest of this.values.keys()) {
-      if (this.#length <= 0.75 * MAX_LENGTH) return;
-      this.#delete(oldest);
-    }
-  }
-
-  #delete(key: string): void {
-    const length = key.length + this.#lengthOf(this.values.get(key));
-    if (this.values.delete(key)) this.#length -= length;
-  }
 }

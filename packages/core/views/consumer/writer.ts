@@ -1,3 +1,4 @@
+import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import type { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Personal } from '../../privacy/personal-data.ts';
@@ -8,7 +9,7 @@ import { viewErrors } from '../errors.ts';
 import { foldIntents, intentOf, keysOfIntent, type Folded, type Intent, type Known } from '../fold/changes.ts';
 import { allTermsOf } from '../indexes/entries.ts';
 import { totalChangesOf } from '../indexes/totals.ts';
-import { partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
+import { bytesOfRows, partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
 import type { CheckTenants } from './deleted-tenants.ts';
 import { foldSealed } from './fold-sealed.ts';
 import { checksAll, WriterMemory, type Names } from './memory.ts';
@@ -19,8 +20,8 @@ const MAX_ATTEMPTS = 20;
 /** The most index terms in a commit of several rows. With many long texts, a commit would outlast its timeout each time. */
 export const MAX_TERMS = 20_000;
 
-/** A batch has so many terms that it must be committed in several parts. */
-class TooManyTerms extends Error {}
+/** A batch has so many terms, or such large rows, that it must be committed in several parts. */
+class TooLarge extends Error {}
 
 type TopicPartition = Pick<Position, 'topic' | 'partition'>;
 
@@ -94,7 +95,7 @@ export class GenerationWriter {
     try {
       return await this.#writeAtOnce(records, leavesOut);
     } catch (error) {
-      if (!(error instanceof TooManyTerms)) throw error;
+      if (!(error instanceof TooLarge)) throw error;
     }
     const half = Math.ceil(records.length / 2);
     const first = await this.write(records.slice(0, half), leavesOut);
@@ -104,7 +105,7 @@ export class GenerationWriter {
   }
 
   #writeAtOnce(records: LogRecord[], leavesOut: LeavesOut | undefined): Promise<Written> {
-    const { view, store, turns, personal } = this.#parts;
+    const { view, turns, personal } = this.#parts;
     const intents = records.map((record) => (leavesOut?.(record) ? undefined : intentOf(view.fold, record)));
     const wanted = namesOf(intents);
     const batch = { records, intents, wanted };
@@ -112,7 +113,7 @@ export class GenerationWriter {
       const guessed = await this.#writeOnGuess(batch);
       if (guessed) return guessed;
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-        const stored = await store.load(this.#target.generation, wanted);
+        const stored = await this.#load(batch, wanted);
         const folded = personal ? await foldSealed(intents, stored, view.fold, personal) : foldIntents(intents, stored);
         if (folded.count === 0 || (await this.#commitFolded(batch, stored, folded))) return folded;
       }
@@ -141,15 +142,20 @@ export class GenerationWriter {
     await this.#commit([position], { rows: [], streams: [] });
   }
 
+  async #load({ records }: Batch, names: Names): Promise<Known> {
+    const maxBytes = records.length > 1 && names.keys.length > 1 ? PAGE_BYTES : undefined;
+    const known = await this.#parts.store.load(this.#target.generation, names, maxBytes);
+    if (maxBytes !== undefined && bytesOfRows(known.rows.values()) >= maxBytes) throw new TooLarge();
+    return known;
+  }
+
   /** @returns undefined if nothing was committed, since there is no guess, or it was wrong */
   async #writeOnGuess(batch: Batch): Promise<Folded | undefined> {
     const memory = this.#memory;
     const guess = memory?.guess(batch.intents, batch.wanted);
     if (!memory || !guess) return undefined;
     const { assumed, missing } = guess;
-    const known = missing
-      ? join(guess.known, await this.#parts.store.load(this.#target.generation, missing))
-      : guess.known;
+    const known = missing ? join(guess.known, await this.#load(batch, missing)) : guess.known;
     const folded = foldIntents(batch.intents, known);
     const isRight = folded.count > 0 && checksAll(assumed, folded) && (await this.#commitFolded(batch, known, folded));
     memory.judge(isRight);
@@ -185,7 +191,7 @@ export class GenerationWriter {
       totals: totalChangesOf(rows, view.indexes.totals),
     };
     if (rows.length > 1 && changes.rows.reduce((sum, { terms }) => sum + terms.length, 0) > MAX_TERMS)
-      throw new TooManyTerms();
+      throw new TooLarge();
     const result = await store.commit({ view: view.storedAs, version: view.version, ...this.#target }, changes);
     if (result === 'conflict') return false;
     if (result !== 'committed')

@@ -3,8 +3,12 @@ import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import { expiringOf, idsExpiredBy } from '../../retention/expires-with.ts';
 import { expiryIn } from '../../retention/notice.ts';
 import type { Fold, Step } from './fold.ts';
+import { openRow, type OpenRow } from './open-row.ts';
 import { scopedKey } from './scope.ts';
 import { storableName } from './terms.ts';
+
+/** From this length on, a row that gets a second event in a batch stays parsed. */
+const LARGE_ROW = 2_000;
 
 /** The change that a log record implies for a view, worked out before any row is loaded. */
 export interface Intent {
@@ -94,14 +98,22 @@ function stepOrFailure(fold: Fold, envelope: LogRecord['envelope']): Step | unde
 }
 
 /** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
-export function foldIntents(intents: readonly (Intent | undefined)[], known: Known): Folded {
-  const rows = new Map<string, string | undefined>();
+export function foldIntents(intents: readonly (Intent | undefined)[], known: Known, { opens = true } = {}): Folded {
+  const rows = new Map<string, string | OpenRow | undefined>();
+  let hasOpened = false;
+  const apply = ({ key, apply: applyText, applyOpen }: Step) => {
+    if (!rows.has(key)) return applyText(known.rows.get(key));
+    const row = rows.get(key);
+    if (!opens || !applyOpen || !isLarge(row)) return applyText(toText(row));
+    hasOpened = true;
+    return applyOpen(typeof row === 'string' ? openRow(row) : row);
+  };
   const streams = new Map<string, number>();
   const tally: Omit<Folded, 'rows' | 'streams'> = { count: 0, applied: 0, duplicates: 0 };
   const take = ({ stream, version, step, expired }: Intent): void => {
     if (version <= (streams.get(stream) ?? known.streams.get(stream) ?? 0)) return void (tally.duplicates += 1);
     if (step) {
-      rows.set(step.key, step.apply(rows.has(step.key) ? rows.get(step.key) : known.rows.get(step.key)));
+      rows.set(step.key, apply(step));
       tally.applied += 1;
     }
     expired?.keys.forEach((key) => rows.set(key, undefined));
@@ -114,17 +126,27 @@ export function foldIntents(intents: readonly (Intent | undefined)[], known: Kno
       tally.count += 1;
     }
   } catch (error) {
+    // A handler that fails may have changed an open row before that.
+    if (hasOpened) return foldIntents(intents, known, { opens: false });
     tally.error = error;
   }
   return {
     ...tally,
     rows: [...rows]
-      .map(([key, after]) => ({ key, before: known.rows.get(key), after }))
+      .map(([key, after]) => ({ key, before: known.rows.get(key), after: toText(after) }))
       .filter(({ before, after }) => before !== after),
     streams: [...streams]
       .map(([key, after]) => ({ key, before: known.streams.get(key) ?? 0, after }))
       .filter(({ before, after }) => before + after > 0),
   };
+}
+
+function isLarge(row: string | OpenRow | undefined): row is string | OpenRow {
+  return typeof row === 'string' ? row.length >= LARGE_ROW : row !== undefined;
+}
+
+function toText(row: string | OpenRow | undefined): string | undefined {
+  return typeof row === 'object' ? JSON.stringify(row.value) : row;
 }
 
 /**

@@ -11,6 +11,7 @@ import { readExpiresWith, expiringOf } from '../../retention/expires-with.ts';
 import type { AnyDefinition } from '../definition.ts';
 import { viewErrors } from '../errors.ts';
 import { factsOf } from './facts.ts';
+import { createOpenRowCheck } from './open-row.ts';
 import { withPersonalData, type PlainFold } from './personal.ts';
 import { createRowParser } from './row-parser.ts';
 import { scopedKey } from './scope.ts';
@@ -47,6 +48,7 @@ function createPlainFold(view: string, { from, row: schema, key, on, expiresWith
     schema,
     events.map(({ definition }) => definition.schema),
   );
+  const checkOpenRow = createOpenRowCheck(schema);
   return {
     events,
     handlers: handled,
@@ -65,10 +67,16 @@ function createPlainFold(view: string, { from, row: schema, key, on, expiresWith
       return {
         key: scopedKey(toTenant(subject, envelope.tenant), toKey(subject, chosen)),
         apply(before) {
-          const fold = (row: unknown) => toJson(found.handle(row as never, data, facts));
+          const fold = (row: unknown) => toJson(refusePromise(found.handle(row as never, data, facts)));
           const after = guarded(subject, () => fold(before === undefined ? undefined : JSON.parse(before)));
           return after === undefined ? undefined : toRow(subject, () => parseRow(after, before, fold));
         },
+        applyOpen:
+          checkOpenRow &&
+          ((before) => {
+            const after = refusePromise(found.handle(before.value as never, data, facts));
+            return after === undefined ? undefined : checkOpenRow(after, before);
+          }),
       };
     },
   };
@@ -102,11 +110,15 @@ function foldFailed(subject: string, error: unknown): Error {
   return viewErrors.error('view-fold-failed', `${subject}: ${errorStack(error)}`, { cause: error });
 }
 
-function toJson(result: unknown): unknown {
+function refusePromise(result: unknown): unknown {
   if (result instanceof Promise) {
     result.catch(() => undefined);
     throw new TypeError('a handler must return its row, not a promise');
   }
+  return result;
+}
+
+function toJson(result: unknown): unknown {
   return result === undefined ? undefined : (copyJson(result) ?? null);
 }
 

@@ -3,6 +3,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PersonalField } from '@tradewind/messages/personal.ts';
 import type { Folds } from '../../retention/expires-with.ts';
 import type { AnyDefinition } from '../definition.ts';
+import type { OpenRow } from './open-row.ts';
 
 /** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
 export interface Fold {
@@ -38,5 +39,7 @@ export interface Step {
    * stands for no row.
    * @throws CodedError `view-fold-failed` · `view-row-invalid`
    */
-  apply(row: string | undefined): string | undefined;
+  apply: (row: string | undefined) => string | undefined;
+  /** Gives what `apply` gives, at less cost for a row with long lists. If it throws, the row is spoilt, and only `apply` tells why. */
+  applyOpen?: ((row: OpenRow) => OpenRow | undefined) | undefined;
 }

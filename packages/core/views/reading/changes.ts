@@ -1,3 +1,4 @@
+import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { toOffsets, type ChangeSource } from '../../http/runtime/live/change-source.ts';
 import { dependOn, toLiveRoute } from '../../http/runtime/live/live-route.ts';
@@ -5,7 +6,7 @@ import { intentOf } from '../fold/changes.ts';
 import { scopedKey, splitKey } from '../fold/scope.ts';
 import { termsOf } from '../fold/terms.ts';
 import type { RunningView } from '../running-view.ts';
-import type { Scope, StoredRow, ViewStore } from '../store/port.ts';
+import { bytesOfRows, type Scope, type StoredRow, type ViewStore } from '../store/port.ts';
 import { answerPending } from './pending.ts';
 
 /** Marks the generation of another version, whose keys this process cannot work out. */
@@ -72,7 +73,8 @@ export function changesOf({ view, store, catalogues }: RunningView, commits: str
       if (records.length > 0 && generation.startsWith(FOREIGN)) return undefined;
       const keys = [...new Set(records.flatMap((record) => intentOf(view.fold, record)?.step?.key ?? []))];
       if (keys.length === 0) return [];
-      const { rows } = await store.load(generation, { keys, streams: [] });
+      const { rows } = await store.load(generation, { keys, streams: [] }, PAGE_BYTES);
+      if (keys.length > 1 && bytesOfRows(rows.values()) >= PAGE_BYTES) return undefined;
       return keys.flatMap((scoped) => {
         const { tenant, key } = splitKey(scoped);
         const terms = termsOf(JSON.parse(rows.get(scoped) ?? '{}') as Record<string, unknown>, view.by);

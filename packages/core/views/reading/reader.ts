@@ -16,7 +16,14 @@ import { isFieldValue, termOf } from '../fold/terms.ts';
 import { successorOf } from '../indexes/entries.ts';
 import { indexName, indexNamesOf, type Grouping } from '../indexes/indexes.ts';
 import type { RunningView } from '../running-view.ts';
-import type { RowQuery, Scope, StoredRow, StoredTotal, TermRange } from '../store/port.ts';
+import {
+  bytesOfRows,
+  type PageLimits,
+  type Scope,
+  type StoredRow,
+  type StoredTotal,
+  type TermRange,
+} from '../store/port.ts';
 import { groupCursor, keyCursor, scanCursor } from './cursors.ts';
 import { awaitWrites, readUntil, readWrites, type Waiting } from './own-writes.ts';
 import { DEFAULT_PAGE_SIZE } from './paging.ts';
@@ -24,6 +31,9 @@ import { conditionsOf, planScan, planTotals, type ScanPlan } from './plan.ts';
 
 /** A search counts this many entries of each of its conditions at most, to find the rarest. */
 const MANY_ENTRIES = 1_000;
+
+/** A route's page also ends by its size, since a client chooses the limit. A call in the user's code gets all that it asks for. */
+type SizedListOptions = ListOptions & Pick<PageLimits, 'maxBytes'>;
 
 /** The version of the view whose live generation a read uses. */
 interface Source {
@@ -57,7 +67,7 @@ export class Reader implements ViewReader {
     return this.#until(options, () => this.#get(String(key), options));
   }
 
-  list(options: ListOptions & Until<Page<AnyRow>> = {}): Promise<Page<AnyRow>> {
+  list(options: SizedListOptions & Until<Page<AnyRow>> = {}): Promise<Page<AnyRow>> {
     return this.#until(options, () => this.#list(options));
   }
 
@@ -69,22 +79,30 @@ export class Reader implements ViewReader {
 
   async #get(key: string, options: ReadOptions): Promise<AnyRow | undefined> {
     const source = await this.#sourceAfter(options);
-    const [found] = isKey(key) ? await this.#read(source, { key }) : [];
+    const [found] = isKey(key)
+      ? await this.#opened(await this.#running.store.read(this.#scopeOf(source), { key }))
+      : [];
     const row = found && parseRow(found);
     return row && matches(row, conditionsOf(options)) ? this.#fitted(row, source) : undefined;
   }
 
-  async #list(options: ListOptions): Promise<Page<AnyRow>> {
+  async #list(options: SizedListOptions): Promise<Page<AnyRow>> {
     const limit = limitOf(options);
     const plan = planScan(this.#running.view, options, options.search === undefined || (await this.#isSpelled()));
     if (plan) return this.#scan(plan, options);
     const afterKey = options.cursor ? keyCursor.decode(options.cursor) : '';
     const source = await this.#indexedSource(options);
     const terms = conditionsOf(options).map(([field, value]) => termOf(field, value));
-    const found = await this.#read(source, { terms, afterKey, limit: limit + 1 });
+    const { maxBytes } = options;
+    const found = await this.#running.store.read(this.#scopeOf(source), {
+      terms,
+      afterKey,
+      limit: limit + 1,
+      maxBytes,
+    });
     return toPage(
-      found,
-      limit,
+      await this.#opened(found),
+      lengthOfPage(found, { limit, maxBytes }),
       (each) => this.#fitted(parseRow(each), source),
       ({ key }) => keyCursor.encode(key),
     );
@@ -106,7 +124,7 @@ export class Reader implements ViewReader {
     );
   }
 
-  async #scan(plan: ScanPlan, options: ListOptions): Promise<Page<AnyRow>> {
+  async #scan(plan: ScanPlan, options: SizedListOptions): Promise<Page<AnyRow>> {
     const { ranges, filter, descending } = plan;
     const [limit, cursor] = [limitOf(options), scanCursor(plan)];
     const after = options.cursor ? cursor.decode(options.cursor) : undefined;
@@ -120,11 +138,12 @@ export class Reader implements ViewReader {
       descending,
       after,
       limit: limit + 1,
+      maxBytes: options.maxBytes,
     };
-    const found = await this.#opened(await this.#running.store.scan(this.#scopeOf(source), scan));
+    const found = await this.#running.store.scan(this.#scopeOf(source), scan);
     return toPage(
-      found,
-      limit,
+      await this.#opened(found),
+      lengthOfPage(found, { ...options, limit }),
       (each) => this.#fitted(parseRow(each), source),
       (last) => cursor.encode({ ...last, walked }),
     );
@@ -185,10 +204,6 @@ export class Reader implements ViewReader {
     return { version, by, indexes, spelled };
   }
 
-  async #read(source: Source, query: RowQuery): Promise<StoredRow[]> {
-    return this.#opened(await this.#running.store.read(this.#scopeOf(source), query));
-  }
-
   /** Every read of rows, index entries and totals gets its scope here. */
   #scopeOf({ version }: Source): Scope {
     return { view: this.#running.view.storedAs, version, tenant: currentTenant() };
@@ -229,6 +244,13 @@ export class Reader implements ViewReader {
 function limitOf({ limit = DEFAULT_PAGE_SIZE }: PageOptions): number {
   if (!Number.isSafeInteger(limit) || limit < 1) throw new RangeError('limit must be a whole number of at least 1');
   return limit;
+}
+
+/** Returns how many rows a page may take: `limit`, or fewer if they reach `maxBytes`. */
+function lengthOfPage(found: StoredRow[] = [], { limit, maxBytes }: PageLimits): number {
+  let bytes = 0;
+  const last = maxBytes === undefined ? -1 : found.findIndex(({ row }) => (bytes += bytesOfRows([row])) >= maxBytes);
+  return last < 0 ? limit : Math.min(limit, last + 1);
 }
 
 /** Makes a page of what a store has found. It was asked for one more than `limit`, which tells whether a page follows. */

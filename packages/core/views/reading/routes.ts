@@ -1,3 +1,4 @@
+import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import { jsonPointer, requestInvalid } from '@tradewind/chassis/http/validation.ts';
@@ -61,7 +62,15 @@ function listRoute(declared: View, spec: RouteSpec, reader: ViewReader, personal
     problems: ['cursor-invalid', ...READ_PROBLEMS],
     async handle({ params, query: { after, cursor, limit, [SUBJECT]: person, ...fields }, caller, deadline, headers }) {
       const where = restrict({ ...params, ...valuesOf(filters, fields) }, spec, caller);
-      const options = { ...toOrder(view, fields), after, cursor, limit, deadline, wait: readWaitOf(headers) };
+      const options = {
+        ...toOrder(view, fields),
+        after,
+        cursor,
+        limit,
+        deadline,
+        wait: readWaitOf(headers),
+        maxBytes: PAGE_BYTES,
+      };
       const page = where ? await reader.list({ ...options, where }).catch(refuseQuery) : { items: [] };
       if (personal && typeof person === 'string')
         return { status: 200, body: { ...page, items: page.items.map((row) => withoutOthers(personal, row, person)) } };

@@ -1,3 +1,4 @@
+import { Batch } from '@tradewind/chassis/bytes/page.ts';
 import { mergeByTime } from '@tradewind/log/merge-by-time.ts';
 import type { Parking } from '@tradewind/log/parking/parking.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
@@ -31,12 +32,12 @@ export class HistoryReader {
         ),
         [topic],
       );
-    const batch: LogRecord[] = [];
+    const batch = new Batch<LogRecord>(batchSize);
     for await (const record of mergeByTime([...this.#next.keys()].map(ofTopic))) {
-      if (batch.length === batchSize || (batch[0] && isHistory(batch[0]) !== isHistory(record))) yield batch.splice(0);
-      batch.push(record);
+      if (batch.isFull || (batch.first && isHistory(batch.first) !== isHistory(record))) yield batch.take();
+      batch.add(record);
     }
-    if (batch.length > 0) yield batch;
+    if (batch.first) yield batch.take();
   }
 
   /**

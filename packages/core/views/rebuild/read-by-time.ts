@@ -1,3 +1,4 @@
+import { Batch, PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 
 /** The offsets of a partition from `from` up to, but not including, `to`. */
@@ -22,24 +23,24 @@ export async function* readByTime(
   ranges: OffsetRange[],
   batchSize: number,
 ): AsyncIterable<LogRecord[]> {
+  // Each partition holds a page at the same time.
+  const maxBytes = Math.ceil((2 * PAGE_BYTES) / Math.max(2, ranges.length));
   const fill = async (lane: Lane): Promise<void> => {
     const { topic, partition, from, to } = lane;
     if (from >= to) return;
-    const read = await log.read(topic, partition, from, Math.min(batchSize, to - from));
+    const read = await log.read(topic, partition, from, Math.min(batchSize, to - from), maxBytes);
     lane.waiting = read.filter(({ offset }) => offset < to).reverse();
     lane.from = (lane.waiting[0]?.offset ?? to) + 1;
   };
   const lanes = ranges.map((range): Lane => ({ ...range, waiting: [] }));
   await Promise.all(lanes.map(fill));
-  let batch: LogRecord[] = [];
+  const batch = new Batch<LogRecord>(batchSize);
   for (let lane = oldest(lanes); lane; lane = oldest(lanes)) {
-    batch.push(...lane.waiting.splice(-1));
+    batch.add(lane.waiting.pop() as LogRecord);
     if (lane.waiting.length === 0) await fill(lane);
-    if (batch.length < batchSize) continue;
-    yield batch;
-    batch = [];
+    if (batch.isFull) yield batch.take();
   }
-  if (batch.length > 0) yield batch;
+  if (batch.first) yield batch.take();
 }
 
 function oldest(lanes: Lane[]): Lane | undefined {

@@ -18,8 +18,11 @@ export interface ViewStore {
    */
   saveCatalogue(of: ViewVersion, catalogue: Catalogue, revision: number): Promise<boolean>;
 
-  /** Loads the wanted rows and stream versions from one consistent snapshot. Missing ones are left out. */
-  load(generation: string, wanted: { keys: string[]; streams: string[] }): Promise<Known>;
+  /**
+   * Loads the wanted rows and stream versions from one consistent snapshot. Missing ones are left out.
+   * @param maxBytes further rows may be left out too, once the loaded ones have this size: see `bytesOfRows`.
+   */
+  load(generation: string, wanted: { keys: string[]; streams: string[] }, maxBytes?: number): Promise<Known>;
 
   /** Applies all changes or none. */
   commit(to: ViewVersion & Target, changes: Changes): Promise<CommitResult>;
@@ -33,7 +36,7 @@ export interface ViewStore {
   countRows(generation: string, upTo?: number): Promise<number>;
 
   /**
-   * Looks at a generation's next `limit` rows of all scopes, in an order of the store's, and finds those without a term.
+   * Looks at a generation's next `limit` rows of all scopes, or fewer large ones, in an order of the store's, and finds those without a term.
    * @param after `last` of the call before.
    * @returns `last` is undefined once the generation has no further rows
    */
@@ -151,7 +154,13 @@ export type TotalChange = Omit<StoredTotal, 'term'> & { key: string };
 export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
 
 /** One row by its key, or the rows after a key that have all of the terms. The index of the first term is used. */
-export type RowQuery = { key: string } | { terms: string[]; afterKey: string; limit: number };
+export type RowQuery = { key: string } | ({ terms: string[]; afterKey: string } & PageLimits);
+
+export interface PageLimits {
+  limit: number;
+  /** Once the rows have this size, one more comes, and any further ones may be left out. */
+  maxBytes?: number | undefined;
+}
 
 /** The terms from `from` on, and before `to`, in the order of `compareKeys`. */
 export interface TermRange {
@@ -166,7 +175,7 @@ export interface Entry {
 }
 
 /** A walk through a range of the index. A row with several terms in the range counts once, under the first. */
-export interface Scan {
+export interface Scan extends PageLimits {
   range: TermRange;
   /** Set if no row has several terms in the range, so that a store need not look for earlier ones. */
   isOneTermEach?: boolean;
@@ -177,7 +186,6 @@ export interface Scan {
   descending: boolean;
   /** The entry of the range after which the walk begins. */
   after: Entry | undefined;
-  limit: number;
 }
 
 export interface StoredRow {
@@ -193,6 +201,13 @@ export interface Snapshot {
   /** All rows, or those with the given keys, in the order of `compareKeys`. They are fetched a page at a time. */
   rows(keys?: string[]): AsyncIterable<StoredRow>;
   close(): Promise<void>;
+}
+
+/** Returns the size of rows, as a store counts it. */
+export function bytesOfRows(rows: Iterable<string>): number {
+  let bytes = 0;
+  for (const row of rows) bytes += Buffer.byteLength(row);
+  return bytes;
 }
 
 /** Compares row keys by their bytes in UTF-8. */

@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import { refillLevel, type RefillMark } from '@tradewind/core/feed/refill-mark.ts';
 import type { EventParts } from '@tradewind/event-store/outbox.ts';
 import { isRefused, publishToLog, type PartsOf } from '@tradewind/event-store/relay/publish.ts';
@@ -45,8 +46,8 @@ export async function fillTopic(publisher: Filler, survey: TopicSurvey, watch: W
   for await (const page of storePages(store, { after: mark.position, until: newest.position }, watch)) {
     const positions = page.map(({ position }) => position);
     const position = Math.max(...positions);
-    const waiting = new Set((await store.scan('log', Math.min(...positions) - 1, page.length)).map(({ id }) => id));
-    const after = partsOf ? await store.readAll(position, LOOK_AHEAD) : [];
+    const waiting = await findWaiting(store, Math.min(...positions), position);
+    const after = partsOf ? await readAhead(store, position) : [];
     const derive = createDerivation(topic, { partsOf, parts }, [...before, ...page, ...after]);
     const messages = page
       .filter((stored) => !waiting.has(stored.position))
@@ -59,6 +60,27 @@ export async function fillTopic(publisher: Filler, survey: TopicSurvey, watch: W
   }
   if (mark.emptied?.length) await publishWaiting(publisher, partitions, watch);
   return published;
+}
+
+async function readAhead(store: Publisher['store'], position: number): Promise<StoredEvent[]> {
+  const events: StoredEvent[] = [];
+  for (let last: number | undefined = position; last !== undefined;) {
+    const wanted = LOOK_AHEAD - events.length;
+    const page: StoredEvent[] = await store.readAll(last, wanted);
+    events.push(...page);
+    last = page.length < wanted && isFullPage(page, wanted) ? page.at(-1)?.position : undefined;
+  }
+  return events;
+}
+
+/** Returns the positions in a range whose events still wait in the outbox. */
+async function findWaiting(store: Publisher['store'], first: number, last: number): Promise<Set<number>> {
+  const waiting = new Set<number>();
+  for await (const page of outboxPages(store, 'log', first - 1)) {
+    for (const { id } of page) waiting.add(id);
+    if (page.some(({ id }) => id >= last)) break;
+  }
+  return waiting;
 }
 
 /**

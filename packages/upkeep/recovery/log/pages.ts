@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import { findLastEvent } from '@tradewind/event-store/last-event.ts';
 import type { Outbox, OutboxLane } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -19,11 +20,11 @@ export async function* outboxRows(outbox: Outbox, lane: OutboxLane) {
   for await (const page of outboxPages(outbox, lane)) yield* page;
 }
 
-export async function* outboxPages(outbox: Outbox, lane: OutboxLane) {
-  for (let after: number | undefined = 0; after !== undefined;) {
+export async function* outboxPages(outbox: Outbox, lane: OutboxLane, floor = 0) {
+  for (let after: number | undefined = floor; after !== undefined;) {
     const page = await outbox.scan(lane, after, PAGE_SIZE);
     yield page;
-    after = page[PAGE_SIZE - 1]?.id;
+    after = isFullPage(page, PAGE_SIZE) ? page.at(-1)?.id : undefined;
   }
 }
 

@@ -1,3 +1,5 @@
+import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
+import { sizeOf } from '@tradewind/chassis/bytes/size.ts';
 import { createCursorCodec, cursorProblems } from '@tradewind/chassis/http/cursor.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute } from '@tradewind/chassis/http/route.ts';
@@ -53,7 +55,8 @@ export function createChangesRoute(service: string, parts: readonly CreatedPart[
 async function readChanges(source: ChangeSource, log: Log, from: Head | undefined): Promise<ChangesPage> {
   const head = await source.readHead();
   const ranges = from && rangesBetween(from, head);
-  const records = ranges && (await Promise.all(ranges.map((range) => readRange(log, range))));
+  const records =
+    ranges && (await Promise.all(ranges.map((range) => readRange(log, range, (2 * PAGE_BYTES) / ranges.length))));
   const names = records?.every((each) => each !== undefined) ? await source.namesIn(records.flat(), head) : undefined;
   const changed = names && (names.length > 0 ? [ANYTHING, ...new Set(names.map(toSubject))] : []);
   return { cursor: cursors.encode(head), changed: changed ?? 'all', channels: source.channelsOf?.(head) ?? [] };
@@ -80,11 +83,16 @@ function rangesBetween(from: Head, to: Head): Range[] | undefined {
   return ranges.filter(({ count }) => count > 0);
 }
 
-/** @returns undefined if the log lacks a record of the range */
-async function readRange(log: Log, { topic, partition, first, count }: Range): Promise<LogRecord[] | undefined> {
+/** @returns undefined if the log lacks a record of the range, or if they take more than `maxBytes` */
+async function readRange(
+  log: Log,
+  { topic, partition, first, count }: Range,
+  maxBytes: number,
+): Promise<LogRecord[] | undefined> {
   const records: LogRecord[] = [];
   while (records.length < count) {
-    const batch = await log.read(topic, partition, first + records.length, count - records.length);
+    if (records.reduce((sum, record) => sum + sizeOf(record), 0) >= maxBytes) return undefined;
+    const batch = await log.read(topic, partition, first + records.length, count - records.length, maxBytes);
     if (batch.at(-1)?.offset !== first + records.length + batch.length - 1) return undefined;
     records.push(...batch);
   }

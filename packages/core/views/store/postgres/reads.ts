@@ -11,12 +11,14 @@ export function scopedReads(query: Query): Pick<ViewStore, 'read' | 'scan' | 'co
     query<Row>(statement, [of.view, of.version, suffixOf(of.tenant), ...values]);
   return {
     read: (of, wanted) => inScope<StoredRow>(of, ...toStatement(wanted)).then(withoutPlaceholder),
-    scan(of, { range: { from, to }, having, isOneTermEach, descending, after, limit }) {
+    scan(of, { range: { from, to }, having, isOneTermEach, descending, after, limit, maxBytes }) {
       // No row has the empty key, so the first page begins exactly at its end of the range.
       const { term, key } = after ?? { term: descending ? to : from, key: '' };
       const { tested, all } = descending ? sql.SCAN_DOWN : sql.SCAN_UP;
       const [statement, tests] = isOneTermEach && having.length === 0 ? [all, []] : [tested, toLists(having)];
-      return inScope<StoredRow & Entry>(of, statement, [term, key, from, to, limit, ...tests]).then(withoutPlaceholder);
+      return inScope<StoredRow & Entry>(of, statement, [term, key, from, to, limit, maxBytes, ...tests]).then(
+        withoutPlaceholder,
+      );
     },
     countEntries: async (of, ranges, most) =>
       (await inScope<{ entries: number }>(of, sql.COUNT_ENTRIES, [...toLists(ranges), most])).map(
@@ -39,7 +41,9 @@ function toLists(ranges: TermRange[]): [string[], string[]] {
 
 function toStatement(query: RowQuery): [sql.Statement, unknown[]] {
   if ('key' in query) return [sql.READ_KEY, [query.key]];
-  const { terms, afterKey, limit } = query;
+  const { terms, afterKey, limit, maxBytes } = query;
   const [first, ...others] = terms;
-  return first === undefined ? [sql.READ_ALL, [afterKey, limit]] : [sql.READ_TERMS, [afterKey, limit, first, others]];
+  return first === undefined
+    ? [sql.READ_ALL, [afterKey, limit, maxBytes]]
+    : [sql.READ_TERMS, [afterKey, limit, maxBytes, first, others]];
 }

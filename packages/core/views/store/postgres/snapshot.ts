@@ -50,14 +50,15 @@ async function beginReading<Result>(url: string, begin: (reading: Reading) => Pr
 }
 
 type ScopedRow = StoredRow & { scope: string };
+type PagedRow = ScopedRow & { is_last: boolean };
 
 async function snapshotOf({ query, close }: Reading, generation: string): Promise<Snapshot> {
   const toRow = (found: ScopedRow) => ({ key: fromColumns(generation, found), row: found.row });
   async function* rowsOfScopes(from: string, before: string): AsyncIterable<StoredRow> {
     for (let after: Omit<ScopedRow, 'row'> | undefined = { scope: from, key: '' }; after;) {
-      const page: ScopedRow[] = await query<ScopedRow>(sql.PAGE, [after.scope, after.key, before, PAGE_SIZE]);
+      const page: PagedRow[] = await query<PagedRow>(sql.PAGE, [after.scope, after.key, before, PAGE_SIZE]);
       yield* page.map(toRow);
-      after = page[PAGE_SIZE - 1];
+      after = page.find((each) => each.is_last);
     }
   }
   return {

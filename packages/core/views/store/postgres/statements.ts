@@ -1,3 +1,4 @@
+import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import { inAnyScope } from './scopes.ts';
 
 /** A statement that each connection prepares once. */
@@ -8,6 +9,17 @@ export interface Statement {
 
 function statement(name: string, text: string): Statement {
   return { name: `views-${name}`, text };
+}
+
+/**
+ * Cuts a query with the column `row` after the row that brings them to some bytes, or `extra` rows later. Null bytes cut nothing.
+ * @param window the order of the rows, if they have one.
+ */
+function upToBytes(rows: string, bytes: string, { window = '', extra = 0 } = {}): string {
+  return `select * from (
+      select *, sum(octet_length(row)) over (${window} rows between unbounded preceding and ${extra + 1} preceding) as before
+      from (${rows} offset 0) as candidates
+    ) as measured where (before < ${bytes}::int) is not false`;
 }
 
 export const CATALOGUES = statement(
@@ -26,15 +38,16 @@ export const UPDATE_CATALOGUE = statement(
   where view = $1 and version = $2 and revision = $3 returning revision`,
 );
 
-/**
- * The statement that loads rows and streams. `limit 1` keeps each lookup one probe of the primary key, whatever the
- * statistics say of a new generation.
- */
+/** `limit 1` keeps each lookup one probe of the primary key, whatever the statistics say of a new generation. */
+function rowsOfKeys(scopes: string, keys: string): string {
+  return `select wanted.scope, wanted.key, r.data::text as row from unnest(${scopes}::text[], ${keys}::text[]) as wanted(scope, key),
+    lateral (select data from views.rows where generation = wanted.scope and key = wanted.key limit 1) as r`;
+}
+
+/** The statement that loads rows and streams. */
 export const LOAD = statement(
   'load',
-  `select wanted.scope, wanted.key, found.data::text as row, null::float8 as version
-  from unnest($2::text[], $3::text[]) as wanted(scope, key),
-    lateral (select data from views.rows where generation = wanted.scope and key = wanted.key limit 1) as found
+  `select scope, key, row, null::float8 as version from (${upToBytes(rowsOfKeys('$2', '$3'), '$5')}) as page
   union all
   select null, wanted.key, null, found.version from unnest($4::text[]) as wanted(key),
     lateral (select version from views.streams where generation = $1 and stream = wanted.key limit 1) as found`,
@@ -74,33 +87,43 @@ const SCOPE = '(c.live || $3)';
 function ofLive(name: string, rows: string): Statement {
   return statement(
     name,
-    `select found.key, found.data::text as row from views.catalogues c left join lateral (${rows}) as found on true
+    `select found.key, found.row from views.catalogues c left join lateral (${rows}) as found on true
     where c.view = $1 and c.version = $2 and c.live is not null order by found.key`,
   );
 }
 
 export const READ_KEY = ofLive(
   'key',
-  `select key, data from views.rows where generation = ${SCOPE} and key = $4 limit 1`,
+  `select key, data::text as row from views.rows where generation = ${SCOPE} and key = $4 limit 1`,
 );
+
+const BY_KEY = { window: 'order by key', extra: 1 };
 
 export const READ_ALL = ofLive(
   'all',
-  `select key, data from views.rows where generation = ${SCOPE} and key > $4 order by key limit $5`,
+  upToBytes(
+    `select key, data::text as row from views.rows where generation = ${SCOPE} and key > $4 order by key limit $5`,
+    '$6',
+    BY_KEY,
+  ),
 );
 
 export const READ_TERMS = ofLive(
   'terms',
-  `select t.key, r.data from views.terms t,
+  upToBytes(
+    `select t.key, r.data::text as row from views.terms t,
     lateral (select data, terms from views.rows where generation = t.generation and key = t.key limit 1) as r
-  where t.generation = ${SCOPE} and t.term = $6 and t.key > $4 and r.terms @> $7::text[] order by t.key limit $5`,
+  where t.generation = ${SCOPE} and t.term = $7 and t.key > $4 and r.terms @> $8::text[] order by t.key limit $5`,
+    '$6',
+    BY_KEY,
+  ),
 );
 
-/** The entry is the row's first in the range, and the row has a term in each of the ranges from `$9` to `$10`. */
+/** The entry is the row's first in the range, and the row has a term in each of the ranges from `$10` to `$11`. */
 const ROW_TESTS = `
   and not exists (select from unnest(terms) as own
     where own collate "C" >= $6 and own collate "C" < t.term and own collate "C" < $7)
-  and not exists (select from unnest($9::text[], $10::text[]) as wanted(low, high)
+  and not exists (select from unnest($10::text[], $11::text[]) as wanted(low, high)
     where not exists (select from unnest(terms) as own where own collate "C" >= low and own collate "C" < high))`;
 
 /**
@@ -112,13 +135,13 @@ function scan(direction: 'asc' | 'desc', rows: 'tested' | 'all'): Statement {
     direction === 'asc' ? '(t.term, t.key) > ($4, $5) and t.term < $7' : '(t.term, t.key) < ($4, $5) and t.term >= $6';
   // PostgreSQL must know the type of each parameter, also of the bound that the direction does not use.
   const tests = rows === 'tested' ? ROW_TESTS : 'and $6::text <> $7::text';
+  const found = `select t.term, t.key, r.data::text as row from views.terms t,
+      lateral (select data from views.rows where generation = t.generation and key = t.key ${tests} limit 1) as r
+    where t.generation = ${SCOPE} and ${ahead} order by t.term ${direction}, t.key ${direction} limit $8`;
+  const page = upToBytes(found, '$9', { window: `order by term ${direction}, key ${direction}`, extra: 1 });
   return statement(
     `scan-${direction}-${rows}`,
-    `select found.term, found.key, found.data::text as row from views.catalogues c left join lateral (
-      select t.term, t.key, r.data from views.terms t,
-        lateral (select data from views.rows where generation = t.generation and key = t.key ${tests} limit 1) as r
-      where t.generation = ${SCOPE} and ${ahead} order by t.term ${direction}, t.key ${direction} limit $8
-    ) as found on true
+    `select found.term, found.key, found.row from views.catalogues c left join lateral (${page}) as found on true
     where c.view = $1 and c.version = $2 and c.live is not null order by found.term ${direction}, found.key ${direction}`,
   );
 }
@@ -152,25 +175,26 @@ export const STREAM_VERSION = statement(
   where generation = (select live from views.catalogues where view = $1 and version = $2) and stream = $3`,
 );
 
-export const ROWS_OF_KEYS = statement(
-  'rows-of-keys',
-  `select wanted.scope, wanted.key, r.data::text as row from unnest($1::text[], $2::text[]) as wanted(scope, key),
-    lateral (select data from views.rows where generation = wanted.scope and key = wanted.key limit 1) as r`,
-);
+export const ROWS_OF_KEYS = statement('rows-of-keys', rowsOfKeys('$1', '$2'));
 
-/** Reads the rows after the scope `$1` and the key `$2`, in the scopes before `$3`. */
+/** The next `$4` rows after the scope `$1` and the key `$2`, in the scopes before `$3`. */
+const NEXT_ROWS = `
+  select generation as scope, key, data, terms, row_number() over (order by generation, key) as place
+  from views.rows where (generation, key) > ($1, $2) and generation < $3 order by generation, key limit $4`;
+const PAGE_LENGTH = `coalesce(${pageEnd({ rows: 'table next', key: 'place', size: 'octet_length(data::text)' })}, $4)`;
+
+/** Reads as many of the next rows as fill a page. The last row of a full page is marked. */
 export const PAGE = statement(
   'page',
-  `select generation as scope, key, data::text as row from views.rows
-  where (generation, key) > ($1, $2) and generation < $3 order by generation, key limit $4`,
+  `with next as (${NEXT_ROWS}), page as materialized (select ${PAGE_LENGTH} as length)
+  select scope, key, data::text as row, place = length as is_last from next, page where place <= length order by place`,
 );
 
 /** Works like `PAGE`, but gives only the rows without the term `$5`, and the last row of a full page. */
 export const PAGE_WITHOUT = statement(
   'page-without',
-  `select scope, key, case when is_without then data::text end as row, place = $4 as is_last from (
-    select generation as scope, key, data, not terms @> array[$5::text] as is_without,
-      row_number() over (order by generation, key) as place
-    from views.rows where (generation, key) > ($1, $2) and generation < $3 order by generation, key limit $4
-  ) as page where is_without or place = $4`,
+  `with next as (${NEXT_ROWS}), page as materialized (select ${PAGE_LENGTH} as length)
+  select scope, key, case when is_without then data::text end as row, place = length as is_last
+  from next, page, lateral (select not terms @> array[$5::text] as is_without) as tested
+  where place < length and is_without or place = length order by place`,
 );

@@ -1,13 +1,17 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { applySessionSettings } from '@tradewind/chassis/postgres/client.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { contract } from '@tradewind/messages/contract.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type pg from 'pg';
+import { z } from 'zod';
 import { connectTo, testDatabase } from '../../../../../test/harness/database.ts';
 import { get } from '../../../http/route.ts';
 import { snapshotInDatabase } from '../../audit.ts';
 import { billing, takings } from '../../conformance/hotel.ts';
 import { viewStoreConformance } from '../../conformance/store.conformance.ts';
 import { ViewTestBed } from '../../conformance/test-bed.ts';
+import { view } from '../../view.ts';
 import type { ViewStore } from '../port.ts';
 import { SETTINGS } from './connection.ts';
 import * as sql from './statements.ts';
@@ -35,16 +39,16 @@ test('a lookup reads a few pages of a large generation, also without statistics'
     insert into views.terms select generation, unnest(terms), key from views.rows where generation = 'large'`);
   await applySessionSettings(admin, SETTINGS);
   const lookups: [sql.Statement, string][] = [
-    [sql.READ_TERMS, `'large', 1, '', '', 10, 'guest=77', '{all}'`],
-    [sql.READ_TERMS, `'large', 1, '', '5', 10, 'all', '{}'`],
-    [sql.READ_ALL, `'large', 1, '', '5', 10`],
-    [sql.SCAN_UP.tested, `'large', 1, '', 'all', '9', 'a', 'b', 10, '{guest=}', '{guest>}'`],
-    [sql.SCAN_DOWN.tested, `'large', 1, '', 'all', '2', 'a', 'b', 10, '{}', '{}'`],
-    [sql.SCAN_UP.all, `'large', 1, '', 'all', '9', 'a', 'b', 10`],
-    [sql.SCAN_DOWN.all, `'large', 1, '', 'all', '2', 'a', 'b', 10`],
+    [sql.READ_TERMS, `'large', 1, '', '', 10, 9000, 'guest=77', '{all}'`],
+    [sql.READ_TERMS, `'large', 1, '', '5', 10, null, 'all', '{}'`],
+    [sql.READ_ALL, `'large', 1, '', '5', 10, 9000`],
+    [sql.SCAN_UP.tested, `'large', 1, '', 'all', '9', 'a', 'b', 10, 9000, '{guest=}', '{guest>}'`],
+    [sql.SCAN_DOWN.tested, `'large', 1, '', 'all', '2', 'a', 'b', 10, 9000, '{}', '{}'`],
+    [sql.SCAN_UP.all, `'large', 1, '', 'all', '9', 'a', 'b', 10, 9000`],
+    [sql.SCAN_DOWN.all, `'large', 1, '', 'all', '2', 'a', 'b', 10, 9000`],
     [sql.COUNT_ENTRIES, `'large', 1, '', '{a,guest=77}', '{b,guest=78}', 10`],
     [sql.READ_KEY, `'large', 1, '', '77'`],
-    [sql.LOAD, `'large', '{large,large}', '{7,77}', '{}'`],
+    [sql.LOAD, `'large', '{large,large}', '{7,77}', '{}', 9000`],
     [sql.PAGE, `'large', '9', 'large/', 10`],
   ];
   for (const mode of ['force_custom_plan', 'force_generic_plan'])
@@ -98,4 +102,63 @@ test('a database that is gone is view-unavailable', async () => {
   for (const call of [() => store.catalogues('any'), () => store.snapshot('any'), () => store.ping()])
     await expect(call()).rejects.toMatchObject({ code: 'view-unavailable', canRetry: true });
   await store.close();
+});
+
+describe('large rows', () => {
+  const wiki = contract('wiki', { events: { Added: z.object({ pageId: z.string(), count: z.int() }) } });
+  const row = z.object({ pageId: z.string(), book: z.string(), count: z.int(), text: z.string() });
+  const pages = view('pages', {
+    from: [wiki],
+    key: 'pageId',
+    row,
+    by: ['book'],
+    sort: ['count'],
+    on: { Added: (_, { pageId, count }) => ({ pageId, book: 'b', count, text: 'x'.repeat(900_000) }) },
+  });
+  const ids = [...'abcdefghijkl'];
+
+  test('are loaded, listed and compared a few at a time, and none is left out', async () => {
+    const bed = new ViewTestBed(systemClock);
+    const loads: number[] = [];
+    const counting: ViewStore = {
+      ...stores[0],
+      load: (...wanted) => stores[0].load(...wanted).then((known) => (loads.push(known.rows.size), known)),
+    };
+    try {
+      const { reader, pod } = await bed.startReader(pages, () => counting);
+      const add = (count: number) => ids.map((pageId) => bed.write('one', wiki.Added, { pageId, count }));
+      for (const written of [add(1), add(2)]) {
+        await bed.log.ensureTopics([{ name: written[0]!.topic, partitions: PARTITIONS }]);
+        await bed.log.publish(
+          written[0]!.topic,
+          written.map(({ envelope }) => ({ key: 'one', envelope })),
+        );
+        await reader.get('a', { after: written.at(-1)!.after });
+      }
+      expect(Math.max(...loads)).toBe(5);
+      expect((await reader.list()).items.map(({ count }) => count)).toEqual(ids.map(() => 2));
+      await pod.stop();
+
+      const listing = await bed.start([get('/pages', pages)], () => stores[0]);
+      for (const query of ['limit=50', 'book=b', 'sort=count']) {
+        const found: string[] = [];
+        for (let cursor: unknown = ''; typeof cursor === 'string';) {
+          const { body } = await listing.get(`/pages?${query}${cursor && `&cursor=${cursor}`}`);
+          found.push((body['items'] as { pageId: string }[]).map(({ pageId }) => pageId).join(''));
+          cursor = body['nextCursor'];
+        }
+        expect(found).toEqual(['abcde', 'fghij', 'kl']);
+      }
+
+      const live = (await stores[0].catalogues('pages'))[0]?.live ?? '';
+      const first = await stores[0].findWithout(live, { term: 'none', after: undefined, limit: 100 });
+      expect([first.rows.length, first.last]).toEqual([5, 'e']);
+      const [snapshot, keys] = [await stores[0].snapshot(live), [] as string[]];
+      for await (const { key } of snapshot.rows()) keys.push(key);
+      await snapshot.close();
+      expect(keys).toEqual(ids);
+    } finally {
+      await bed.stop();
+    }
+  });
 });

@@ -76,8 +76,8 @@ export async function openPostgresViewStore({
       const statement = revision === 0 ? sql.CREATE_CATALOGUE : sql.UPDATE_CATALOGUE;
       return (await query(statement, [view, version, revision, live, writable, JSON.stringify(notes)])).length > 0;
     },
-    load: async (generation, { keys, streams }) =>
-      toKnown(generation, await query(sql.LOAD, [generation, ...toColumnLists(generation, keys), streams])),
+    load: async (generation, { keys, streams }, maxBytes) =>
+      toKnown(generation, await query(sql.LOAD, [generation, ...toColumnLists(generation, keys), streams, maxBytes])),
     commit({ view, version, generation, isLive }, { positions, streams, rows, totals = [] }) {
       const place = (each: { key: string }) => ({ ...each, ...toColumns(generation, each.key) });
       const values = [

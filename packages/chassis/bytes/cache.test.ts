@@ -1,0 +1,51 @@
+import { expect, test } from '@jest/globals';
+import { Cache, CacheBudget } from './cache.ts';
+import { sizeOf } from './size.ts';
+
+const text = (bytes: number) => 'x'.repeat(bytes);
+const keysOf = (cache: Cache<unknown>, keys: string[]) => keys.filter((key) => cache.has(key));
+
+test('a cache drops the entries that were set longest ago, once they exceed its bytes', () => {
+  const cache = new Cache(new CacheBudget(35_000));
+  for (const key of ['a', 'b', 'c', 'a', 'd']) cache.set(key, text(10_000));
+  expect(keysOf(cache, ['a', 'b', 'c', 'd'])).toEqual(['a', 'c', 'd']);
+});
+
+test('of the caches that share a budget, the largest gives way', () => {
+  const budget = new CacheBudget(100_000);
+  const [large, small] = [new Cache(budget), new Cache(budget)];
+  small.set('first', text(100));
+  for (let n = 0; n < 100; n += 1) large.set(`k${n}`, text(10_000));
+  small.set('second', text(20_000));
+  expect(keysOf(small, ['first', 'second'])).toEqual(['first', 'second']);
+  expect(large.bytes + small.bytes).toBeLessThanOrEqual(100_000);
+  large.clear();
+  small.set('third', text(40_000));
+  expect(keysOf(small, ['first', 'second', 'third'])).toEqual(['first', 'second', 'third']);
+});
+
+test('a value beyond the budget stays beside small ones, until others of its size come', () => {
+  const cache = new Cache(new CacheBudget(10_000));
+  cache.set('huge', text(50_000));
+  cache.set('small', 1);
+  expect(keysOf(cache, ['huge', 'small'])).toEqual(['huge', 'small']);
+  cache.set('next', text(50_000));
+  expect(keysOf(cache, ['huge', 'next'])).toEqual(['next']);
+});
+
+test.each([
+  ['a text', text(100_000)],
+  ['a text of wide characters', '語'.repeat(50_000)],
+  ['nested objects', { list: [{ text: text(100_000) }] }],
+  ['a Map', new Map([[text(50_000), new Set(['y'.repeat(50_000)])]])],
+  ['bytes', new Uint8Array(100_000)],
+  ['numbers', Array.from({ length: 12_500 }, (_, n) => n)],
+])('the size of %s is about the memory that it holds', (_, value) => {
+  expect(Math.round(sizeOf(value) / 1_000)).toBe(100);
+});
+
+test('an object that occurs twice, or within itself, counts once', () => {
+  const shared: Record<string, unknown> = { text: text(100_000) };
+  shared['self'] = shared;
+  expect(Math.round(sizeOf([shared, shared]) / 1_000)).toBe(100);
+});
