@@ -4,7 +4,7 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import { fold, type Decider } from '@tradewind/messages/decider.ts';
 import type { Envelope, NewEvent } from '@tradewind/messages/envelope.ts';
 import { CacheTrust } from './cache-trust.ts';
-import type { AppendEffects, EventStore, LoadedStream, StreamRead, Version } from './port.ts';
+import type { AppendEffects, EventStore, LoadedStream, Snapshot, StreamRead, Version } from './port.ts';
 import { retryOnConflict } from './retry-on-conflict.ts';
 import { pagesFrom, versionReached } from './stream-pages.ts';
 
@@ -153,7 +153,7 @@ export class Aggregates<State, Event> {
    * @returns undefined if the store is no longer the one that a known state came from
    */
   async #fetch(streams: string[], known: Map<string, VersionedState<State> | undefined>) {
-    const { store, snapshotEvery = SNAPSHOT_EVERY } = this.#options;
+    const { store } = this.#options;
     const epoch = store.epoch?.() ?? 0;
     const folded = new Map<string, VersionedState<State>>();
     for (const first of await store.load(streams.map((stream) => this.#wanted(stream, known.get(stream))))) {
@@ -164,11 +164,16 @@ export class Aggregates<State, Event> {
         versionReached(first) < first.version ? await this.#foldPages(first, before) : this.#fold(first, before);
       if (!after) return undefined;
       this.#remember(after);
-      // No commit may pass a multiple of `snapshotEvery` for long, and until then each process would fold all this again.
-      if (!cached && after.version - (first.snapshot?.version ?? 0) >= snapshotEvery) this.#saveSnapshot(after);
+      if (!cached) this.#saveIfFarFrom(first.snapshot, after);
       folded.set(stream, after);
     }
     return folded;
+  }
+
+  /** No commit may pass a multiple of `snapshotEvery` for long, and until then each process would fold the same events again. */
+  #saveIfFarFrom(snapshot: Snapshot | undefined, loaded: VersionedState<State>): void {
+    const { snapshotEvery = SNAPSHOT_EVERY } = this.#options;
+    if (loaded.version - (snapshot?.version ?? 0) >= snapshotEvery) this.#saveSnapshot(loaded);
   }
 
   async #foldPages(first: LoadedStream, before: VersionedState<State>): Promise<VersionedState<State> | undefined> {

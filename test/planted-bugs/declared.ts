@@ -127,8 +127,8 @@ export const declaredBugs: Mutant[] = [
   inFile('core/views/fold/changes.ts')(
     'view-batch-loses-a-change',
     'two events of one batch are both folded into the row as it was loaded',
-    'rows.has(step.key) ? rows.get(step.key) : known.rows.get(step.key)',
-    'known.rows.get(step.key)',
+    'if (!rows.has(key)) return applyText',
+    'if (rows) return applyText',
   ),
   inFile('core/views/consumer/writer.ts')(
     'view-index-stale',

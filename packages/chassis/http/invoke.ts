@@ -51,7 +51,7 @@ export async function invoke(
   if (deadline <= now)
     throw new Problem('deadline-exceeded', 'The deadline had passed when the request arrived; nothing was done.');
   checkStorable(params, 'path');
-  const json = route.body ? parseBody(raw, route) : undefined;
+  const json = route.body && readBody(raw, route, route.body);
   const idempotency = hasKey(route, raw.headers) ? { idempotency: readIdempotencyKey(route, caller, raw, json) } : {};
   return call(route, {
     params: route.params ? validate(route.params, params, 'path') : params,
@@ -98,8 +98,14 @@ export function readDeadline(header: string | undefined): number | undefined {
   return header !== undefined && /^\d{1,15}$/.test(header) ? Number(header) : undefined;
 }
 
+function readBody(raw: RawRequest, route: Route, schema: z.ZodType): unknown {
+  const json = parseBody(raw, route);
+  if (raw.body.length > DEFAULT_BODY_LIMIT) checkLargeBody(schema, json);
+  return json;
+}
+
 /** Parses the JSON body; undefined if there is none. The schema decides whether one is required. */
-function parseBody({ headers, body }: RawRequest, { ownShape, body: schema }: Route): unknown {
+function parseBody({ headers, body }: RawRequest, { ownShape }: Route): unknown {
   if (body.length === 0) return undefined;
   if ((headers['content-encoding'] ?? 'identity').toLowerCase() !== 'identity')
     throw unsupported({ 'accept-encoding': 'identity' });
@@ -107,9 +113,7 @@ function parseBody({ headers, body }: RawRequest, { ownShape, body: schema }: Ro
   const charset = parameters.map((part) => /^\s*charset="?([^"]*)"?\s*$/.exec(part)?.[1]).find(Boolean) ?? 'utf-8';
   if (!(ownShape ? ANY_JSON : JSON_ALONE).test(type.trim()) || !['utf-8', 'utf8'].includes(charset))
     throw unsupported({ accept: 'application/json' });
-  const json = parseJson(body);
-  if (schema && body.length > DEFAULT_BODY_LIMIT) checkLargeBody(schema, json);
-  return json;
+  return parseJson(body);
 }
 
 /**

@@ -18,9 +18,7 @@ type ReadPartition = TopicPartition & { decode?: typeof decodeRecord };
 export async function readPartition(
   cluster: KafkaCluster,
   of: ReadPartition,
-  from: number,
-  limit: number,
-  maxBytes = PAGE_BYTES,
+  ...[from, limit, maxBytes = PAGE_BYTES]: [from: number, limit: number, maxBytes?: number | undefined]
 ): Promise<LogRecord[]> {
   await cluster.requirePartition(of);
   const records: LogRecord[] = [];

@@ -142,7 +142,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
       members.set(member, subscription.topics);
       return member;
     },
-    async read(topic, partition, from, limit, maxBytes) {
+    async read(topic, partition, ...[from, limit, maxBytes]) {
       const [fetched] = await reader.fetch([{ topic, partition, from, limit, maxBytes }]);
       return fetched?.records ?? [];
     },

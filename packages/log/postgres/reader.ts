@@ -30,8 +30,8 @@ function selectPages({
     select min(record_offset) as first, string_agg(taken_at::text, ',') as taken_at, string_agg(message, ',') as messages
     from (
       select record_offset, taken_at, message from ${records}
-      where ${next} and record_offset <= coalesce(reach.last, ${from} + wanted.most - 1)
-      order by record_offset) as record) as page
+      where ${next} and record_offset <= coalesce(reach.last, ${Number.MAX_SAFE_INTEGER})
+      order by record_offset limit wanted.most) as record) as page
   where page.first is not null`;
 }
 

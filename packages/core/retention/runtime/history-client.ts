@@ -30,8 +30,9 @@ export function withHistory<Ports extends ServicePorts>(
 
   // The owner of a whole topic is not asked, so a build does not wait for a partner that is absent.
   const isWhole = async (topic: string) => (await log.ends(topic)).every(({ first }) => first === 0);
-  const read: Log['read'] = async (topic, partition, from, limit, maxBytes) => {
-    if (partition !== HISTORY_PARTITION) return log.read(topic, partition, from, limit, maxBytes);
+  const read: Log['read'] = async (topic, partition, ...page) => {
+    if (partition !== HISTORY_PARTITION) return log.read(topic, partition, ...page);
+    const [from, limit] = page;
     if (await isWhole(topic)) return [];
     const { events } = await ask(owners.get(topic) ?? topic, { after: Math.max(0, from - 1) });
     return events.slice(0, limit).map((each) => toHistoryRecord(topic, each));

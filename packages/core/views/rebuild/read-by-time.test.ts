@@ -13,7 +13,8 @@ test('a replay of large events holds a few megabytes of them at a time, and gets
   const log = await openPostgresLog({ url, clock, random, wakeup: localWakeup() });
   try {
     await log.ensureTopics([{ name: 'large', partitions: 4 }]);
-    for (let n = 0; n < 30; n += 1) await log.publish('large', [message(`key-${n}`, n, { n, text: 'x'.repeat(700_000) })]);
+    for (let n = 0; n < 30; n += 1)
+      await log.publish('large', [message(`key-${n}`, n, { n, text: 'x'.repeat(700_000) })]);
     const ranges = (await log.ends('large')).map(({ partition, next }) => ({
       topic: 'large',
       partition,

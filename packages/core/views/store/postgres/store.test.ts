@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { applySessionSettings } from '@tradewind/chassis/postgres/client.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { until } from '@tradewind/log/conformance/harness.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type pg from 'pg';
@@ -127,13 +128,14 @@ describe('large rows', () => {
     try {
       const { reader, pod } = await bed.startReader(pages, () => counting);
       const add = (count: number) => ids.map((pageId) => bed.write('one', wiki.Added, { pageId, count }));
-      for (const written of [add(1), add(2)]) {
+      for (const count of [1, 2]) {
+        const written = add(count);
         await bed.log.ensureTopics([{ name: written[0]!.topic, partitions: PARTITIONS }]);
         await bed.log.publish(
           written[0]!.topic,
           written.map(({ envelope }) => ({ key: 'one', envelope })),
         );
-        await reader.get('a', { after: written.at(-1)!.after });
+        await until('the rows are folded', async () => (await reader.get('l'))?.count === count);
       }
       expect(Math.max(...loads)).toBe(5);
       expect((await reader.list()).items.map(({ count }) => count)).toEqual(ids.map(() => 2));
