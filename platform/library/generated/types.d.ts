@@ -145,7 +145,7 @@ declare module 'tradewind/chassis/postgres/migrate.ts' {
     schemas?: readonly string[];
     /**
      * Only for Tradewind's own adapters: the tables that its fence guards. A file named `*.fenced.sql`, and those after
-     * it, run only once the fence is up.
+     * it, run only once the fence is up. So a later file that only adds may be named to sort before one that has run.
      */
     guarded?: readonly string[];
   }
