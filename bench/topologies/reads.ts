@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { termOf } from '@tradewind/core/views/fold/terms.ts';
-import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { restoreEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { OrderRow } from '@tradewind/order-history/domain/order.ts';
 import { orderView } from '@tradewind/order-history/views/orders.ts';
 import { requireDatabaseUrl } from '@tradewind/run/running-system/brokers.ts';
@@ -150,7 +150,7 @@ function byReplay(client: Client): Reader {
     );
     const orders = new Map<string, OrderRow | undefined>();
     for (const { envelope, stream, version } of rows)
-      orders.set(stream, orderView.evolve(orders.get(stream), withStreamPosition(envelope, stream, version)));
+      orders.set(stream, orderView.evolve(orders.get(stream), restoreEnvelope(envelope, stream, version)));
     return [...orders.values()].flatMap((order) => order ?? []);
   };
   return {

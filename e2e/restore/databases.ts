@@ -1,15 +1,17 @@
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 import type { Reach } from './reach.ts';
 
 // No API route shows that a database was left unchanged, so these read-only queries go directly to PostgreSQL.
 
 /** Counts the events of a store that were made after a time. */
 export async function countEventsSince(reach: Reach, store: string, since: Date): Promise<number> {
-  return (await reach.select(store, `select from events where envelope ->> 'time' > '${since.toISOString()}'`)).length;
+  return (await reach.select(store, `select from events where ${selectAttribute('time')} > '${since.toISOString()}'`))
+    .length;
 }
 
 /** Counts the events of these stores that were made before a time. */
 export async function countEventsBefore(reach: Reach, stores: string[], before: Date): Promise<number> {
-  const query = `select from events where envelope ->> 'time' < '${before.toISOString()}'`;
+  const query = `select from events where ${selectAttribute('time')} < '${before.toISOString()}'`;
   return (await Promise.all(stores.map((store) => reach.select(store, query)))).flat().length;
 }
 

@@ -40,6 +40,14 @@ function folderWith(count: number): URL {
   return pathToFileURL(folder);
 }
 
+test('a file that only adds runs also where a fenced one that sorts after it has run', async () => {
+  const options = { url: database.url, folder: folderWith(4), table: 'note_migrations', guarded: ['notes'] };
+  await migrate(options);
+  writeFileSync(new URL(`${options.folder.href}/002_shape.sql`), 'alter table notes add column shape text');
+  await migrate(options);
+  expect(await sql(database.url, 'select shape from notes')).toEqual([]);
+});
+
 describe.each([
   ['a database of its own', (url: string) => url],
   ['a schema of one database', (url: string) => inSchema(url, 'tradewind_notes')],

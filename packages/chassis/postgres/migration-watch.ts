@@ -29,6 +29,11 @@ export class MigrationWatch {
     this.#migrate = migrate;
   }
 
+  /** Whether the fence is known to be up, so that no earlier release serves on this database. */
+  get isFenced(): boolean {
+    return this.#wasFenced;
+  }
+
   /** `incomplete`: the database is empty, or a restore is still filling it. */
   async check(connection: Connection): Promise<'current' | 'older' | 'incomplete'> {
     const { count, format } = await this.#read(connection);

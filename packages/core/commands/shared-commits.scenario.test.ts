@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 import type { RunningSystem } from '@tradewind/run/serve/run-system.ts';
 import pg from 'pg';
 import { aggregate, contract, post, Refusal, saga, service, system, worker, z } from 'tradewind';
@@ -77,18 +78,21 @@ async function serve(count: number, env: Record<string, string> = {}) {
   return { select, start, settle, confirmed };
 }
 
+const STABLE = (['source', 'correlationid', 'authtype', 'authid'] as const).map(
+  (name) => `'${name}', ${selectAttribute(name)}`,
+);
 /** Selects the events and the receipts of both stores, without what differs from run to run. */
 const STORED = ['seats', 'trips']
   .flatMap((name) => [
-    `select concat(stream, '@', version), (envelope::jsonb - '{id,time,causationid,keydigest,traceparent,taken}'::text[])
-       || jsonb_build_object('command', substring(envelope ->> 'causationid' from '^trips.*')) from tradewind_${name}.events`,
+    `select concat(stream, '@', version), (envelope::jsonb - '{_,causationid,taken}'::text[])
+       || jsonb_build_object('command', substring(${selectAttribute('causationid')} from '^trips.*'), ${STABLE.join()}) from tradewind_${name}.events`,
     `select name, data::jsonb || jsonb_build_object('revision', revision) from tradewind_${name}.levels where name like 'receipt:%'`,
   ])
   .join(' union all ');
 const commitsOf = (id: string) => `
   select count(distinct xmin::text)::int from (
     select xmin, envelope from tradewind_seats.events union all select xmin, envelope from tradewind_trips.events) as events
-  where envelope ->> 'correlationid' = '${id}'`;
+  where ${selectAttribute('correlationid')} = '${id}'`;
 
 test('two processes store the same events and receipts with shared commits as step by step, in two commits', async () => {
   const play = async (SHARED_COMMITS: string) => {

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 import { withClient } from '../../../test/harness/database.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { KennelsBed } from './conformance/kennels-bed.ts';
@@ -130,7 +131,7 @@ describe('after its services are gone from the declaration', () => {
       alter schema tradewind_office__tables rename to named_by_an_option;
       update tradewind_kennel.levels set data = '{"duplicated":["dog-north/dog-of-north"]}' where name ~ '^store:unique:dog';
       insert into tradewind_kennel.levels values ('by-hand', 1, 0, 0, 0, '"north"'), ('slow-calls', 1, 0, 0, 0, '{"p":{"overdue":[{"oldest":"north/dog-of-north"}]}}');
-      insert into tradewind_cattery.levels select 'failure:cattery.on.fed:' || (envelope ->> 'id'), 1, 0, 0, 0, json_build_object('error', stream)
+      insert into tradewind_cattery.levels select 'failure:cattery.on.fed:' || ${selectAttribute('id')}, 1, 0, 0, 0, json_build_object('error', stream)
         from tradewind_kennel.events where stream ^@ 'dog-'`);
     const others = await bed.dump('of-far-north');
     await bed.send('north', 'POST /visits', { catId: 'cat-of-north' });

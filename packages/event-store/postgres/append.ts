@@ -66,7 +66,7 @@ export class Appender implements JointStore {
   }
 
   async append(writes: StreamWrite[], effects: AppendEffects): Promise<Version[]> {
-    const append = prepareAppend(writes, effects);
+    const append = prepareAppend(writes, effects, this.database.isFenced());
     if (effects.joint) return effects.joint.join({ store: this, append }, (parts) => Appender.#commitJointly(parts));
     if (effects.transaction) return this.#appendWithin(effects.transaction, append);
     return this.#groups.add(append);

@@ -37,6 +37,8 @@ export interface Database {
    * @throws CodedError of the port.
    */
   query<Row extends pg.QueryResultRow>(statement: Statement, values?: unknown[]): Promise<Row[]>;
+  /** Whether the fence is up. Until then an earlier release may serve, which reads only whole envelopes. */
+  isFenced(): boolean;
   /** Returns the same database as another connection reaches it, in a transaction that is open there. */
   within(connection: Connection): GuestStatements;
   /**
@@ -107,12 +109,14 @@ export function connect(
       pin ? [pin.precondition] : [],
     );
   };
+  const isFenced = () => migrations?.isFenced ?? false;
   const bind = (run: string): Database => {
-    if (!schema) return toDatabase(pool, run, withinFor(run));
+    if (!schema) return { ...toDatabase(pool, run, withinFor(run)), isFenced };
     const { settings, precondition } = pinRun(run, schema);
     const pinned = { ...options, settings: { ...SETTINGS, ...settings }, preconditions: [precondition] };
     return {
       ...toDatabase(new StandardPool(pinned), undefined, withinFor(run)),
+      isFenced,
       entry: toEntry(`${schema}@${run}`, schema, settings, [precondition]),
     };
   };
@@ -120,6 +124,7 @@ export function connect(
   let promotion: { run: string; from: string | undefined } | undefined;
   return {
     ...toDatabase(pool, undefined, withinFor(undefined)),
+    isFenced,
     ...(schema && {
       entry: toEntry(schema, schema, UNPINNED, []),
     }),
@@ -155,7 +160,7 @@ function toDatabase(
   pool: StandardPool<string | undefined>,
   bound: string | undefined,
   within: Database['within'],
-): Database {
+): Omit<Database, 'isFenced'> {
   const send = <Row extends pg.QueryResultRow>({ name, text }: Statement, values: unknown[]) =>
     pool.withConnection((connection, run) => {
       if (bound !== undefined && run !== bound) throw storeErrors.error('store-unchecked');

@@ -1,9 +1,9 @@
 import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { restoreEnvelope, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { EventParts, OutboxLane, Outbox, OutboxRow } from '../outbox.ts';
 import type { Database, Statement } from './database.ts';
 import { HighWaterMark } from './high-water-mark.ts';
-import { withStreamPosition } from './read.ts';
 
 /**
  * The SQL condition that another relay holds the lease. A lease that lasts longer than `ttlMs` comes from a clock that
@@ -134,7 +134,7 @@ const BACKLOG: Record<OutboxLane, Statement> = {
 };
 
 type OutboxQueryRow =
-  | { id: number; stream: string; version: number; envelope: Envelope; parts: EventParts | null }
+  | { id: number; stream: string; version: number; envelope: StoredEnvelope; parts: EventParts | null }
   | { id: number; exchange: string; routing_key: string; envelope: Envelope };
 
 /** Creates the `Outbox` adapter for one database. Rows of the log lane go to `topic`. */
@@ -227,7 +227,7 @@ class OutboxStatements {
 function outboxRow(row: OutboxQueryRow, topic: string): OutboxRow {
   if ('exchange' in row)
     return { id: row.id, lane: 'tasks', exchange: row.exchange, routingKey: row.routing_key, envelope: row.envelope };
-  const envelope = withStreamPosition(row.envelope, row.stream, row.version);
+  const envelope = restoreEnvelope(row.envelope, row.stream, row.version);
   const { id, parts } = row;
   return { id, lane: 'log', topic, key: envelope.partitionkey, envelope, ...(parts && { parts }) };
 }

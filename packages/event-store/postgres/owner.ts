@@ -1,5 +1,6 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 import { LEVEL_KINDS } from '../levels/kinds.ts';
 
 /** The mark is a row of the store's own tables, so a dump or a move takes it along. */
@@ -15,9 +16,9 @@ const SET_MARK = `
 /** Selects the services that wrote the first and the last events, beginning with the author of the oldest. */
 const AUTHORS = `
   select substr(source, length($1) + 1) as service from (
-    (select position, envelope ->> 'source' as source from events order by position limit 100)
+    (select position, ${selectAttribute('source')} as source from events order by position limit 100)
     union all
-    (select position, envelope ->> 'source' from events order by position desc limit 100)
+    (select position, ${selectAttribute('source')} from events order by position desc limit 100)
   ) as ends where starts_with(source, $1) group by source order by min(position)`;
 
 /**

@@ -1,5 +1,6 @@
 import { copyJson } from '@tradewind/messages/copy-json.ts';
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
+import { shortenEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { EncodedTask } from '@tradewind/tasks/postgres/claims.ts';
 import type { AppendEffects, LevelChange, StreamWrite } from '../port.ts';
 import { checkNames, rowOf, storableJson, storableMessageJson } from '../storable.ts';
@@ -33,9 +34,10 @@ interface PreparedEvent {
 
 /**
  * Validates an append, and serialises its parts.
+ * @param shortens whether its events are stored in their short form
  * @throws CodedError `event-invalid`
  */
-export function prepareAppend(writes: StreamWrite[], effects: AppendEffects): PreparedAppend {
+export function prepareAppend(writes: StreamWrite[], effects: AppendEffects, shortens: boolean): PreparedAppend {
   checkNames(writes, effects);
   const { inbox, response, tasks = [], timers, levels = [] } = effects;
   const { set = [], clear = [] } = timers ?? {};
@@ -49,7 +51,7 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects): Pr
     writes: writes.map(({ stream, expected, events }) => ({
       stream,
       expected: expected === 'any' ? null : expected,
-      events: events.map(prepareEvent),
+      events: events.map((event) => prepareEvent(event, shortens)),
     })),
     inbox: inbox && JSON.stringify({ consumer: inbox.consumer, id: inbox.messageId }),
     response: response && storableJson(rowOf(response), 'answer'),
@@ -65,8 +67,9 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects): Pr
   };
 }
 
-function prepareEvent(event: NewEvent): PreparedEvent {
-  return { json: storableMessageJson(event, event.type), event: copyJson(event) as NewEvent };
+function prepareEvent(event: NewEvent, shortens: boolean): PreparedEvent {
+  const json = storableMessageJson(shortens ? shortenEnvelope(event) : event, event.type);
+  return { json, event: copyJson(event) as NewEvent };
 }
 
 function prepareLevelChange(change: LevelChange): string {

@@ -1,6 +1,7 @@
 import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { restoreEnvelope, selectAttribute, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { Level, Snapshot, LoadedStream, StreamRead } from '../port.ts';
 import { storableJson } from '../storable.ts';
 import type { Database } from './database.ts';
@@ -41,7 +42,7 @@ const LOAD = {
 const EVENT_IDS = {
   name: 'event-ids',
   text: `
-    select (select envelope ->> 'id' from events e where e.stream = w.stream and e.version = w.version) as id
+    select (select ${selectAttribute('id')} from events e where e.stream = w.stream and e.version = w.version) as id
     from unnest($1::text[], $2::int[]) with ordinality as w(stream, version, k) order by w.k`,
 };
 
@@ -112,7 +113,7 @@ interface EventRow {
   position: number;
   stream: string;
   version: number;
-  envelope: Envelope;
+  envelope: StoredEnvelope;
 }
 
 interface LoadRow {
@@ -122,7 +123,7 @@ interface LoadRow {
   snapshot_version: number | null;
   state: unknown;
   version: number | null;
-  envelope: Envelope;
+  envelope: StoredEnvelope;
 }
 
 export async function loadStreams(database: Database, wanted: StreamRead[]): Promise<LoadedStream[]> {
@@ -146,14 +147,7 @@ function addRow(row: LoadRow, into: LoadedStream, schema: string): void {
   if (row.has_expired) into.hasExpired = true;
   if (row.snapshot_version !== null && !into.snapshot)
     into.snapshot = { version: row.snapshot_version, schema, state: row.state };
-  if (row.version !== null) into.events.push(withStreamPosition(row.envelope, into.stream, row.version));
-}
-
-/** Adds the stream and version to an envelope: they are stored in columns of its row. */
-export function withStreamPosition(envelope: Envelope, stream: string, version: number): Envelope {
-  envelope.subject = stream;
-  envelope.streamversion = version;
-  return envelope;
+  if (row.version !== null) into.events.push(restoreEnvelope(row.envelope, into.stream, row.version));
 }
 
 export async function findEventIds(
@@ -211,5 +205,5 @@ export async function findMentions(database: Database, values: (string | number)
 }
 
 function toPositioned({ position, stream, version, envelope }: EventRow): { position: number; event: Envelope } {
-  return { position, event: withStreamPosition(envelope, stream, version) };
+  return { position, event: restoreEnvelope(envelope, stream, version) };
 }

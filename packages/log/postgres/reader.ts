@@ -1,6 +1,7 @@
 import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
+import { restoreEnvelope, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { FetchResult, TopicPartition, PartitionRead } from '../group/store.ts';
 import { decodeMessages } from '../message.ts';
 import type { LogRecord, Message } from '../port.ts';
@@ -42,12 +43,18 @@ const FETCH = {
   union all
   select partition_id, store_from, null, store from log.partitions where partition_id = any ($1) and store is not null`,
 };
+/** The view says which events are records. Its own `message` would make the server parse each envelope. */
+const STORED_EVENTS = `(
+  select partition, record_offset, taken_at,
+    (select concat('[', envelope, ',', to_json(stream), ',', version, ']') from events e
+      where e.log_partition = r.partition and e.log_offset = r.record_offset) as message
+  from log_records r) as stored`;
 const FETCH_FROM_STORE = {
   name: 'store-fetch',
   text: selectPages({
     sizes: 'log_records',
     size: 'size',
-    records: 'log_records',
+    records: STORED_EVENTS,
     id: 'partition',
     from: `greatest(wanted.from_offset, (${CUTS} ->> wanted.id)::bigint)`,
   }),
@@ -130,7 +137,7 @@ export class PostgresReader {
 
   async #fetchFromStore(store: string, wanted: ResolvedRead[]): Promise<Map<string, FetchResult>> {
     const rows = await this.#stores.database(store).rows(FETCH_FROM_STORE, parametersOf(wanted, 'partition'));
-    return decodeRows(wanted, rows as Page[]);
+    return decodeRows(wanted, rows as Page[], decodeStoredEvents);
   }
 }
 
@@ -150,15 +157,20 @@ function limitResult(limit: number, { records, more }: FetchResult = { records: 
   return records.length < limit ? { records, more } : { records: records.slice(0, limit), more: true };
 }
 
-function decodeRows(wanted: ResolvedRead[], rows: Page[]): Map<string, FetchResult> {
+function decodeRows(wanted: ResolvedRead[], rows: Page[], decode = decodeMessages): Map<string, FetchResult> {
   const fetched = new Map<string, FetchResult>();
   for (const [n, first, taken, messages] of rows) {
     const where = wanted[Number(n) - 1];
     if (!where || taken === null) continue;
-    const records = toLogRecords(where, Number(first), JSON.parse(`[${taken}]`) as number[], decodeMessages(messages));
+    const records = toLogRecords(where, Number(first), JSON.parse(`[${taken}]`) as number[], decode(messages));
     fetched.set(readKey(where), { records, more: messages.length >= minLengthOf(bytesOf(where, wanted)) });
   }
   return fetched;
+}
+
+function decodeStoredEvents(lines: string): Message[] {
+  const events = JSON.parse(`[${lines}]`) as [StoredEnvelope, string, number][];
+  return events.map((event) => ({ key: event[0].partitionkey, envelope: restoreEnvelope(...event) }));
 }
 
 function toLogRecords(

@@ -1,3 +1,4 @@
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 import { runSql, type Server } from './server.ts';
 
 export interface Contents {
@@ -11,7 +12,7 @@ const EXISTS = `select count(*) from pg_database where datname = :'name';`;
 const TABLES = `select count(*) from pg_stat_user_tables;`;
 /** Prints a row for each event store. The database of `serve` has one in each service's schema. */
 const EVENTS = `
-  select format('select count(*), (select envelope ->> ''time'' from %1$I.events order by position desc limit 1) from %1$I.events', schemaname)
+  select format('select count(*), (select ${selectAttribute('time').replaceAll("'", "''")} from %1$I.events order by position desc limit 1) from %1$I.events', schemaname)
   from pg_tables where tablename in ('events', 'relay_leases') group by schemaname having count(*) = 2 \\gexec`;
 
 /** Counts a database's tables. A database that does not exist has none. */

@@ -1,8 +1,7 @@
 import { sendHeartbeats, SNAPSHOT_SETTINGS, StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type { Level, Timer } from '@tradewind/event-store/port.ts';
-import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
 import { FIND_TOMBSTONES } from '@tradewind/event-store/postgres/removal.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { restoreEnvelope, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { RealStore } from '@tradewind/simulation/rehearsal/real-data.ts';
 import { rowsOf } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
 
@@ -16,10 +15,10 @@ const LEVELS = `
 interface EventRow {
   stream: string;
   version: number;
-  envelope: Envelope;
+  envelope: StoredEnvelope;
 }
 
-const toEvent = ({ envelope, stream, version }: EventRow) => withStreamPosition(envelope, stream, version);
+const toEvent = ({ envelope, stream, version }: EventRow) => restoreEnvelope(envelope, stream, version);
 
 /**
  * Opens a service's store in one read-only transaction, so a role that can only read will do.

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import { runTradewind, shopEdition } from '../../../test/harness/run-tradewind.ts';
 import { execute, writeSampleDatabases, type SampleDatabases } from './conformance/databases.ts';
@@ -98,7 +99,7 @@ test('books that hold with nothing in flight end with 0', async () => {
   for (const name of ['orders', 'customers'] as const)
     await execute(
       written.databases[name],
-      `delete from events where envelope ->> 'correlationid' = 'o-flying'; delete from answers where key = 'o-flying'`,
+      `delete from events where ${selectAttribute('correlationid')} = 'o-flying'; delete from answers where key = 'o-flying'`,
     );
   await execute(written.databases.brokers, `delete from log.records where message like '%o-flying%'`);
   await execute(written.databases.order_history, `delete from views.rows where key like 'o-flying%'`);

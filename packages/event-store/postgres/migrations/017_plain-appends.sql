@@ -288,17 +288,6 @@ do $$ begin
     begin
       create or replace trigger refuse_expired before insert on events for each row when (new.version = 1)
         execute function refuse_expired_stream();
-
-      -- As in 015_appends-overlap.sql, with the parts of a message as columns, so that a reader makes the server parse no JSON.
-      create or replace view log_records as
-        select log_partition as partition, log_offset as record_offset, floor(extract(epoch from at) * 1000)::bigint as taken_at,
-          octet_length(envelope::text) as size,
-          concat('{"key":', envelope -> 'partitionkey', ',"envelope":', left(envelope::text, -1),
-            ',"subject":', to_json(stream), ',"streamversion":', version, '}}') as message,
-          stream, version, envelope
-        from events
-        where log_offset is not null and (log_gap is null or coalesce(
-          log_offset < ((select jsonb_object_agg(partition, first_missing) from log_gaps) -> log_partition::text)::bigint, true));
       exit;
     exception when lock_not_available then
       perform pg_sleep(0.5);

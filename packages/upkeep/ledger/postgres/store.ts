@@ -1,9 +1,9 @@
 import { AFTER_HEADER } from '@tradewind/core/http/write-token.ts';
 import { horizonLevel, type Horizon } from '@tradewind/event-store/horizon.ts';
 import type { Level } from '@tradewind/event-store/port.ts';
-import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
 import { FIND_TOMBSTONES } from '@tradewind/event-store/postgres/removal.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { restoreEnvelope, selectAttribute, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { StoreCursor, StoreProgress, StoreRow, StoreSource } from '../sources.ts';
 import { findHighWaterMark } from './high-water-mark.ts';
 import { standardSnapshot, type Snapshot } from './snapshot.ts';
@@ -13,7 +13,7 @@ const RESPONSES = `
   where status between 200 and 299 and ($1::bigint is null or at >= $1)`;
 const EVENTS = `
   select e.position::float8 as position, stream, version, envelope from events e where e.position > $1 order by e.position`;
-const EVENT_ID = `select envelope ->> 'id' as id from events where position = $1`;
+const EVENT_ID = `select ${selectAttribute('id')} as id from events where position = $1`;
 const UNPUBLISHED = `
   select e.stream, e.version from waiting_events(0, null) o(id),
     lateral (select stream, version from events where position = o.id limit 1) e
@@ -40,7 +40,7 @@ interface EventRow {
   position: number;
   stream: string;
   version: number;
-  envelope: Envelope;
+  envelope: StoredEnvelope;
 }
 
 /** Creates the store of one service, read in one transaction that takes no lock. */
@@ -83,7 +83,7 @@ function expiryOf(url: string): StoreSource['expiry'] {
     readHistory: async (after, limit) =>
       (await ask<EventRow>(HISTORY, after, limit)).map(({ position, envelope, stream, version }) => ({
         position,
-        event: withStreamPosition(envelope, stream, version),
+        event: restoreEnvelope(envelope, stream, version),
       })),
     findTombstones: async (streams) =>
       (await ask<{ stream: string }>(FIND_TOMBSTONES.text, streams)).map(({ stream }) => stream),
@@ -98,9 +98,9 @@ async function* readEvents(from: Snapshot, mark: number, progress?: StoreProgres
   let { last } = before;
   for await (const { position, stream, version, envelope } of from.rows<EventRow>(EVENTS, [before.mark])) {
     if (position > mark && ahead.length <= MAX_AHEAD) ahead.push(position);
-    last = { position, id: envelope.id };
-    if (!readBefore.has(position))
-      yield { type: 'event', envelope: Object.assign(envelope, { subject: stream, streamversion: version }) };
+    const event = restoreEnvelope(envelope, stream, version);
+    last = { position, id: event.id };
+    if (!readBefore.has(position)) yield { type: 'event', envelope: event };
   }
   if (ahead.length <= MAX_AHEAD) progress?.reached({ mark, ahead, last });
 }

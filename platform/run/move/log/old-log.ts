@@ -1,5 +1,6 @@
 import { decodeMessage } from '@tradewind/log/message.ts';
 import type { LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
+import { restoreEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { Session } from '../session.ts';
 
 export interface GroupPosition {
@@ -51,15 +52,15 @@ export class OldLog {
 
   async read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]> {
     const { id, store = null, storeFrom = 0 } = (await this.#partitionsOf(topic))[partition] ?? {};
-    const [records, sizes, key, value] =
-      store !== null && from >= storeFrom
-        ? [recordsIn(store), recordsIn(store), 'partition', partition]
-        : [
-            `${this.#schema}.records`,
-            `(select *, octet_length(body) as size from ${this.#schema}.entries)`,
-            'partition_id',
-            id,
-          ];
+    const isInStore = store !== null && from >= storeFrom;
+    const [records, sizes, key, value] = isInStore
+      ? [recordsIn(store), recordsIn(store), 'partition', partition]
+      : [
+          `${this.#schema}.records`,
+          `(select *, octet_length(body) as size from ${this.#schema}.entries)`,
+          'partition_id',
+          id,
+        ];
     const text = `
       select record_offset::float8 as offset, taken_at::float8 as at, message from ${records}
       where ${key} = $1 and record_offset between $2 and (
@@ -70,7 +71,11 @@ export class OldLog {
       order by record_offset`;
     type Row = { offset: number; at: number; message: string };
     const rows = await this.#session.rows<Row>(text, value, from, limit);
-    return rows.map(({ offset, at, message }) => ({ topic, partition, offset, at, ...decodeMessage(message) }));
+    return rows.map(({ offset, at, message }) => {
+      const { key, envelope } = decodeMessage(message);
+      const whole = isInStore ? restoreEnvelope(envelope, envelope.subject, envelope.streamversion ?? 0) : envelope;
+      return { topic, partition, offset, at, key, envelope: whole };
+    });
   }
 
   /** Returns the next offset that each consumer group reads in these topics. */

@@ -7,6 +7,7 @@ import { databaseName } from '@tradewind/core/services/access.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import type { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 import { standardSnapshot, allRows, firstRow, type Snapshot } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
 import { leaseLevel } from '@tradewind/upkeep/retention/lease.ts';
 import type { ConnectionInfo } from '../connection-info.ts';
@@ -26,7 +27,7 @@ const TABLES = `
 const eventsQuery = (percent: number) => `
   select prefix, sum(size)::float8 as size, coalesce(sum(size) filter (where time >= $2), 0)::float8 as recent,
     count(*) filter (where time < $3 and type ^@ 'tradewind.engine.saga-ended.')::float8 as due
-  from events e tablesample system (${percent}), json_to_record(envelope) as r(time text, type text),
+  from events e tablesample system (${percent}), lateral (select ${selectAttribute('time')} as time, envelope ->> 'type' as type offset 0) as r,
     lateral (select pg_column_size(envelope) as size, (select p from unnest($1::text[]) p where e.stream ^@ p limit 1) as prefix) as s
   group by prefix`;
 

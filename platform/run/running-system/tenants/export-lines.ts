@@ -8,7 +8,7 @@ import { taskTopologyOf } from '@tradewind/core/services/access.ts';
 import { TENANT } from '@tradewind/core/tables/postgres/tenants/row-security.ts';
 import { isView } from '@tradewind/core/views/declared-view.ts';
 import { suffixOf } from '@tradewind/core/views/store/postgres/scopes.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { restoreEnvelope, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import { tenantOf } from '@tradewind/messages/tenant.ts';
 import { allRows, firstRow, standardSnapshot, type Snapshot } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
 import { requireDatabaseUrl } from '../brokers.ts';
@@ -33,7 +33,7 @@ export interface Page {
   share?: Share;
 }
 
-type EventRow = { position: string; last: string; stream: string; version: number; envelope: Envelope };
+type EventRow = { position: string; last: string; stream: string; version: number; envelope: StoredEnvelope };
 
 interface Opener {
   personal: Personal;
@@ -100,11 +100,7 @@ async function* readEvents({
   const query = `select position, (select max(position) from events) as last, stream, version, envelope
     from events where ${owns.event()} order by position`;
   for await (const page of inPages(from.rows<EventRow>(query))) {
-    const sealed = page.map(({ stream, version, envelope }) => ({
-      ...envelope,
-      subject: stream,
-      streamversion: version,
-    }));
+    const sealed = page.map(({ stream, version, envelope }) => restoreEnvelope(envelope, stream, version));
     const events = await openRest(await personal.openAll(sealed));
     const share = { done: Number(page.at(-1)?.position), of: Number(page.at(-1)?.last) };
     yield { what: 'events', share, lines: events.map((event) => JSON.stringify({ kind: 'event', service, event })) };

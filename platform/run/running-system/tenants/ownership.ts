@@ -4,6 +4,7 @@ import { TENANT_IN } from '@tradewind/core/tenants/runtime/late-effects.ts';
 import { toStoredTenant, type Tenants } from '@tradewind/core/tenants/tenants.ts';
 import { isOfTenant } from '@tradewind/event-store/postgres/search-indexes.ts';
 import { id } from '@tradewind/messages/id.ts';
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 
 /** Builds the SQL conditions for what belongs to one tenant. Each argument is an SQL expression. */
 export class Ownership {
@@ -20,8 +21,9 @@ export class Ownership {
   /** For a message as JSON, which lies at `path` in a document. It decides as `ownerOf` does. */
   message(document: string, ...path: string[]): string {
     const field = (name: string) => `(${toReadable(document)} #>> '{${[...path, name].join()}}')`;
+    const correlationId = selectAttribute('correlationid', `(${toReadable(document)} #> '{${path.join()}}')`);
     if (this.stored === undefined)
-      return `(${field('tenant')} is null and ${field('type')} !~ '${OF_NO_TENANT.source}' and ${field('correlationid')} !~ '/')`;
+      return `(${field('tenant')} is null and ${field('type')} !~ '${OF_NO_TENANT.source}' and ${correlationId} !~ '/')`;
     return this.ifNamedIn(`${document}::text`, this.is(field('tenant')));
   }
 

@@ -1,4 +1,5 @@
 import { LEVEL_KINDS } from '@tradewind/event-store/levels/kinds.ts';
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 import { readRows } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
 import { requireDatabaseUrl } from '../brokers.ts';
 import { TenantDatabase } from './database.ts';
@@ -19,7 +20,7 @@ const UNTOLD = `
  */
 export async function forgetReactions({ services }: TenantSite, owns: Ownership): Promise<void> {
   const urls = services.flatMap(({ store, url }) => (store ? url : []));
-  const ownIds = `select envelope ->> 'id' as id from events where ${owns.event()} and envelope ->> 'id' = any ($1)`;
+  const ownIds = `select ${selectAttribute('id')} as id from events where ${owns.event()} and ${selectAttribute('id')} = any ($1)`;
   for (const url of urls) {
     const levels = await readRows<{ name: string; cause: string }>(url, UNTOLD);
     for (const source of levels.length > 0 ? urls : []) {

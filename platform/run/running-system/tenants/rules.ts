@@ -5,6 +5,7 @@ import { PLACEHOLDER_STREAMS, toPlaceholder } from '@tradewind/core/tenants/dele
 import { HEARTBEATS } from '@tradewind/core/tenants/runtime/late-effects.ts';
 import { LEVEL_KINDS, sqlOfKinds } from '@tradewind/event-store/levels/kinds.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 import { toReadable, type Ownership } from './ownership.ts';
 
 /** Says which rows of one of Tradewind's tables belong to a tenant, and what becomes of them. */
@@ -125,7 +126,7 @@ function removeEvents(where: string, partitions: number): string {
   const placeholder = toPlaceholderSql('e.envelope', 'e.log_partition', partitions);
   return `
     with own as materialized (
-      select position, envelope ->> 'causationid' as cause, log_offset is not null and holds_log() as is_record
+      select position, ${selectAttribute('causationid')} as cause, log_offset is not null and holds_log() as is_record
         from events t where ${where}),
     receipts_of_reactions as (
       delete from levels where name = any (array(
@@ -211,6 +212,6 @@ function toPlaceholderSql(envelope: string, partition: string, partitions: numbe
     while (partitionForKey(`deleted-${attempt}`, partitions) !== wanted) attempt += 1;
     return toPlaceholder({ id: '', source: '', time: '' }, `deleted-${attempt}`);
   });
-  const kept = ['id', 'source', 'time'].map((name) => `'${name}', ${envelope} -> '${name}'`);
+  const kept = (['id', 'source', 'time'] as const).map((name) => `'${name}', ${selectAttribute(name, envelope)}`);
   return `(('${JSON.stringify(all)}'::jsonb -> ${partition}::int) || jsonb_build_object(${kept.join()}))`;
 }

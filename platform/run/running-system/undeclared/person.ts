@@ -15,6 +15,7 @@ import { firstOf, toStoredTenant } from '@tradewind/core/tenants/tenants.ts';
 import { isView } from '@tradewind/core/views/declared-view.ts';
 import { suffixOf } from '@tradewind/core/views/store/postgres/scopes.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { restoreEnvelope, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import { scopedId, scopedText } from '@tradewind/messages/tenant.ts';
 import { allRows, firstRow, standardSnapshot, type Snapshot } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
 import type { OwnerAccess } from '../owner-ports.ts';
@@ -70,10 +71,10 @@ export class UnservedSearch {
     const query = 'select stream, version, envelope from events where strpos(envelope::text, $1) > 0 order by position';
     return this.#inEach(served, async (from, { name, hasStore }) => {
       const found: FoundEvent[] = [];
-      type Row = { stream: string; version: number; envelope: Envelope };
+      type Row = { stream: string; version: number; envelope: StoredEnvelope };
       for await (const { stream, version, envelope } of hasStore ? from.rows<Row>(query, [this.#needle]) : [])
         if (envelope.tenant === this.#tenant && this.#concerns(envelope.data))
-          found.push(await this.open({ ...envelope, subject: stream, streamversion: version }));
+          found.push(await this.open(restoreEnvelope(envelope, stream, version)));
       return [[name, found]];
     });
   }

@@ -1,4 +1,5 @@
 import { notifications } from '@tradewind/contracts/notifications.ts';
+import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
 import { streamOf } from '@tradewind/notifications/domain/notification.ts';
 import { snapshot } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
 import type { NotificationRow, NotificationsSource, Selection } from '../sources/readers.ts';
@@ -15,7 +16,7 @@ const select = (events: string, rows: string) => `
 
 /** This condition reads back from the newest event only as far as the time. */
 const EVENTS_SINCE = `position > coalesce((
-  select position from events where (envelope->>'time')::timestamptz < to_timestamp($1::float8 / 1000)
+  select position from events where ${selectAttribute('time')}::timestamptz < to_timestamp($1::float8 / 1000)
   order by position desc limit 1), 0)`;
 
 /** Opens the store of notifications as a source for the ledger, which must read it after their queues. */

@@ -1,0 +1,138 @@
+import type { Envelope, NewEvent } from './envelope.ts';
+import { sourceOf } from './names.ts';
+
+// The table of events has envelopes in two forms, and only this module tells them apart.
+//
+// A whole envelope is the event's JSON. A short one leaves out `specversion` and `datacontenttype`, and has the usual
+// attributes as words in its field `_`. An attribute that does not fit its word stays as it is, and that word is empty.
+// So do `type`, `tenant`, `partitionkey`, `data` and all unknown attributes, which SQL reads alike in both forms.
+
+/** An event as a row has it. Its stream and version are columns. */
+export interface StoredEnvelope extends Pick<Envelope, 'type' | 'tenant' | 'partitionkey' | 'data'> {
+  _?: string;
+}
+
+/** How one attribute becomes a word, which is not empty and has no space. */
+interface Packing {
+  /** @returns undefined if the value does not fit */
+  pack(value: string, event: NewEvent): string | undefined;
+  unpack(word: string, stored: StoredEnvelope): string;
+  /** Does what `unpack` does, in SQL. It gives null for null. */
+  toSql(word: string, stored: string): string;
+}
+
+const SOURCE_PREFIX = sourceOf('');
+const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
+const TRACEPARENT = /^00-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$/;
+
+/** Both ids and traces have a number of bytes whose base64 ends in two pads. */
+const toBase64 = (dashedHex: string) =>
+  Buffer.from(dashedHex.replaceAll('-', ''), 'hex').toString('base64').slice(0, -2);
+const toHex = (word: string) => Buffer.from(word, 'base64').toString('hex');
+const toHexSql = (word: string) => `encode(decode(${word} || '==', 'base64'), 'hex')`;
+
+const plain: Packing = {
+  pack: (value) => (value === '' || value.includes(' ') ? undefined : value),
+  unpack: (word) => word,
+  toSql: (word) => word,
+};
+
+const uuid: Packing = {
+  pack: (value) => (UUID.test(value) ? toBase64(value) : undefined),
+  unpack(word) {
+    const hex = toHex(word);
+    return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-');
+  },
+  toSql: (word) => `${toHexSql(word)}::uuid::text`,
+};
+
+const trace: Packing = {
+  pack: (value) => (TRACEPARENT.test(value) ? toBase64(value.slice(3)) : undefined),
+  unpack(word) {
+    const hex = toHex(word);
+    return ['00', hex.slice(0, 32), hex.slice(32, 48), hex.slice(48)].join('-');
+  },
+  toSql: (word) => `'00-' || overlay(overlay(${toHexSql(word)} placing '-' from 49 for 0) placing '-' from 33 for 0)`,
+};
+
+const service: Packing = {
+  pack: (value, event) =>
+    value.startsWith(SOURCE_PREFIX) ? plain.pack(value.slice(SOURCE_PREFIX.length), event) : undefined,
+  unpack: sourceOf,
+  toSql: (word) => `'${SOURCE_PREFIX}' || ${word}`,
+};
+
+const sameAsKey: Packing = {
+  pack: (value, { partitionkey }) => (value === partitionkey ? '=' : undefined),
+  unpack: (_, { partitionkey }) => partitionkey,
+  toSql: (word, stored) => `case when ${word} is not null then ${stored} ->> 'partitionkey' end`,
+};
+
+/** The words in their order. Rows are never rewritten, so a word may be added at the end, but none may change. */
+const WORDS = [
+  ['id', uuid],
+  ['time', plain],
+  ['source', service],
+  ['correlationid', sameAsKey],
+  ['causationid', uuid],
+  ['traceparent', trace],
+  ['authtype', plain],
+  ['authid', plain],
+  ['keydigest', plain],
+] as const satisfies [keyof NewEvent, Packing][];
+
+type PackedAttribute = (typeof WORDS)[number][0];
+
+const PLACES = new Map<string, number>(WORDS.map(([name], place) => [name, place]));
+
+/** Returns the short form of an event, which shares its `data`. An event that the short form cannot tell stays whole. */
+export function shortenEnvelope(event: NewEvent): StoredEnvelope {
+  if (!hasShortForm(event)) return event;
+  const short: Record<string, unknown> = {};
+  const words = WORDS.map(() => '');
+  for (const name of Object.keys(event) as (keyof NewEvent)[]) {
+    if (name === 'specversion' || name === 'datacontenttype') continue;
+    const [value, place = WORDS.length] = [event[name], PLACES.get(name)];
+    const word = typeof value === 'string' ? WORDS[place]?.[1].pack(value, event) : undefined;
+    if (word === undefined) short[name] = value;
+    else words[place] = word;
+  }
+  while (words.at(-1) === '') words.pop();
+  return Object.assign(short, { _: words.join(' ') }) as unknown as StoredEnvelope;
+}
+
+function hasShortForm(event: NewEvent): boolean {
+  const isUsual = event.specversion === '1.0' && event.datacontenttype === 'application/json';
+  return isUsual && !Object.hasOwn(event, '_') && !Object.hasOwn(event, '__proto__');
+}
+
+/** Returns the event of a row, whatever its form. The result may be `stored` itself, changed. */
+export function restoreEnvelope(stored: StoredEnvelope, stream: string, version: number): Envelope {
+  const event =
+    'specversion' in stored || typeof stored._ !== 'string' ? (stored as Envelope) : unpack(stored, stored._);
+  event.subject = stream;
+  event.streamversion = version;
+  return event;
+}
+
+function unpack(stored: StoredEnvelope, packed: string): Envelope {
+  const event: Record<string, unknown> = { specversion: '1.0', datacontenttype: 'application/json' };
+  const words = packed.split(' ');
+  for (const [place, [name, packing]] of WORDS.entries()) {
+    const word = words[place];
+    if (word) event[name] = packing.unpack(word, stored);
+  }
+  for (const name of Object.keys(stored) as (keyof StoredEnvelope)[]) if (name !== '_') event[name] = stored[name];
+  return event as unknown as Envelope;
+}
+
+/**
+ * Returns the SQL for the text of an attribute that a short envelope may have packed.
+ * @param stored an expression of the type json, whatever its form
+ */
+export function selectAttribute(name: PackedAttribute, stored = 'envelope'): string {
+  const place = PLACES.get(name) ?? 0;
+  const packed = `case when ${stored} -> 'specversion' is null then ${stored} ->> '_' end`;
+  const word = `nullif(split_part(${packed}, ' ', ${place + 1}), '')`;
+  return `coalesce(${stored} ->> '${name}', ${WORDS[place]?.[1].toSql(word, stored)})`;
+}
