@@ -88,7 +88,7 @@ const PLACES = new Map<string, number>(WORDS.map(([name], place) => [name, place
 /** Returns the short form of an event, which shares its `data`. An event that the short form cannot tell stays whole. */
 export function shortenEnvelope(event: NewEvent): StoredEnvelope {
   if (!hasShortForm(event)) return event;
-  const short: Record<string, unknown> = {};
+  const short: Partial<Record<keyof NewEvent, unknown>> = {};
   const words = WORDS.map(() => '');
   for (const name of Object.keys(event) as (keyof NewEvent)[]) {
     if (name === 'specversion' || name === 'datacontenttype') continue;
@@ -98,7 +98,7 @@ export function shortenEnvelope(event: NewEvent): StoredEnvelope {
     else words[place] = word;
   }
   while (words.at(-1) === '') words.pop();
-  return Object.assign(short, { _: words.join(' ') }) as unknown as StoredEnvelope;
+  return Object.assign(short, { _: words.join(' ') }) as StoredEnvelope;
 }
 
 function hasShortForm(event: NewEvent): boolean {
@@ -116,14 +116,14 @@ export function restoreEnvelope(stored: StoredEnvelope, stream: string, version:
 }
 
 function unpack(stored: StoredEnvelope, packed: string): Envelope {
-  const event: Record<string, unknown> = { specversion: '1.0', datacontenttype: 'application/json' };
+  const event: Partial<Record<keyof Envelope, unknown>> = { specversion: '1.0', datacontenttype: 'application/json' };
   const words = packed.split(' ');
   for (const [place, [name, packing]] of WORDS.entries()) {
     const word = words[place];
     if (word) event[name] = packing.unpack(word, stored);
   }
   for (const name of Object.keys(stored) as (keyof StoredEnvelope)[]) if (name !== '_') event[name] = stored[name];
-  return event as unknown as Envelope;
+  return event as Envelope;
 }
 
 /**
