@@ -14,6 +14,8 @@ import { canShareCommits } from '@tradewind/core/services/access.ts';
 import { createService } from '@tradewind/core/services/runtime/create-service.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/core/services/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import { joinRefusals } from '@tradewind/messages/refusals.ts';
 import { asCanary } from './canary.ts';
 import { openHints, scheduleOf, type ProcessForm } from './process-form.ts';
 
@@ -90,7 +92,7 @@ export async function buildProcess<Opened extends OpenedService, Door extends Ga
     adapters.openService(each, { clock: scheduler.clockOf(each.name), wakeup: hints }),
   );
   // Every opening must end before a failure is thrown. Otherwise a service could open after the cleanup has run.
-  await Promise.allSettled(opening);
+  refuseTogether(await Promise.allSettled(opening));
   const portsOf = sharePorts(form, adapters, { clock: plan.clock, wakeup: hints });
   const services = (await Promise.all(opening)).map((opened): BuiltService<Opened> => {
     const { declared, runtime, settings } = opened;
@@ -182,4 +184,16 @@ function afterWrites(handler: Handler, wake: () => void): Handler {
 /** A write ends the rest of the process before it needs any job. */
 function beforeWrites(handler: Handler, wake: () => void): Handler {
   return (request) => (isWrite(request) && wake(), handler(request));
+}
+
+/** Lists the refusals of all services at once. Any other failure is left to the caller. */
+function refuseTogether(openings: PromiseSettledResult<unknown>[]): void {
+  const failures = new Set(openings.flatMap((each): unknown => (each.status === 'rejected' ? each.reason : [])));
+  const [first, ...others] = [...failures].filter((each) => each instanceof CodedError).filter(isRefusalOfOne);
+  if (first && others.length + 1 === failures.size) throw joinRefusals(first, others);
+}
+
+/** Whether an error concerns one service's own tables or settings, so that the others may still be opened and checked. */
+export function isRefusalOfOne(error: unknown): boolean {
+  return error instanceof CodedError && ['tables-refused', 'config-invalid', 'data-orphaned'].includes(error.code);
 }

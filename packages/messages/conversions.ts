@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { compiledIfHot } from './compiled-schemas.ts';
-import { refuseDeclaration } from './declaration-error.ts';
 import { behaviourOf, type Convert } from './behaviour.ts';
+import { refuseAndGoOn } from './refusals.ts';
 
 /**
  * A part of a schema that runs the user's code to change a value, such as euros to cents: `transform`, `preprocess`,
@@ -102,7 +102,7 @@ export function checkNoGuess(made: readonly NamedSchema[], sources: readonly Nam
     const guess = same.find(({ field }) => field === own.field) ?? same[0];
     const isSure = earlier.some(({ convert, field }) => convert === own.convert && field === guess?.field);
     if (guess && !isSure && !behaviourOf(own.convert).isIdempotent)
-      refuseDeclaration(
+      refuseAndGoOn(
         `the conversion of ${own.place} may be the same as that of ${guess.place}, and must then not run again: give both the same schema or function; if they differ, convert in your own code`,
       );
   }

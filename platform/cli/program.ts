@@ -8,7 +8,15 @@ import { MeantSystem, toUsersFault } from './meant-system.ts';
 import { toSafeTerminal } from './safe-terminal.ts';
 import { namesOf } from './system-names.ts';
 import { topologies } from './target.ts';
-import { UncertainOutcome, firstLine, flushOutput, type CommandContext, UserError, type Terminal } from './terminal.ts';
+import {
+  UncertainOutcome,
+  firstLine,
+  linesOf,
+  flushOutput,
+  type CommandContext,
+  UserError,
+  type Terminal,
+} from './terminal.ts';
 
 /**
  * The built-in commands that a system's commands.ts can extend or replace. Other built-in commands do not load that
@@ -22,7 +30,7 @@ const { version: VERSION } = JSON.parse(readFileSync(new URL('./package.json', i
 };
 
 /**
- * Runs one command, and reports any error in one line.
+ * Runs one command, and reports any error in one line, or in one for each refusal.
  * @param ends called with the exit code as soon as it is known, before the command has ended.
  * @returns the exit code.
  */
@@ -45,7 +53,7 @@ export async function runProgram(
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : FAILED;
-    terminal.err(`tradewind: ${escapeControls(firstLine(error))}`);
+    terminal.err(`tradewind: ${linesOf(error).map(escapeControls).join('\n')}`);
     return error instanceof UncertainOutcome ? error.exitCode : FAILED;
   }
 }

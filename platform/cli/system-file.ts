@@ -77,7 +77,7 @@ export function loadSystemOf(place: PlatformTarget, { edition }: CommandContext)
 
 /**
  * Loads the system that a file declares.
- * @throws Error in one line
+ * @throws Error with one line for each fault
  */
 export async function loadSystemAt(
   file: string,

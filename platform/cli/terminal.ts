@@ -2,6 +2,7 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Screen } from '@tradewind/client/progress.ts';
 import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { Refusals } from '@tradewind/messages/refusals.ts';
 import type { SystemNames } from './system-names.ts';
 
 /** The output streams, environment and signals that a command uses. */
@@ -88,6 +89,13 @@ export function firstLine(error: unknown): string {
   // Several refused connections arrive as one AggregateError, which has no message.
   const text = message || (errors?.[0] ? String(errors[0]) : errorMessage(error));
   return text.split('\n')[0] ?? text;
+}
+
+/** Returns the lines to print of an error: all of a list of refusals, and otherwise the first. */
+export function linesOf(error: unknown): string[] {
+  const isList = (each: unknown, depth: number): boolean =>
+    each instanceof Refusals || (depth > 0 && each instanceof Error && isList(each.cause, depth - 1));
+  return isList(error, 2) ? errorMessage(error).split('\n') : [firstLine(error)];
 }
 
 /** Waits for the output. @throws UserError where it cannot be written, such as to a full disk. */

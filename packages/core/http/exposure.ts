@@ -1,4 +1,4 @@
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import type { RouteSpec } from './spec.ts';
 
 type Exposed = Partial<Omit<RouteSpec, 'roles'>> & { path: string; roles: readonly string[] };
@@ -37,7 +37,7 @@ export function checkExposure(route: Exposed, exposure: Exposure): void {
   if (cures.length === 0) return;
   const callers = route.roles.filter((role) => role !== 'operator').join(', ');
   const openTo = callers ? `the role ${callers}` : 'everybody';
-  refuseDeclaration(`${exposure.method} ${route.path} is open to ${openTo}, so it must say ${cures.join('; and ')}`);
+  refuseAndGoOn(`${exposure.method} ${route.path} is open to ${openTo}, so it must say ${cures.join('; and ')}`);
 }
 
 /** Works like `checkExposure`, for a route whose callers only its own code can keep to their data. */

@@ -2,6 +2,7 @@ import { LISTENER_ROLE, type DeclaredCallers } from '@tradewind/chassis/auth/cla
 import { ROLE_NAME } from '@tradewind/chassis/http/caller.ts';
 import type { Role, Route } from '@tradewind/chassis/http/route.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 
 export const BUILT_IN_ROLES: readonly string[] = [
   'anonymous',
@@ -35,7 +36,7 @@ export function checkRoles(
 /** @throws CodedError `declaration-invalid` if a system with tenants lacks a `platformRole`, or if that is no role of its own. */
 export function checkPlatformRole(system: string, { platformRole: role, roles = [], tenants }: DeclaredCallers): void {
   if (role === undefined && tenants)
-    refuseDeclaration(
+    refuseAndGoOn(
       `${system} has tenants, so it needs a platformRole: first give that role to the operators and listeners who reach all tenants`,
     );
   if (role === undefined) return;

@@ -2,6 +2,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type DataOf, type EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions } from '@tradewind/messages/options.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import { engine } from './engine.ts';
 import type { Part } from './part.ts';
 
@@ -28,7 +29,7 @@ export function counter<Event extends EventType>(
   const subject = `the counter ${name}`;
   if (!METRIC_NAME.test(name)) refuseDeclaration(`${subject} needs a name of letters, digits and underscores`);
   // OpenMetrics adds this ending, so without it the series would have two names.
-  if (!name.endsWith('_total')) refuseDeclaration(`${subject} needs a name that ends with _total: ${name}_total`);
+  if (!name.endsWith('_total')) refuseAndGoOn(`${subject} needs a name that ends with _total: ${name}_total`);
   if (event?.kind !== 'event') refuseDeclaration(`${subject} needs an event`);
   const doubts = reviewOptions(subject, options, { help: 'plain', by: 'plain' });
   const { help = `Events ${nameOf(event)}.`, by } = options;

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { blank, plainFieldsOf, replacePersonal, type PersonalField } from '@tradewind/messages/personal.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import { textsIn } from './mentions.ts';
 import { marksOf, valuesOf } from './personal-messages.ts';
 
@@ -42,7 +42,7 @@ export function checkMarksAgree(
     for (const target of targets) {
       const twin = findTwin(target, field);
       if (twin)
-        refuseDeclaration(
+        refuseAndGoOn(
           `${field.name} is personal in ${labelOf(source)}, but ${twin} of ${labelOf(target)} is not, so no erasure would reach it: mark it with personal(…, { subject: '${field.subject}' })`,
         );
     }

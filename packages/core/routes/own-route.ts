@@ -2,6 +2,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import { z } from 'zod';
 import { ownedFieldsOf } from '../aggregates/aggregate-routes.ts';
 import { isAggregate } from '../aggregates/aggregate.ts';
@@ -115,12 +116,9 @@ export function route(method: Method, path: string, definition: OwnRouteOptions)
   const operationId = operationIdOf(method, path);
   const derived = { method, path, roles: spec.roles, declaredAt: new Error(`${subject} is declared here`) };
   const declared = { operationId, uses: [], answers: {}, ...definition, ...derived } as OwnRoute;
-  const fault =
-    findFault(declared) ??
-    findWrongSchema(declared, spec.params) ??
-    findWrongStatus(declared) ??
-    findWrongFields(declared);
+  const fault = findFault(declared) ?? findWrongSchema(declared, spec.params) ?? findWrongStatus(declared);
   if (fault) refuseDeclaration(`${subject} ${fault}`);
+  for (const wrong of findWrongFields(declared)) refuseAndGoOn(`${subject} ${wrong}`);
   checkOwners(subject, declared);
   const { uses } = declared;
   checkReach(spec, declared);
@@ -173,9 +171,9 @@ function findWrongSchema({ method, params, query, body }: OwnRoute, inPath: stri
   return stray && `has ${stray} in its "params", which its path lacks`;
 }
 
-function findWrongFields(own: OwnRoute): string | undefined {
-  const unsendable = [own.params, own.query, own.body].map((each) => each && findUnsendable(each)).find(Boolean);
-  return unsendable ?? (own.method === 'PATCH' && own.write ? findOverwritten(own) : undefined);
+function findWrongFields(own: OwnRoute): string[] {
+  const unsendable = [own.params, own.query, own.body].map((each) => each && findUnsendable(each));
+  return [...unsendable, own.method === 'PATCH' && own.write && findOverwritten(own)].flatMap((each) => each || []);
 }
 
 /** A field that a patch does not name must stay as it is (RFC 5789). */

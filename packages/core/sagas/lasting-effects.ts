@@ -1,4 +1,5 @@
 import { declarationErrors, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { CodedError } from '@tradewind/messages/errors.ts';
 import type { CommandStep, SagaDefinition, StepDefinition } from './definition.ts';
 import type { Plan } from './domain/events.ts';
 
@@ -8,7 +9,7 @@ import type { Plan } from './domain/events.ts';
  * Returns the refusal that is due unless an undo follows a step. It is made while the step is declared, so that its stack has
  * the user's line.
  */
-export function oweUndo(saga: string, step: StepDefinition): Error | undefined {
+export function oweUndo(saga: string, step: StepDefinition): CodedError | undefined {
   if (step.kind !== 'command' || step.afterwards || step.mayStay === true || step.pivot === true) return undefined;
   return declarationErrors.error(
     'declaration-invalid',

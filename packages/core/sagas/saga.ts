@@ -11,6 +11,7 @@ import {
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import type { Versioned } from '@tradewind/messages/versions.ts';
 import type { z } from 'zod';
 import type { Readable, RouteSpec, Writable } from '../http/route.ts';
@@ -299,7 +300,7 @@ export class Saga<
 
   needs(contract: Contract): Needs {
     const needs = sagaNeeds(this.definition, contract);
-    if (this.definition.owedUndo) throw this.definition.owedUndo;
+    if (this.definition.owedUndo) refuseAndGoOn(this.definition.owedUndo);
     checkPivotIsLast(this.definition);
     return needs;
   }

@@ -1,7 +1,9 @@
 import { nameOf, type CommandType, type EventType } from '@tradewind/messages/contract.ts';
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
+import type { CodedError } from '@tradewind/messages/errors.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import { hasOwnQueue } from '../commands/queues.ts';
 import type { ChildStep, CommandStep, EventStep, SagaDefinition, StepDefinition, TimeStep } from './definition.ts';
 import type { Plan, StepFlow } from './domain/events.ts';
@@ -16,7 +18,7 @@ export interface Draft extends SagaDefinition {
   /** The step that was declared last, and whether its stage is in the plan. */
   last: { name: string; planned: boolean } | undefined;
   /** The refusal that is due unless an undo follows the last step. */
-  owedUndo?: Error | undefined;
+  owedUndo?: CodedError | undefined;
   /** The repeat that the next step is part of. */
   within?: string | undefined;
   /** What is probably a mistake in the options of the saga and of its steps. */
@@ -171,7 +173,7 @@ export function addStep(
 ): Draft {
   const { section, last, plan, within } = draft;
   const step = { ...declared, afterwards: section === 'afterwards', ...(within && { within }) };
-  if (draft.owedUndo) throw draft.owedUndo;
+  if (draft.owedUndo) refuseAndGoOn(draft.owedUndo);
   checkPlace(draft, step, alongside);
   checkPivot(draft.title, step, alongside);
   const joins = alongside && last?.planned === true;

@@ -1,4 +1,5 @@
 import { configErrors, readConfig } from '@tradewind/chassis/config.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import { z } from 'zod';
 
 /** A setting that no longer has an effect. */
@@ -57,7 +58,7 @@ export function checkRemovedOptions(owner: string, options: Partial<Record<keyof
   for (const [name, value] of Object.entries(options)) {
     const removed = Object.entries(REMOVED.options).find(([each]) => each === name)?.[1];
     if (removed && value !== undefined && value !== removed.harmless)
-      throw configErrors.error('config-invalid', `the option ${name} of ${owner} ${describe(removed)}`);
+      refuseAndGoOn(configErrors.error('config-invalid', `the option ${name} of ${owner} ${describe(removed)}`));
   }
 }
 

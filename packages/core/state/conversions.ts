@@ -1,7 +1,7 @@
 import { behaviourOf } from '@tradewind/messages/behaviour.ts';
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { conversionsIn, isConvertedBy } from '@tradewind/messages/conversions.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 
 /**
  * Refuses an event of an aggregate's state with a conversion that no command has. It runs when the event is made, so a value
@@ -15,7 +15,7 @@ export function checkEvolved({ events }: Contract, { name, evolve }: { name: str
       (each) => !isConvertedBy(each, passed) && !behaviourOf(each.convert).isIdempotent,
     );
     if (late)
-      refuseDeclaration(
+      refuseAndGoOn(
         `${nameOf(event)} would convert ${late.field || 'its data'} each time that the aggregate ${name} makes it, also a value from the state that is converted already: move the conversion to the command, or into decide`,
       );
   }

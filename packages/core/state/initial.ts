@@ -1,5 +1,5 @@
 import { types } from 'node:util';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import { classOf } from './isolation.ts';
 
 /**
@@ -10,7 +10,7 @@ import { classOf } from './isolation.ts';
 export function checkInitial({ name, initial }: { name: string; initial: unknown }): void {
   const shared = findShared(initial, 'initial', new Set());
   if (shared)
-    refuseDeclaration(
+    refuseAndGoOn(
       `the aggregate ${name} has ${shared}, which every ${name} would share: use plain objects, lists, Sets, Maps and Dates`,
     );
 }

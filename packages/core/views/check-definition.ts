@@ -1,8 +1,9 @@
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { personalFieldsOf } from '@tradewind/messages/personal.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import { z } from 'zod';
 import type { AnyDefinition, Replaced } from './definition.ts';
-import { findFaultOfIndexes } from './indexes/check-indexes.ts';
+import { findFaultOfIndexes, findFaultOfTimes } from './indexes/check-indexes.ts';
 import { columnsOf, unwrapped } from './indexes/kinds.ts';
 import { RESERVED_FIELDS } from './reading/paging.ts';
 
@@ -24,6 +25,8 @@ export function checkDefinition(name: string, definition: AnyDefinition): void {
     findFaultOfDurations(definition) ??
     findFaultOfReplaces(definition);
   if (fault) refuse(fault);
+  const misordered = findFaultOfTimes(definition);
+  if (misordered) refuseAndGoOn(`the view ${name} ${misordered}`);
 }
 
 /** @throws CodedError `declaration-invalid` if a view replaces the read model of another service */

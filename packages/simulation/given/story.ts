@@ -3,6 +3,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Contract, EventType, Named } from '@tradewind/messages/contract.ts';
 import { safeParseOnce } from '@tradewind/messages/conversions.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
+import { describeIssues } from '@tradewind/messages/describe-issues.ts';
 
 type Line = readonly [label: string, text: string];
 
@@ -84,8 +85,9 @@ export class Story {
   parse({ type, data }: Named, { schema, passed = [] }: MessageDefinition): Named {
     const parsed = safeParseOnce(schema, data, () => passed);
     if (parsed.success) return { type, data: parsed.data };
-    const issues = parsed.error.issues.map(({ path, message }) => `${path.join('.') || 'data'}: ${message}`);
-    return this.with('invalid', [show({ type, data }), ...issues]).fail(`got data that does not fit ${type}`);
+    return this.with('invalid', [show({ type, data }), ...describeIssues(parsed.error)]).fail(
+      `got data that does not fit ${type}`,
+    );
   }
 }
 

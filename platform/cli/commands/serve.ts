@@ -1,9 +1,11 @@
 import path from 'node:path';
+import type { System } from '@tradewind/core/systems/system.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { Refusals } from '@tradewind/messages/refusals.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { findSystemFile, requireSystemFile, loadSystemAt } from '../system-file.ts';
-import { firstLine, UncertainOutcome, UserError, writeResult, type CommandContext } from '../terminal.ts';
+import { UncertainOutcome, UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { portOption, withOverrides } from './start.ts';
 
 interface Options {
@@ -36,7 +38,10 @@ export function serve(program: Command, context: CommandContext): void {
         const { describeFault } = await import('@tradewind/run/loader/faults/describe-fault.ts');
         // All wrong variables are named at once, since each attempt may cost a deployment.
         const { code, message, canRetry } = asRecord(cause) as { code?: string; message: string; canRetry?: boolean };
-        const line = code === 'config-invalid' ? message.replaceAll('\n', '; ') : firstLine(describeFault(cause));
+        const line =
+          code === 'config-invalid' && !(cause instanceof Refusals)
+            ? message.replaceAll('\n', '; ')
+            : describeFault(cause);
         throw canRetry ? new UncertainOutcome(line, TRY_AGAIN) : new UserError(line, { cause });
       });
     });
@@ -54,8 +59,10 @@ function chooseFile(given: string | undefined, { env, err }: CommandContext): st
 async function run(file: string, { port, migrateOnly, json }: Options, context: CommandContext): Promise<void> {
   const signal = context.interrupted();
   const env = withOverrides(context.env, { PORT: port });
-  const system = await loadSystemAt(file, context.edition);
   // These modules are slow to load, so they are imported lazily to keep `--help` fast.
+  const alsoCheck = async (loaded: System) =>
+    (await import('@tradewind/run/serve/check-variables.ts')).checkVariables(loaded, env);
+  const system = await loadSystemAt(file, context.edition, migrateOnly ? {} : { alsoCheck });
   if (migrateOnly) {
     await (await import('@tradewind/run/serve/migrate.ts')).migrateSystem(system, env, signal);
     return writeResult(context, json, { migrated: system.name }, () => `The tables of ${system.name} are up to date.`);

@@ -15,7 +15,7 @@ import type { System } from '@tradewind/core/systems/system.ts';
 import { admissionConfig, databaseWaitOf, toGatewaySettings } from '@tradewind/gateway/config.ts';
 import { gateway, type GatewayPorts } from '@tradewind/gateway/service.ts';
 import { openUpstreams } from '@tradewind/gateway/upstreams/system/open.ts';
-import { buildProcess, type ProcessPorts } from '@tradewind/host/build-process.ts';
+import { buildProcess, isRefusalOfOne, type ProcessPorts } from '@tradewind/host/build-process.ts';
 import { createDirectCalls, type ServiceCalls } from '@tradewind/host/calls.ts';
 import { sharingConfig } from '@tradewind/host/config.ts';
 import type { StorageOptions } from '@tradewind/host/open-storage.ts';
@@ -169,13 +169,16 @@ function prepareGateway({ system, env, tokens }: AssemblyOptions, closing: Closi
   };
 }
 
-/** Returns a function that runs so many openings at a time, and begins none after one has failed. */
+/** Returns a function that runs so many openings at a time, and begins none after a failure that would meet all. */
 function limitOpenings(atOnce: number) {
   const [turns, failed] = [new Semaphore(atOnce), new AbortController()];
   return <Opened>(open: () => Promise<Opened>) =>
     turns.run(async () => {
       failed.signal.throwIfAborted();
-      return open().catch((error: unknown) => (failed.abort(error), Promise.reject(error as Error)));
+      return open().catch((error: unknown) => {
+        if (!isRefusalOfOne(error)) failed.abort(error);
+        throw error;
+      });
     });
 }
 

@@ -18,6 +18,7 @@ import { z } from 'zod';
 import { closeAll, type Closing } from '@tradewind/chassis/close-all.ts';
 import { assertPortAvailable } from '../os/ports.ts';
 import type { Environment } from '../running-system/local-config.ts';
+import { namesProvider } from './check-variables.ts';
 import { serveSchema, type ServeConfig } from './config.ts';
 import { readSystemConfig, runSystem, type RunningSystem } from './run-system.ts';
 
@@ -107,7 +108,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
 
 /** Without any of the identity provider's variables, only the command line's tokens count, and the system's own login. */
 function openTokens(system: System, env: Environment, logger: Logger): TokenVerifier | undefined {
-  if (Object.keys(identityConfig).some((name) => env[name]))
+  if (namesProvider(env))
     return createTokenVerifier(readConfig(z.object(identityConfig), env), { clock, logger }, system);
   if (!identificationOf(system.services))
     logger.warn('TOKENS_ISSUER is not set: only public routes, and tokens of `tradewind token`, are served');

@@ -5,7 +5,7 @@ import type { LogEntry } from '@tradewind/chassis/system/logger.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { escapeControls } from '../loader/escape-controls.ts';
 import { describeAt, shortenPaths } from '../loader/faults/describe-fault.ts';
-import { findCaller, findLocation } from '../loader/faults/find-location.ts';
+import { findOrigin } from '../loader/faults/find-location.ts';
 
 const HOLD_BACK_MS = 30_000;
 const MAX_LENGTH = 500;
@@ -80,16 +80,15 @@ function toErrorFault(entry: LogEntry): Fault | undefined {
   // An outage is not a bug in the code, and the command itself reports what ends it.
   if (err === undefined || (err instanceof CodedError && err.canRetry) || TOLD_BY_COMMAND.includes(entry.message))
     return;
-  const place = findLocation(err);
+  const { place, caller } = { ...findOrigin(err) };
   const handling = describeHandling(entry);
   if (!place && !handling) return undefined;
   const what = handling ?? entry.message;
-  const text = `${what}: ${describeAt(place, err)}${describeCaller(err, place)}`;
+  const text = `${what}: ${describeAt(place, err)}${describeCaller(caller)}`;
   return { key: place ? `${what} ${place}` : text, text };
 }
 
-function describeCaller(error: unknown, place: string | undefined): string {
-  const caller = findCaller(error, place);
+function describeCaller(caller: string | undefined): string {
   return caller ? shortenPaths(` (called from ${caller})`) : '';
 }
 

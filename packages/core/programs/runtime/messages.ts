@@ -4,6 +4,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { Decoder, parseWireType, wireType } from '@tradewind/messages/codec.ts';
 import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
+import { describeIssues } from '@tradewind/messages/describe-issues.ts';
 import { CONTENT_TYPE } from '@tradewind/messages/envelope.ts';
 import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import { z } from 'zod';
@@ -123,8 +124,7 @@ function parse<Body>(schema: z.ZodType<Body>, body: Buffer): Body {
   try {
     return schema.parse(fromDialect(schema, parseExactJson(body.toString().replace(/^\uFEFF/, ''))));
   } catch (error) {
-    const [issue] = error instanceof z.ZodError ? error.issues : [];
-    const fault = issue ? `${issue.path.join('.') || 'the body'}: ${issue.message}` : 'the body is not JSON';
+    const [fault = 'the body is not JSON'] = error instanceof z.ZodError ? describeIssues(error) : [];
     throw programErrors.error('program-answer-invalid', fault);
   }
 }

@@ -1,4 +1,4 @@
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import { isAggregate } from '../../aggregates/aggregate.ts';
 import type { Part } from '../../parts/part.ts';
 import type { OwnRoute } from '../own-route-types.ts';
@@ -14,7 +14,7 @@ export function checkDeletions({ method, path, write, uses, conditional }: OwnRo
   const deleting = parts.filter(isOwnRoute).find(({ route }) => route.method === 'DELETE' && route.path === path);
   const unsaid = uses.filter(isAggregate).find((each) => !each.rules.gone && deleting?.route.uses.includes(each));
   if (unsaid)
-    refuseDeclaration(
+    refuseAndGoOn(
       `${path} has a PUT and a DELETE, so the aggregate ${unsaid.name} must say when it is deleted: give it gone: (state) => …`,
     );
 }

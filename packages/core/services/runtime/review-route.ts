@@ -1,6 +1,6 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
+import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import { checkOwnCode } from '../../http/exposure.ts';
 import type { CreatedPart } from '../../parts/part.ts';
 
@@ -48,7 +48,7 @@ const UNKEPT = ['owner', 'allow', 'takes', 'fixed', 'shows'];
 /** Looks for unknown options in a route, which may be written by hand. It throws as `reviewOptions`. */
 export function reviewRoute(route: Route): string[] {
   const unkept = UNKEPT.find((option) => option in route);
-  if (unkept) refuseDeclaration(`${route.method} ${route.path} can have no ${unkept}: its "handle" must see to that`);
+  if (unkept) refuseAndGoOn(`${route.method} ${route.path} can have no ${unkept}: its "handle" must see to that`);
   return reviewOptions(`${route.method} ${route.path}`, route, OPTIONS);
 }
 

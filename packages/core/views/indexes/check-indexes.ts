@@ -26,7 +26,7 @@ export function findFaultOfIndexes(definition: AnyDefinition, reserved: string[]
   const { row, by = [], sort = [], search = [], totals = {} } = definition;
   const clash = (['sort', 'search'] as const).find((option) => by.includes(option) && definition[option]?.length);
   return [
-    findFaultOfFields(row, sort, '"sort"', SORTED) ?? findFaultOfTimes(definition),
+    findFaultOfFields(row, sort, '"sort"', SORTED),
     findFaultOfFields(row, search, '"search"', SEARCHED),
     clash && `cannot have ${clash} in "by", which is a parameter of its lists: rename the field`,
     ...Object.entries(totals).map(([name, each]) => findFaultOfTotals(row, name, each, reserved)),
@@ -34,7 +34,7 @@ export function findFaultOfIndexes(definition: AnyDefinition, reserved: string[]
 }
 
 /** Finds a sorted field whose times may have any offset, but do not count as instants. */
-function findFaultOfTimes({ row, sort = [] }: AnyDefinition): string | undefined {
+export function findFaultOfTimes({ row, sort = [] }: AnyDefinition): string | undefined {
   const hasOffsets = (field: string) => {
     const schema = unwrapped(row.shape[field]);
     return schema instanceof z.core.$ZodISODateTime && schema._zod.def.offset;

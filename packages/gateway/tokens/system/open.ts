@@ -46,7 +46,7 @@ export function createTokenVerifier(
 }
 
 /** Each installation's own issuer has its own key. A provider serves many, which only the audience tells apart. */
-function readAudience(settings: IdentityConfig): string | string[] {
+export function readAudience(settings: IdentityConfig): string | string[] {
   if (settings.TOKENS_AUDIENCE) return settings.TOKENS_AUDIENCE;
   if (settings.TOKENS_ISSUER === settings.OPERATIONS_ISSUER) return settings.OPERATIONS_AUDIENCE;
   throw configErrors.error(

@@ -1,5 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
+import { configErrors } from '@tradewind/chassis/config.ts';
 import { errorMessage, isErrorLike } from '@tradewind/chassis/error-message.ts';
+import { Refusals } from '@tradewind/messages/refusals.ts';
 import { cureOf } from './cure.ts';
 import { findLocation, findPossibleLocations, findSyntaxError } from './find-location.ts';
 
@@ -13,10 +15,19 @@ export class DescribedFault extends Error {
   }
 }
 
-/** Describes what was thrown in one line, prefixed with the user's file and line if they are known. */
+/** Describes what was thrown in one line, prefixed with the user's file and line if they are known. `Refusals` get a list. */
 export function describeFault(error: unknown): string {
   if (error instanceof DescribedFault) return error.message;
+  if (error instanceof Refusals) return describeRefusals(error);
   return describeAt(findLocation(error) ?? (error instanceof SyntaxError ? findSyntaxError() : undefined), error);
+}
+
+/** A part may be checked several times, and each service may read the same variable, so repeats are left out. */
+function describeRefusals({ all }: Refusals): string {
+  const linesOf = (each: Error) =>
+    configErrors.is(each, 'config-invalid') && !locate(each) ? each.message.split('\n') : describeFault(each);
+  const lines = [...new Set(all.flatMap(linesOf))];
+  return lines.length === 1 ? lines.join() : [`${lines.length} things must change:`, ...lines].join('\n  ');
 }
 
 /** Formats an error as its location, its first line and its cure, with paths relative to the current folder. */

@@ -14,20 +14,20 @@ const MAX_CAUSES = 8;
 
 /** Returns the innermost line of the user's files that a thrown value came from, as `file:line`. */
 export function findLocation(error: unknown): string | undefined {
-  for (const each of causesFirst(error)) {
-    const place = findImport(each) ?? (hasStack(each) ? placesIn(each.stack)[0] : searchFor(each).certain);
-    if (place) return place;
-  }
-  return undefined;
+  return findOrigin(error)?.place;
 }
 
 /**
- * Returns the next line of the user's files in an error's own stack, since a helper often throws for its caller's mistake.
- * @param place what `findLocation` has returned
+ * Works like `findLocation`. If the place is in the error's own stack, it also returns the next line of the user's files there,
+ * since a helper often throws for its caller's mistake.
  */
-export function findCaller(error: unknown, place: string | undefined): string | undefined {
-  const places = hasStack(error) ? placesIn(error.stack) : [];
-  return places[0] === place ? places.find((each) => each !== place) : undefined;
+export function findOrigin(error: unknown): { place: string; caller: string | undefined } | undefined {
+  for (const each of causesFirst(error)) {
+    const imported = findImport(each);
+    const [place, ...outer] = imported ? [imported] : hasStack(each) ? placesIn(each.stack) : [searchFor(each).certain];
+    if (place) return { place, caller: each === error ? outer.find((other) => other !== place) : undefined };
+  }
+  return undefined;
 }
 
 /** Returns the lines that may have thrown a value without a stack; undefined if the value has a stack. */

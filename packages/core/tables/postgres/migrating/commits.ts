@@ -1,4 +1,4 @@
-import { tableErrors } from '../../errors.ts';
+import { refuseTables } from '../../errors.ts';
 import { readDeferral } from '../session-state.ts';
 import type { Inventory } from '../tenants/inventory.ts';
 import { review, type Review } from '../tenants/review.ts';
@@ -70,8 +70,7 @@ export class Commits {
     const found = await this.#review();
     const unsafe = which === 'all' ? found.unsafe : this.#newIn(found);
     const refused = unsafe.filter(({ type }) => keeping.isStrict || type === 'refusal').map(({ text }) => text);
-    const rest = refused.length > 3 ? [`${refused.length - 3} more like these`] : [];
-    if (refused.length > 0) throw tableErrors.error('tables-refused', [...refused.slice(0, 3), ...rest].join('; '));
+    refuseTables(refused);
     await this.#commit(found);
     for (const { text } of unsafe) keeping.warn(text);
   }

@@ -1,5 +1,5 @@
 import type { TablesDefinition } from '../../definition.ts';
-import { tableErrors } from '../../errors.ts';
+import { refuseTables, tableErrors } from '../../errors.ts';
 import { warnOrRefuse, type Keeping } from '../tenants/review.ts';
 import { dropsStatements, findLoneDownFiles, type Migration } from './files.ts';
 import type { Unfinished } from './history.ts';
@@ -13,11 +13,12 @@ const LOOKS_IN_PUBLIC = /(schema|schema_?name|nspname|search_path)"?\s*(=|\bto\b
  */
 export function reportDoubts(plan: Plan, unfinished: Unfinished[], keeping: Keeping): void {
   const { pending, renamed, edited } = plan;
-  if (edited.length > 0)
-    throw tableErrors.error(
-      'tables-refused',
-      `the migration ${edited[0]} was edited after it ran, and does not run again: give it its old text, and put the change into a new one. If this database needs no change, give it the line "${EDITED}"`,
-    );
+  refuseTables(
+    edited.map(
+      (name) =>
+        `the migration ${name} was edited after it ran, and does not run again: give it its old text, and put the change into a new one. If this database needs no change, give it the line "${EDITED}"`,
+    ),
+  );
   for (const { from, to } of renamed)
     keeping.warn(`the migration ${to} has run under the name ${from.names[0]}, and does not run again`);
   if (pending.length === 0) return;

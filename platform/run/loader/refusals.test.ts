@@ -1,0 +1,54 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, test } from '@jest/globals';
+
+const ROOT = path.join(import.meta.dirname, '../../..');
+const SYSTEM = `import { aggregate, contract, counter, get, post, saga, service, system, z } from '${ROOT}/platform/library/index.ts';
+const job = z.object({ jobId: z.string() });
+const jobs = contract('jobs', { commands: { Open: job, Close: job }, events: { Opened: job, Closed: job } });
+const one = aggregate(jobs, 'job', { id: 'jobId', initial: { at: new URL('file:///') }, decide: { Open: jobs.Opened, Close: jobs.Closed }, evolve: {} });
+const run = saga(jobs, 'run', { input: job, id: 'jobId' })
+  .step(jobs.Open, { done: jobs.Opened })
+  .step(jobs.Close, { done: jobs.Closed });
+const parts = [one, run,
+  post('/jobs', jobs.Open, { roles: ['customer'] }),
+  get('/jobs/{jobId}', one, { roles: ['customer'] }),
+  counter('opened', jobs.Opened),
+];
+export default system('old', { defaults: '0.7', services: [service(jobs, parts)] });
+`;
+
+test('a start lists each refusal of the declaration and of the variables at once, before it connects', () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-refusals-'));
+  try {
+    writeFileSync(path.join(folder, 'system.ts'), SYSTEM);
+    const env = {
+      DATABASE_URL: 'postgres://database.invalid/old',
+      RECEIPTS: 'copy',
+      TOKENS_ISSUER: 'https://login.invalid/',
+      TOKENS_JWKS_URL: 'https://login.invalid/keys',
+    };
+    const command = [path.join(ROOT, 'services/shop/cli.ts'), 'serve', 'system.ts'];
+    const { status, stderr } = spawnSync(process.execPath, command, { cwd: folder, env, encoding: 'utf8' });
+    expect(stderr.trimEnd().split('\n')).toEqual([
+      'tradewind: 10 things must change:',
+      ...[
+        /^ {2}system.ts:4: the aggregate job has .*: use plain objects/,
+        /^ {2}system.ts:6: the step open .* has no undo.*mayStay: true/,
+        /^ {2}system.ts:9: POST \/jobs is open to the role customer.*takes: 'all'/,
+        /^ {2}system.ts:10: GET \/jobs\/{jobId} is open to the role customer.*shows: 'all'/,
+        /^ {2}system.ts:11: the counter opened .*: opened_total/,
+        /^ {2}system.ts:7: the step close .* has no undo/,
+        /^ {2}system.ts:13: the option defaults of the system old is gone/,
+        /^ {2}RECEIPTS: is gone, so remove it/,
+        /^ {2}TOKENS_AUDIENCE: is missing/,
+        /^ {2}DATABASE_URL: .* add sslmode=verify-full/,
+      ].map((line) => expect.stringMatching(line)),
+    ]);
+    expect(status).toBe(2);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}, 30_000);
