@@ -27,11 +27,12 @@ export const documentedCode = (
   readAll(released.root, USER_DOCS, NO_USER_DOCS).match(/^```[^]*?^```|`[^`\n]+`|^ {4}.+/gm) ?? []
 ).join('\n');
 
-/** The code spans of the changelog's sections that are newer than the release. */
+/** The code spans of the changelog's sections that are newer than the release, and of the page of the upgrade. */
 const announced = (() => {
   const [newest = ''] = /^## \S+/m.exec(readReleased('CHANGELOG.md')) ?? [];
   const [since = ''] = readFileSync(path.join(ROOT, 'CHANGELOG.md'), 'utf8').split(`\n${newest} `);
-  return [...since.matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code.split(/[\s=:(),{}']+/));
+  const steps = readFileSync(path.join(ROOT, 'docs/operate/upgrade.md'), 'utf8');
+  return [...`${since}${steps}`.matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code.split(/[\s=:(),{}']+/));
 })();
 
 /** Whether one code span of the changelog has all words of a name, such as `simulate --seeds`. */

@@ -37,10 +37,10 @@ test('a start lists each refusal of the declaration and of the variables at once
       ...[
         /^ {2}system.ts:4: the aggregate job has .*: use plain objects/,
         /^ {2}system.ts:6: the step open .* has no undo.*mayStay: true/,
+        /^ {2}system.ts:7: the step close .* has no undo/,
         /^ {2}system.ts:9: POST \/jobs is open to the role customer.*takes: 'all'/,
         /^ {2}system.ts:10: GET \/jobs\/{jobId} is open to the role customer.*shows: 'all'/,
         /^ {2}system.ts:11: the counter opened .*: opened_total/,
-        /^ {2}system.ts:7: the step close .* has no undo/,
         /^ {2}system.ts:13: the option defaults of the system old is gone/,
         /^ {2}RECEIPTS: is gone, so remove it/,
         /^ {2}TOKENS_AUDIENCE: is missing/,

@@ -22,11 +22,12 @@ export function describeFault(error: unknown): string {
   return describeAt(findLocation(error) ?? (error instanceof SyntaxError ? findSyntaxError() : undefined), error);
 }
 
-/** A part may be checked several times, and each service may read the same variable, so repeats are left out. */
+/** Sorts refusals by file and line. A part may be checked several times, and services share variables, so repeats are left out. */
 function describeRefusals({ all }: Refusals): string {
-  const linesOf = (each: Error) =>
-    configErrors.is(each, 'config-invalid') && !locate(each) ? each.message.split('\n') : describeFault(each);
-  const lines = [...new Set(all.flatMap(linesOf))];
+  const isOfVariables = (each: Error) => configErrors.is(each, 'config-invalid') && !locate(each);
+  const ofCode = all.filter((each) => !isOfVariables(each)).map(describeFault);
+  const ofVariables = all.filter(isOfVariables).flatMap(({ message }) => message.split('\n'));
+  const lines = [...new Set([...ofCode.sort(new Intl.Collator('en', { numeric: true }).compare), ...ofVariables])];
   return lines.length === 1 ? lines.join() : [`${lines.length} things must change:`, ...lines].join('\n  ');
 }
 
