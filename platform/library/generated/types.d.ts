@@ -1209,6 +1209,8 @@ declare module 'tradewind/internal/chassis/postgres/migration-watch.ts' {
     #private;
     /** @param table records the migrations that `migrate` has run. It is written as in SQL. */
     constructor(table: string, migrate: () => Promise<unknown>);
+    /** Whether the fence is known to be up, so that no earlier release serves on this database. */
+    get isFenced(): boolean;
     /** `incomplete`: the database is empty, or a restore is still filling it. */
     check(connection: Connection): Promise<'current' | 'older' | 'incomplete'>;
     /** Runs the migrations, once for all who ask meanwhile. */
@@ -4756,6 +4758,7 @@ declare module 'tradewind/internal/core/sagas/step-options.ts' {
 }
 
 declare module 'tradewind/internal/core/sagas/steps.ts' {
+  import type { CodedError } from 'tradewind/messages/errors.ts';
   import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
   /** A saga while its steps are declared. */
   export interface Draft extends SagaDefinition {
@@ -4767,7 +4770,7 @@ declare module 'tradewind/internal/core/sagas/steps.ts' {
       planned: boolean;
     } | undefined;
     /** The refusal that is due unless an undo follows the last step. */
-    owedUndo?: Error | undefined;
+    owedUndo?: CodedError | undefined;
     /** The repeat that the next step is part of. */
     within?: string | undefined;
     /** What is probably a mistake in the options of the saga and of its steps. */
