@@ -8,6 +8,7 @@ import { privacyErrors } from '@tradewind/core/privacy/errors.ts';
 import { programErrors } from '@tradewind/core/programs/runtime/errors.ts';
 import { questionErrors } from '@tradewind/core/questions/runtime/errors.ts';
 import { sagaErrors } from '@tradewind/core/sagas/errors.ts';
+import { sagaProblems } from '@tradewind/core/sagas/routes/problems.ts';
 import { sourceErrors } from '@tradewind/core/sources/runtime/errors.ts';
 import { inspect } from '@tradewind/core/systems/runtime/manifest.ts';
 import { tableErrors } from '@tradewind/core/tables/errors.ts';
@@ -30,25 +31,23 @@ import customers from '../../examples/tickets/customers.ts';
 import office from '../../examples/tickets/office.ts';
 import { shop } from './shop.ts';
 
-/** Joins a service's problems, without those that the page lists for any route. */
-function withoutShared(all: (ProblemKinds | undefined)[]): ProblemKinds {
-  const entries = all.flatMap((each) => Object.entries(each ?? {}));
-  return Object.fromEntries(entries.filter(([code]) => !(code in generalProblems)));
+/** Returns the problems that a service answers with. */
+function problemsOf(service: Parameters<typeof inspect>[0]): ProblemKinds {
+  const { problems, routes } = inspect(service);
+  return Object.assign({}, problems, ...routes.map((each) => each.ownProblems)) as ProblemKinds;
 }
 
-/** The HTTP problems of each service, besides the general ones. */
+const ofShop = shop.services.map((each): [string, ProblemKinds] => [each.name, problemsOf(each)]);
+
+/** The HTTP problems of the toolkit, and then those of each service of the shop. */
 export const problems: Record<string, ProblemKinds> = {
   'Any route': generalProblems,
-  'Declared aggregates, views and queries': { ...inspect(customers).problems, ...inspect(office).problems },
-  ...Object.fromEntries(
-    shop.services
-      .map(inspect)
-      .map(({ name, problems, routes }): [string, ProblemKinds] => [
-        name,
-        withoutShared([problems, ...routes.map((each) => each.ownProblems)]),
-      ])
-      .filter(([, problems]) => Object.keys(problems).length > 0),
-  ),
+  'Aggregates, views and queries': { ...inspect(customers).problems, ...inspect(office).problems },
+  'Sagas and workers': {
+    ...sagaProblems,
+    ...Object.fromEntries(ofShop.flatMap(([, all]) => Object.entries(all)).filter(([code]) => code.startsWith('worker-'))),
+  },
+  ...Object.fromEntries(ofShop.map(([name, all]) => [`The shop's ${name}`, all])),
 };
 
 /** The error catalogues of all packages and services. The test beside this file checks that the list is complete. */

@@ -71,16 +71,13 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     'Generated from the schemas by `make docs`.',
     '',
     'A process is configured only by environment variables, and reads those of the parts that its services have. Your own [settings](/docs/build/workers.md#settings) come on top. An empty',
-    'variable counts as absent. If a variable is invalid, the process prints one line, without the value, and ends with code 2. A',
+    'variable counts as absent. If variables are invalid, the process names them, without their values, and ends with code 2. A',
     'server that refuses the credentials ends it in the same way (see `ON_START_REFUSED`). If a server does not answer within `START_WITHIN_MS`, the process ends with code 1.',
     '[The command line](/platform/cli/README.md) and [the operator](/docs/reference/operator.md) have variables of their own.',
-    ...sections.flatMap(({ title, table, users }) => [
+    ...sections.flatMap(({ title, table }) => [
       '',
       `## ${title}`,
       '',
-      ...(users.length < Object.keys(configurations).length
-        ? [`In the example shop: ${users.join(', ') || 'none'}.`, '']
-        : []),
       ...table,
       ...(NOTES[title] ?? []),
     ]),
@@ -98,7 +95,8 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     'Each of its services is a process, `node services/NAME/main.ts` (Node 24, as in `node_modules/.bin`), with these further variables or other defaults.',
     ...Object.entries(configurations).flatMap(([name, config]) => {
       const shown = sections.flatMap(({ table, users }) => (users.includes(name) ? table.slice(2) : []));
-      return ['', `### ${name}`, '', ...rows(config).filter((row) => !shown.includes(row))];
+      const own = rows(config).filter((row) => !shown.includes(row));
+      return own.length > 2 ? ['', `### ${name}`, '', ...own] : [];
     }),
     '',
   ].join('\n');

@@ -20,7 +20,7 @@ const sources = globSync('{packages,services,platform}/**/*.ts', {
 test('every service that answers with problems of its own is documented', () => {
   const services = sources.flatMap((name) => /^services\/([^/]+)\/http\/problems\.ts$/.exec(name)?.slice(1) ?? []);
   expect(services.length).toBeGreaterThan(0);
-  expect(Object.keys(problems)).toEqual(expect.arrayContaining(services));
+  expect(Object.keys(problems)).toEqual(expect.arrayContaining(services.map((name) => `The shop's ${name}`)));
 });
 
 test('a code has one status, whichever service answers with it', () => {

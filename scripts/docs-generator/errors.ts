@@ -16,7 +16,7 @@ export function errorsPage(problems: Record<string, ProblemKinds>, catalogues: E
     '',
     'Each is `application/problem+json` (RFC 9457) with a stable `code`. *Again* says whether the same request, under',
     'the same `Idempotency-Key`, may succeed later.',
-    ...Object.entries(problems).flatMap(([owner, kinds]) => ['', `### ${heading(owner)}`, '', ...problemTable(kinds)]),
+    ...listOnce(problems).flatMap(([owner, kinds]) => ['', `### ${heading(owner)}`, '', ...problemTable(kinds)]),
     '',
     '## Errors inside',
     '',
@@ -25,6 +25,15 @@ export function errorsPage(problems: Record<string, ProblemKinds>, catalogues: E
     ...catalogues.flatMap((catalogue) => ['', `### ${heading(catalogue.owner)}`, '', ...errorTable(catalogue)]),
     '',
   ].join('\n');
+}
+
+/** Leaves each code to the first owner that has it, and leaves out the owners that then have none. */
+function listOnce(problems: Record<string, ProblemKinds>): [string, ProblemKinds][] {
+  const seen = new Set<string>();
+  return Object.entries(problems).flatMap(([owner, kinds]): [string, ProblemKinds][] => {
+    const own = Object.entries(kinds).filter(([code]) => !seen.has(code) && seen.add(code));
+    return own.length > 0 ? [[owner, Object.fromEntries(own)]] : [];
+  });
 }
 
 function problemTable(kinds: ProblemKinds): string[] {

@@ -96,7 +96,7 @@ export const generalProblems: ProblemKinds = {
   'body-too-large': {
     status: 413,
     title: 'The body is too large',
-    help: 'Send at most 100 KB, or what the `bodyLimit` of the route allows.',
+    help: 'Send at most 100 KB, or what the `bodyLimit` of the route allows. Split a very long list.',
   },
   'headers-too-large': {
     status: 431,

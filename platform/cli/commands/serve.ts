@@ -1,7 +1,6 @@
 import path from 'node:path';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { Refusals } from '@tradewind/messages/refusals.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { findSystemFile, requireSystemFile, loadSystemAt } from '../system-file.ts';
@@ -36,13 +35,8 @@ export function serve(program: Command, context: CommandContext): void {
       const file = chooseFile(given, context);
       await run(file, command.optsWithGlobals<Options>(), context).catch(async (cause: unknown) => {
         const { describeFault } = await import('@tradewind/run/loader/faults/describe-fault.ts');
-        // All wrong variables are named at once, since each attempt may cost a deployment.
-        const { code, message, canRetry } = asRecord(cause) as { code?: string; message: string; canRetry?: boolean };
-        const line =
-          code === 'config-invalid' && !(cause instanceof Refusals)
-            ? message.replaceAll('\n', '; ')
-            : describeFault(cause);
-        throw canRetry ? new UncertainOutcome(line, TRY_AGAIN) : new UserError(line, { cause });
+        const line = describeFault(cause);
+        throw asRecord(cause)['canRetry'] ? new UncertainOutcome(line, TRY_AGAIN) : new UserError(line, { cause });
       });
     });
 }

@@ -54,6 +54,8 @@ export function shortenPaths(text: string): string {
 function summarise(error: unknown): string {
   const message = errorMessage(error).trim();
   if (!isErrorLike(error)) return `throws ${message.split('\n')[0]}`;
+  // All wrong variables are named at once, since each attempt may cost a deployment.
+  if (configErrors.is(error, 'config-invalid')) return message.replaceAll('\n', '; ');
   // The message of a ZodError is indented JSON, whose first line says nothing.
   if (/^[[{]\n/.test(message)) return message.replaceAll(/\s+/g, ' ').slice(0, MAX_JSON_LENGTH);
   return message.split('\n')[0] || error.name;
