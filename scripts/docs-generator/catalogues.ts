@@ -45,7 +45,9 @@ export const problems: Record<string, ProblemKinds> = {
   'Aggregates, views and queries': { ...inspect(customers).problems, ...inspect(office).problems },
   'Sagas and workers': {
     ...sagaProblems,
-    ...Object.fromEntries(ofShop.flatMap(([, all]) => Object.entries(all)).filter(([code]) => code.startsWith('worker-'))),
+    ...Object.fromEntries(
+      ofShop.flatMap(([, all]) => Object.entries(all)).filter(([code]) => code.startsWith('worker-')),
+    ),
   },
   ...Object.fromEntries(ofShop.map(([name, all]) => [`The shop's ${name}`, all])),
 };
