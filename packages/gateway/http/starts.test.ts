@@ -64,6 +64,29 @@ test('at twice its capacity a line keeps its rate, refuses the rest at once, and
   await Promise.all(burst);
 });
 
+test('a line that keeps growing is soon cut short, also if its callers come only a little too fast', async () => {
+  const { clock, start } = setUp();
+  const [begun, sent] = [clock.now(), [] as ReturnType<typeof start>[]];
+  for (let n = 0; n < 1_500; n += 1) {
+    sent.push(start());
+    await clock.sleep(8);
+  }
+  const started = (await Promise.all(sent)).filter(({ answer }) => answer === 'started');
+  expect(started.filter(({ at }) => at - begun <= 12_000).length).toBeGreaterThanOrEqual(1_180);
+  expect(Math.max(...started.map(({ ms }) => ms))).toBeLessThan(1_000);
+  expect(Math.max(...started.filter(({ at }) => at - begun > 4_000).map(({ ms }) => ms))).toBeLessThan(450);
+});
+
+test('callers who each wait for their answer are not refused, though their line stays long', async () => {
+  const { start } = setUp();
+  const call = async () => {
+    const answers = [];
+    for (let n = 0; n < 5; n += 1) answers.push((await start()).answer);
+    return answers;
+  };
+  expect(new Set((await Promise.all(Array.from({ length: 200 }, call))).flat())).toEqual(new Set(['started']));
+});
+
 test('a line slows down while the sagas that have begun are behind, and then speeds up again', async () => {
   let isBehind = true;
   const { clock, start, load } = setUp(() => isBehind);

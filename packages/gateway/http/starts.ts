@@ -13,7 +13,12 @@ const GIVEN_UP_AFTER = 0.8;
  */
 const USUALLY = { expected: 0.3, judgedAfterMs: 1_000 };
 /** A line that has had to refuse is kept short, until it has refused nothing for `lastsMs`. A long one would settle no more. */
-const OVERLOAD = { expected: 0.04, judgedAfterMs: 250, lastsMs: 2_000 };
+const OVERLOAD = { expected: 0.025, judgedAfterMs: 150, lastsMs: 2_000 };
+/**
+ * A line is also overloaded if it has been longer than that for `forMs`, and has grown by `factor` meanwhile. A burst shrinks,
+ * and the line of callers who each wait for their answer keeps its length.
+ */
+const GROWTH = { forMs: 1_500, factor: 1.2 };
 /** The part of the limit that holds while the process is behind. */
 const SHARE_WHILE_BEHIND = 0.25;
 const RETRY_AFTER_MS = 1_000;
@@ -23,7 +28,7 @@ export interface StartLimits {
   paths: string[];
   /** How many starts a service works on at a time. */
   inFlight: number;
-  /** Whether the sagas that have begun are short of CPU. Fewer new ones then begin. */
+  /** Whether the sagas that have begun are short of CPU, or new connections wait for it. Fewer new ones then begin. */
   isBehind?(): boolean;
 }
 
@@ -57,6 +62,8 @@ class StartLine {
   readonly #waiting = new Set<{ since: number; passed: number }>();
   #passed = 0;
   #overloadedUntil = -Infinity;
+  /** Set while the line is long: its length at the beginning of the present period. */
+  #long: { since: number; length: number } | undefined;
 
   constructor(limits: StartLimits, clock: Clock) {
     this.#limits = limits;
@@ -97,10 +104,18 @@ class StartLine {
 
   #refuseIfLong(leftMs: number): void {
     const now = this.#clock.elapsed();
-    const { expected, judgedAfterMs } = now < this.#overloadedUntil ? OVERLOAD : USUALLY;
+    const { expected, judgedAfterMs } = this.#hasGrown(leftMs) || now < this.#overloadedUntil ? OVERLOAD : USUALLY;
     if (this.#expectedWaitMs(judgedAfterMs) <= expected * leftMs) return;
     this.#overloadedUntil = now + OVERLOAD.lastsMs;
     throw refuse();
+  }
+
+  #hasGrown(leftMs: number): boolean {
+    const [before, now] = [this.#long, { since: this.#clock.elapsed(), length: this.#waiting.size }];
+    const isLong = this.#expectedWaitMs(OVERLOAD.judgedAfterMs) > OVERLOAD.expected * leftMs;
+    if (isLong && before && now.since - before.since < GROWTH.forMs) return false;
+    this.#long = isLong ? now : undefined;
+    return isLong && before !== undefined && now.length > GROWTH.factor * before.length;
   }
 
   /** Estimates the wait at the end of the line, from its pace since the oldest of its starts has come. */

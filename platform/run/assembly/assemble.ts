@@ -161,7 +161,7 @@ function prepareGateway({ system, env, tokens }: AssemblyOptions, closing: Closi
   ) => {
     const upstreams = await openUpstreams(system, env, runtime);
     closing.push(upstreams.close);
-    const settings = { ...limits, starts: { ...starts, isBehind: watchBacklog(system, tasks) } };
+    const settings = { ...limits, starts: { ...starts, isBehind: watchBacklog(system, tasks, closing) } };
     return {
       ...gateway(manifestOf(system), { ...ports, tokens, upstreams }, runtime, settings),
       metrics: runtime.metrics,

@@ -1,4 +1,6 @@
+import type { Closing } from '@tradewind/chassis/close-all.ts';
 import { count, readConfig } from '@tradewind/chassis/config.ts';
+import { AcceptQueue } from '@tradewind/chassis/system/accept-queue.ts';
 import { taskTopologyOf } from '@tradewind/core/services/access.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { startLimitsOf, STARTS_IN_FLIGHT, type StartLimits } from '@tradewind/gateway/http/starts.ts';
@@ -23,13 +25,15 @@ export function readStartLimits({ services }: System, env: Environment): StartLi
 }
 
 /** Creates `StartLimits.isBehind`. Commands also wait for a slow provider, but that leaves the event loop idle. */
-export function watchBacklog({ services }: System, tasks: Tasks): () => boolean {
+export function watchBacklog({ services }: System, tasks: Tasks, closing: Closing): () => boolean {
+  const accepts = new AcceptQueue();
+  closing.push(async () => accepts.close());
   const queues = services.flatMap((each) => taskTopologyOf(each).queues);
   let [since, isBusy] = [performance.eventLoopUtilization(), false];
   return () => {
     const { active, idle, utilization } = performance.eventLoopUtilization(since);
     if (active + idle >= BEHIND.judgedEveryMs)
       [since, isBusy] = [performance.eventLoopUtilization(), utilization >= BEHIND.utilization];
-    return isBusy && queues.some(({ name }) => (tasks.delayOf?.(name) ?? 0) >= BEHIND.delayMs);
+    return accepts.isBackedUp || (isBusy && queues.some(({ name }) => (tasks.delayOf?.(name) ?? 0) >= BEHIND.delayMs));
   };
 }
