@@ -145,7 +145,7 @@ export interface SubscribeOptions {
   gatherMs?: number;
   /**
    * Whether a record is worth a fetch. Where [stores hold their topics](postgres/holding.ts), the others come with the next
-   * such record, or with the next poll. Default: each record is.
+   * such record, with a fetch of another group in the process, or with the next poll. Default: each record is.
    */
   isUrgent?: ((envelope: Envelope) => boolean) | undefined;
   /** On Kafka: the topics hold no envelopes, so each record is put into one, by [wrapForeign](foreign.ts). */

@@ -19,6 +19,11 @@ export interface WorkClause {
   source: string;
   /** With a stamp, a row means work only if its stamp differs from that of the scan before. */
   stamp?: string;
+  /**
+   * For jobs that need not poll, since the scan tells them what a poll would find. They rest, and `tell` gets the name of
+   * each row with the JSON of `detail`.
+   */
+  inPlaceOf?: { kind: JobKind; detail: string; tell(name: string, detail: unknown): void };
 }
 
 /** How an adapter on PostgreSQL tells which of its polls would find something. */
@@ -32,8 +37,8 @@ export interface PendingWork extends Pick<WorkScan, 'hasWorkElsewhere'> {
   toClauses(context: ScanContext): WorkClause[];
 }
 
-/** A row that a scan has found: the index of its clause, the name of its job, and its stamp. */
-export type FoundWork = [clause: number, name: string | null, stamp: string | null];
+/** A row that a scan has found: the index of its clause, the name of its job, its stamp, and its detail. */
+export type FoundWork = [clause: number, name: string | null, stamp: string | null, detail?: unknown];
 
 /** Evaluates an SQL expression of a JSON array of `FoundWork`, given the values of its parameters. */
 export type FindWork = (question: { found: string; values: unknown[] }) => Promise<FoundWork[]>;
@@ -48,13 +53,14 @@ export interface WorkSource {
 export function scanDatabase(sources: WorkSource[], findWork: FindWork): WorkScan {
   const stamps = new Map<number, string>();
   return {
-    kinds: toQuestion(sources, 0).clauses.flatMap(({ kinds }) => kinds),
+    kinds: toQuestion(sources, 0).clauses.flatMap(({ kinds, inPlaceOf }) => kinds.concat(inPlaceOf?.kind ?? [])),
     async find(soon) {
       const { clauses, ...question } = toQuestion(sources, soon);
       const news = (await findWork(question)).filter(([at, , stamp]) => stamp === null || stamp !== stamps.get(at));
-      return news.map(([at, name, stamp]) => {
-        const { kinds = [], service = '' } = clauses[at] ?? {};
+      return news.map(([at, name, stamp, detail]) => {
+        const { kinds = [], service = '', inPlaceOf } = clauses[at] ?? {};
         if (stamp !== null) stamps.set(at, stamp);
+        inPlaceOf?.tell(name ?? service, detail);
         return kinds.map((kind) => ({ kind, name: name ?? service }));
       });
     },
@@ -68,8 +74,8 @@ function toQuestion(sources: WorkSource[], soon: number) {
   const context = { soon: '$1::float8', bind: (value: unknown) => `$${values.push(value)}` };
   const clauses = sources.flatMap(({ service, work }) => work.toClauses(context).map((each) => ({ ...each, service })));
   const selects = clauses.map(
-    ({ name = 'null', stamp, source }, at) =>
-      `select json_build_array(${at}, ${name}, ${stamp ? `md5(coalesce(${stamp}, ''))` : 'null'}) ${source}`,
+    ({ name = 'null', stamp, inPlaceOf, source }, at) =>
+      `select json_build_array(${at}, ${name}, ${stamp ? `md5(coalesce(${stamp}, ''))` : 'null'}, ${inPlaceOf?.detail ?? 'null'}) ${source}`,
   );
   // The server refuses a parameter that a statement does not mention.
   const all = ['select null::json where $1::float8 is null', ...selects].join('\n union all ');

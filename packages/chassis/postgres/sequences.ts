@@ -15,7 +15,7 @@ const MARGIN = 1_000_000;
  * Returns those of these sequences that would give a value which is stored already. Logical replication leaves them so:
  * it copies rows, but no sequences.
  */
-export async function findLaggingSequences(connection: Connection, sequences: Sequence[]): Promise<Sequence[]> {
+async function findLaggingSequences(connection: Connection, sequences: Sequence[]): Promise<Sequence[]> {
   const { rows } = await connection.query<{ lags: boolean[] }>(
     `select array[${sequences.map(toLagCondition).join(', ')}] as lags`,
   );
@@ -37,7 +37,7 @@ export async function advanceSequences(connection: Connection, sequences: Sequen
  * Rows are read in the statement's snapshot, and a sequence as it is afterwards, so a writer cannot make a sequence seem
  * to lag. An identity column needs no rights on its sequence, so a user may lack them; that sequence is passed over.
  */
-function toLagCondition(sequence: Sequence): string {
+export function toLagCondition(sequence: Sequence): string {
   const { id, highest } = toExpressions(sequence);
   if ('name' in sequence) return `${highest} > (select last_value - (not is_called)::int from ${sequence.name})`;
   const mayAdvance = `has_sequence_privilege(${id}, 'select, usage') and has_sequence_privilege(${id}, 'update')`;

@@ -108,11 +108,16 @@ export class WakeupBroadcast {
     this.#greet();
   }
 
-  /** Sends wakeups to the other processes with the next batch. */
-  send(names: Iterable<string>): void {
+  /**
+   * Sends wakeups to the other processes with the next batch.
+   * @param mayWaitMs how long they may wait for other wakeups to share a batch with
+   */
+  send(names: Iterable<string>, mayWaitMs = 0): void {
     if (!this.#listening || this.#peers.size === 0) return;
     for (const name of names) this.#pending.add(name);
-    if (this.#pending.size > 0) this.#schedule();
+    const sendPending = () => void (this.#pending.size > 0 && this.#schedule());
+    if (mayWaitMs > 0) this.#options.clock.after(mayWaitMs, sendPending);
+    else sendPending();
   }
 
   /** Whether another process has been heard lately. */

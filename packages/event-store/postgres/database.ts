@@ -1,18 +1,19 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
+import { ignoreMissingTable } from '@tradewind/chassis/postgres/errors.ts';
 import type { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
-import { advanceSequences, findLaggingSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
+import { advanceSequences, toLagCondition, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { toPrefaceExpression, type Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import { FENCE_PASS } from '@tradewind/chassis/postgres/standard.ts';
 import type pg from 'pg';
-import type { Continuity } from '../continuity/port.ts';
+import type { Continuity, DatabaseIdentity } from '../continuity/port.ts';
 import { storeErrors } from '../port.ts';
 import { toStoreError, EXPECTED_SQLSTATES } from './errors.ts';
 import { guestStatements, type GuestStatements } from './guest-statements.ts';
-import { findFormerPrimary, identify, pinEventsTable, pinRun } from './identify.ts';
+import { confirmRun, findFormerPrimary, identify, pinEventsTable, pinRun } from './identify.ts';
 
 /** A statement that each connection prepares once. One with an empty name has no parameters, and is sent as a text. */
 export interface Statement {
@@ -121,7 +122,14 @@ export function connect(
     };
   };
   let last: { run: string; database: Database } | undefined;
-  let promotion: { run: string; from: string | undefined } | undefined;
+  let known: DatabaseIdentity | undefined;
+  const identifyBeside = (before: DatabaseIdentity | undefined) =>
+    pool.withConnection(async (connection, run) => {
+      const found = await identifyAgain(connection, before);
+      if (!schema && found?.run !== run) pool.renew();
+      if (!found) throw new Error('the server is a standby');
+      return found;
+    });
   return {
     ...toDatabase(pool, undefined, withinFor(undefined)),
     isFenced,
@@ -129,26 +137,42 @@ export function connect(
       entry: toEntry(schema, schema, UNPINNED, []),
     }),
     bind: (run) => (last = last?.run === run ? last : { run, database: bind(run) }).database,
-    identify: () =>
-      pool
-        .withConnection(async (connection, run) => {
-          const found = await identify(connection);
-          if (!schema && found?.run !== run) pool.renew();
-          if (!found) throw new Error('the server is a standby');
-          const lagging = found.isBlank ? [] : await findLaggingSequences(connection, [POSITIONS]);
-          if (promotion?.run !== found.run)
-            promotion = { run: found.run, from: await findFormerPrimary(connection, found) };
-          const { from: promotedFrom } = promotion;
-          return {
-            ...found,
-            ...(promotedFrom && { promotedFrom }),
-            ...(lagging.length > 0 && { reusesPositions: true }),
-          };
-        })
-        .catch(rethrowAsStoreError),
+    async identify() {
+      // The tables of the known database may be gone.
+      const found = await identifyBeside(known).catch(ignoreMissingTable).catch(rethrowAsStoreError);
+      return (known = found ?? (await identifyBeside(undefined).catch(rethrowAsStoreError)));
+    },
     advancePositions: () =>
       pool.withConnection((connection) => advanceSequences(connection, [POSITIONS])).catch(rethrowAsStoreError),
   };
+}
+
+/**
+ * Identifies a database, by one statement if it is still the `known` one.
+ * @returns undefined for a standby
+ */
+async function identifyAgain(
+  connection: Connection,
+  known: DatabaseIdentity | undefined,
+): Promise<DatabaseIdentity | undefined> {
+  const confirm = (found: DatabaseIdentity | undefined) =>
+    found && !found.isBlank ? confirmRun(connection, found.run, toLagCondition(POSITIONS)) : undefined;
+  const same = await confirm(known);
+  const found = same ? known : await identifyAnew(connection);
+  const state = same ?? (await confirm(found));
+  if (!found || !state) return found;
+  const { isSynchronous: _wasSynchronous, reusesPositions: _reusedPositions, ...lasting } = found;
+  return {
+    ...lasting,
+    ...(state.isSynchronous && { isSynchronous: true }),
+    ...(state.lags && { reusesPositions: true }),
+  };
+}
+
+async function identifyAnew(connection: Connection): Promise<DatabaseIdentity | undefined> {
+  const found = await identify(connection);
+  const promotedFrom = found && (await findFormerPrimary(connection, found));
+  return found && { ...found, ...(promotedFrom && { promotedFrom }) };
 }
 
 function toEntry(id: string, schema: string, settings: Record<string, string>, preconditions: Precondition[]) {

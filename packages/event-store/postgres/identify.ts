@@ -36,6 +36,21 @@ export async function identify(connection: Connection): Promise<DatabaseIdentity
   };
 }
 
+/**
+ * Asks by one statement whether a connection still leads to the same run of a database, which keeps its identity.
+ * @param lags a condition that is evaluated too
+ * @returns undefined if it may be another run
+ * @throws the driver's error, also if the tables are gone
+ */
+export async function confirmRun(connection: Connection, run: string, lags: string) {
+  const text = `
+    select current_setting('synchronous_standby_names') <> '' as "isSynchronous", ${lags} as lags
+    where ${selectRun(undefined)} = $1 and not pg_is_in_recovery()`;
+  const statement = { name: 'confirm-run', text, values: [markOf(run)] };
+  const found = await connection.query<{ isSynchronous: boolean; lags: boolean | null }>(statement);
+  return found.rows[0];
+}
+
 /** Returns `DatabaseIdentity.promotedFrom`, which is the same throughout a run. */
 export async function findFormerPrimary(connection: Connection, { identity = '' }: DatabaseIdentity) {
   const [system, timeline, ...oids] = identity.split('/');
@@ -58,16 +73,26 @@ export function pinRun(
   run: string,
   schema: string | undefined,
 ): { settings: Record<string, string>; precondition: Precondition } {
-  const [, , database, events = '', startedAt] = run.split(/[/@]/);
-  const found = `concat_ws('/', (select oid from pg_database where datname = current_database()),
-    coalesce(to_regclass('${schema === undefined ? '' : `${schema}.`}events')::oid::text, ''), extract(epoch from pg_postmaster_start_time()))`;
+  const [, , , events] = run.split(/[/@]/);
   return {
     settings: { 'tradewind.events_table': events || '0' },
     precondition: {
-      holds: `${found} = ${pg.escapeLiteral([database, events, startedAt].join('/'))}`,
+      holds: `${selectRun(schema)} = ${pg.escapeLiteral(markOf(run))}`,
       reason: REPLACED,
     },
   };
+}
+
+/** Returns the parts of a run that any user can read, and that tell it from every other. */
+function markOf(run: string): string {
+  const [, , database, events, startedAt] = run.split(/[/@]/);
+  return [database, events, startedAt].join('/');
+}
+
+/** Returns the SQL for the `markOf` the present run. */
+function selectRun(schema: string | undefined): string {
+  return `concat_ws('/', (select oid from pg_database where datname = current_database()),
+    coalesce(to_regclass('${schema === undefined ? '' : `${schema}.`}events')::oid::text, ''), extract(epoch from pg_postmaster_start_time()))`;
 }
 
 /** Makes the connection's appends fail once a restore has recreated the table `events`. `begin_append` checks that. */

@@ -1,9 +1,9 @@
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import { storeErrors, type EventStore, type StreamRead } from '../port.ts';
 import type { Database } from './database.ts';
-import { findHandled, findLevels, loadStreams } from './read.ts';
+import { findEventIds, findHandled, findLevels, loadStreams } from './read.ts';
 
-/** Streams, and levels or inbox rows, that one statement reads, at most. A single call may ask for more. */
+/** Streams, and levels, ids or inbox rows, that one statement reads, at most. A single call may ask for more. */
 const MAX_STREAMS = 50;
 const MAX_LEVELS = 1_000;
 
@@ -11,7 +11,9 @@ const MAX_LEVELS = 1_000;
  * Batches concurrent reads into one round trip. A read never joins a statement that is in flight already, so it sees
  * all commits made before the call.
  */
-export function shareReads(database: Database): Pick<EventStore, 'load' | 'findLevels' | 'findHandled'> {
+export function shareReads(
+  database: Database,
+): Pick<EventStore, 'load' | 'findLevels' | 'findHandled' | 'findEventIds'> {
   const inboxes = new Map<string, (messageIds: string[]) => Promise<string[]>>();
   const shareInbox = (consumer: string) =>
     share(MAX_LEVELS, async (calls: string[][]) => {
@@ -27,6 +29,10 @@ export function shareReads(database: Database): Pick<EventStore, 'load' | 'findL
     load: share(MAX_STREAMS, async (calls: StreamRead[][]) => {
       const loaded = await loadStreams(database, calls.flat());
       return calls.map((wanted) => loaded.splice(0, wanted.length));
+    }),
+    findEventIds: share(MAX_LEVELS, async (calls: Parameters<EventStore['findEventIds']>[0][]) => {
+      const ids = await findEventIds(database, calls.flat());
+      return calls.map((places) => ids.splice(0, places.length));
     }),
     findLevels: share(MAX_LEVELS, async (calls: string[][]) => {
       const levels = await findLevels(database, [...new Set(calls.flat())]);

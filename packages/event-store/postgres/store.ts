@@ -24,7 +24,7 @@ import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { pendingWorkOfStore } from './pending-work.ts';
 import { pruneTable } from './prune.ts';
-import { findEventIds, findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
+import { findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { postgresRemoval } from './removal.ts';
 import { PostgresResponses } from './responses.ts';
 import { shareReads } from './shared-reads.ts';
@@ -158,7 +158,6 @@ function createStore(
     append: tracer ? traceAppend(append, tracer, databaseOf(url)) : append,
     ...shareReads(database),
     findResponse: (scope, key) => responses.find(scope, key),
-    findEventIds: (places) => findEventIds(database, places),
     takeBack: (batch) => takeBack(database, batch, clock.now()),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),

@@ -230,7 +230,7 @@ test('a reader is woken only for a record that is urgent to it, and then gets th
     await log.subscribe({ group, topics: [TOPIC], isUrgent }, async (all) => {
       got[group].push(all.map(({ offset }) => offset));
     });
-  const plain = await reader.subscribe('plain');
+  const plain = await (await openProcess()).subscribe('plain');
   const allHave = (offset: number) => () => [got.own, got.other].every((batches) => batches.flat().includes(offset));
   await writer.append('a', 'any', 2);
   await waitUntil('the first fetches are over', allHave(1));
@@ -245,6 +245,22 @@ test('a reader is woken only for a record that is urgent to it, and then gets th
   }
   const last = Math.max(...(got.own.flat() as number[]));
   expect([got.own.at(-1), got.other.at(-1)]).toEqual(Array(2).fill([last - 2, last - 1, last]));
+});
+
+test('a reader takes the records that are not urgent to it from the fetch of another group in its process, each once', async () => {
+  const [writer, reader] = [await openProcess(), await openProcess()];
+  await writer.place('stores');
+  const got: number[] = [];
+  await reader.log.subscribe({ group: 'saga', topics: [TOPIC], isUrgent: () => false }, async (all) => {
+    got.push(...all.map(({ offset }) => offset));
+  });
+  await writer.log.subscribe({ group: 'other', topics: [TOPIC], isUrgent: () => false }, async () => undefined);
+  await reader.subscribe('view');
+  for (const count of [2, 4, 6]) {
+    await writer.append('a', 'any', 2);
+    await waitUntil('the records have come', () => got.length >= count);
+  }
+  expect(got).toEqual([0, 1, 2, 3, 4, 5]);
 });
 
 test('readers are woken although the commit that was to follow does not come', async () => {

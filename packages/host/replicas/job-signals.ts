@@ -3,6 +3,8 @@ import type { Channel, ReplicaSession } from './port.ts';
 
 /** A job stays awake for longer than this, so it need not be woken more often. */
 const WAKE_EVERY_MS = 500;
+/** The hints of a write's commits usually follow within this time, and one notification then carries all. */
+const WAKE_WITHIN_MS = 30;
 /** A process that is starting does not answer, so it is asked only this often. */
 const ASK_EVERY_MS = 1_000;
 
@@ -32,7 +34,7 @@ export class JobSignals {
     const now = this.#scheduler.clock.elapsed();
     if (now - (this.#wokenAt.get(service) ?? -Infinity) < WAKE_EVERY_MS) return;
     this.#wokenAt.set(service, now);
-    this.#channel.send([`service ${service}`]);
+    this.#channel.send([`service ${service}`], WAKE_WITHIN_MS);
   }
 
   /** Call it after each poll, with the other processes that are present. */

@@ -1,6 +1,7 @@
 /** Sends messages to the other processes. They may get lost. */
 export interface Channel {
-  send(messages: string[]): void;
+  /** @param mayWaitMs how long they may wait for other messages to travel with */
+  send(messages: string[], mayWaitMs?: number): void;
   close(): Promise<void>;
 }
 

@@ -2,6 +2,7 @@ import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import type { Clock, Job } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { jobOf } from '@tradewind/chassis/scheduler/job.ts';
+import type { LogRecord } from '../port.ts';
 import { Gathering } from './gathering.ts';
 import type { PartitionConsumer } from './partition-consumer.ts';
 import { Signal } from './signal.ts';
@@ -15,6 +16,8 @@ interface FetcherOptions {
   /** Returns the consumers of the currently assigned partitions. */
   consumers(): Iterable<PartitionConsumer>;
   leased(): boolean;
+  /** Gets the records of each partition that a fetch has returned. */
+  onFetched?: ((records: LogRecord[]) => void) | undefined;
   /** Largest batch, in records. */
   batch: number;
   /** The polling interval when no wakeup arrives. */
@@ -99,10 +102,11 @@ export class Fetcher {
       const full = fetched.some((each) => each.records.length >= limit);
       if (records > 0) this.#gathering.recordBatches(clock.elapsed(), { records, full });
       for (const [at, consumer] of ready.entries()) consumer.accept(fetched[at] ?? NO_RECORDS);
+      for (const each of fetched) if (each.records.length > 0) this.#options.onFetched?.(each.records);
     } catch (error) {
       logger?.warn({ err: error }, 'records not fetched');
       await clock.sleep(RETRY_DELAY_MS);
-      for (const consumer of ready) consumer.notifyRecords();
+      for (const consumer of ready) consumer.accept({ records: [], more: true });
     }
   }
 }

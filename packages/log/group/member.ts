@@ -7,7 +7,14 @@ import { Fetcher } from './fetcher.ts';
 import { PartitionConsumer, type PartitionConsumerContext } from './partition-consumer.ts';
 import { assignedTo } from './assignment.ts';
 import { Signal } from './signal.ts';
-import { partitionName, type GroupStore, type GroupView, type Membership, type TopicPartition } from './store.ts';
+import {
+  partitionName,
+  type GroupStore,
+  type GroupView,
+  type Membership,
+  type PartitionEnd,
+  type TopicPartition,
+} from './store.ts';
 
 /** The dependencies that all group members in one process share. */
 export interface GroupRuntime {
@@ -21,6 +28,8 @@ export interface GroupRuntime {
   pollMs: number;
   /** The default for subscriptions that do not set `gatherMs`. */
   lingerMs: number;
+  /** Gets the records that a member has fetched, so that it can `offer` them to the others in its process. */
+  onFetched?(records: LogRecord[]): void;
 }
 
 /** The wakeup channel that signals new records in a partition. */
@@ -50,6 +59,8 @@ export class GroupMember implements Subscription {
   readonly #fetcher: Fetcher;
   readonly #heartbeatDue: Signal;
   readonly #job: Job;
+  /** How many offered records the member takes at once. One that fetches for each record takes none. */
+  readonly #offerLimit: number;
   /** Ends the listening to each channel that ends a rest. */
   readonly #watched = new Map<string, () => void>();
   readonly #consumers = new Map<string, PartitionConsumer>();
@@ -73,6 +84,7 @@ export class GroupMember implements Subscription {
     const leased = () => clock.elapsed() < this.#leasedUntil;
     this.#runtime = runtime;
     this.#membership = { group, member: id, topics: [...new Set(topics)] };
+    this.#offerLimit = subscription.isUrgent ? maxBatchSize : 0;
     this.#job = jobOf(clock, 'group', group);
     this.#heartbeatDue = new Signal(this.#job);
     this.#context = {
@@ -98,6 +110,7 @@ export class GroupMember implements Subscription {
       batch: maxBatchSize,
       pollMs,
       gatherMs,
+      onFetched: runtime.onFetched,
       consumers: () => this.#consumers.values(),
     });
   }
@@ -130,6 +143,20 @@ export class GroupMember implements Subscription {
     return [...this.#consumers.values()]
       .filter((each) => !each.stopping)
       .map(({ lease: { topic, partition } }) => ({ topic, partition }));
+  }
+
+  /** Takes records that another member has fetched. That saves the fetch of those that are not urgent. */
+  offer(records: LogRecord[]): void {
+    const [first] = records;
+    if (first && this.#offerLimit > 0) this.#consumers.get(partitionName(first))?.offer(records, this.#offerLimit);
+  }
+
+  /** Fetches a partition if this member reads it, and has not come to its end. */
+  noteEnd(end: PartitionEnd): void {
+    const consumer = this.#consumers.get(partitionName(end));
+    if (!consumer?.isBefore(end.next)) return;
+    consumer.notifyRecords();
+    this.#fetcher.notifyRecords();
   }
 
   stop(): Promise<void> {

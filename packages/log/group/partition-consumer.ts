@@ -45,6 +45,7 @@ export class PartitionConsumer {
   #commitIntervalMs = COMMIT_INTERVAL_MS;
   /** Whether there may be records that were not fetched yet. */
   #mayHaveRecords = true;
+  #isFetching = false;
 
   constructor({ lease, position }: AcquiredLease, context: PartitionConsumerContext) {
     this.lease = lease;
@@ -69,6 +70,11 @@ export class PartitionConsumer {
     this.#mayHaveRecords = true;
   }
 
+  /** Whether the consumer has not come to this offset yet. */
+  isBefore(next: number): boolean {
+    return this.#position < next;
+  }
+
   /** Whether the partition should be fetched now. */
   get readyToFetch(): boolean {
     return this.#mayHaveRecords && !this.#busy && !this.stopping;
@@ -77,13 +83,22 @@ export class PartitionConsumer {
   /** Returns the next range to fetch. A later wakeup triggers another fetch. */
   nextFetch(limit: number): PartitionRead {
     this.#mayHaveRecords = false;
+    this.#isFetching = true;
     return { topic: this.lease.topic, partition: this.lease.partition, from: this.#position, limit };
   }
 
   /** Hands the consumer the records that a fetch returned. */
   accept({ records, more }: FetchResult): void {
+    this.#isFetching = false;
     if (more) this.#mayHaveRecords = true;
     if (records.length > 0 && !this.stopping) this.#work = this.#run(() => this.#handle(records));
+  }
+
+  /** Handles those of some consecutive records that begin at the position, unless the consumer has other records coming. */
+  offer(records: LogRecord[], limit: number): void {
+    const start = this.#position - (records[0]?.offset ?? Infinity);
+    if (start < 0 || this.#busy || this.#isFetching) return;
+    this.accept({ records: records.slice(start, start + limit), more: start + limit < records.length });
   }
 
   /** Skips to `next`, because only the log's own control records lie before it. */

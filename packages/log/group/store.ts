@@ -5,6 +5,11 @@ export interface TopicPartition {
   partition: number;
 }
 
+export interface PartitionEnd extends TopicPartition {
+  /** The offset after the last record. */
+  next: number;
+}
+
 /** A member of a group and the topics it reads. Member ids are never reused. */
 export interface Membership {
   group: string;

@@ -8,6 +8,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { groupChannel, GroupMember, wakeReaders, type GroupRuntime } from '../group/member.ts';
+import type { PartitionEnd } from '../group/store.ts';
 import { UNCERTAIN_OFFSET, type PlacedRecord } from '../message.ts';
 import { spreadOver } from '../partition-count.ts';
 import type { Log } from '../port.ts';
@@ -65,7 +66,7 @@ const CHANNEL = 'tradewind_log';
 /** By this time after a commit, another that it has overtaken has nearly always ended. */
 const OVERTAKEN_MS = 50;
 /** Records that are not urgent wait this long for the commit that follows theirs. */
-const FOLLOWED_MS = 10;
+const FOLLOWED_MS = 30;
 
 /**
  * Opens a durable log on PostgreSQL, which needs no broker.
@@ -100,6 +101,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
   const reader = new PostgresReader(quick, topics, stores);
   const { ends, lag, groups, seek, truncate, noteEnds } = postgresPositions(durable, topics, leaseMs, stores);
   const publisher = new PostgresPublisher(durable, (records) => recent.add(records));
+  const members = new Map<GroupMember, string[]>();
   const runtime: GroupRuntime = {
     store: postgresGroupStore({
       durable,
@@ -115,15 +117,10 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
     leaseMs,
     pollMs,
     lingerMs,
+    onFetched: (records) => members.forEach((_, member) => member.offer(records)),
   };
   const retention = startRetention({ database: quick, clock, logger, everyMs: retentionEveryMs });
-  const members = new Map<GroupMember, string[]>();
-  const readers = {
-    url,
-    lag,
-    groups: () => [...members.keys()].flatMap(({ group }) => group ?? []),
-    topicsOf: (name: string) => [...members].flatMap(([{ group }, read]) => (group === name ? read : [])),
-  };
+  const readers = { url, lag, ...describeMembers(members) };
   return {
     features: postgresLogFeatures,
     ensureTopics: (specs) => topics.ensure(specs),
@@ -158,6 +155,16 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
       await retention.stop();
       await Promise.all([notices.close(), durable.close(), quick.close(), stores.close()]);
     },
+  };
+}
+
+/** @param members the members in this process, with their topics */
+function describeMembers(members: Map<GroupMember, string[]>) {
+  return {
+    groups: () => [...members.keys()].flatMap(({ group }) => group ?? []),
+    topicsOf: (name: string) => [...members].flatMap(([{ group }, read]) => (group === name ? read : [])),
+    noteEnd: (name: string, end: PartitionEnd) =>
+      members.forEach((_, member) => member.group === name && member.noteEnd(end)),
   };
 }
 

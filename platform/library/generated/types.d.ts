@@ -6615,7 +6615,8 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
 declare module 'tradewind/internal/host/replicas/port.ts' {
   /** Sends messages to the other processes. They may get lost. */
   export interface Channel {
-    send(messages: string[]): void;
+    /** @param mayWaitMs how long they may wait for other messages to travel with */
+    send(messages: string[], mayWaitMs?: number): void;
     close(): Promise<void>;
   }
   /** Port for the connection by which the processes on one database signal each other. The database sees it end with its process. */
@@ -10603,7 +10604,7 @@ declare module 'tradewind/log/port.ts' {
     gatherMs?: number;
     /**
      * Whether a record is worth a fetch. Where [stores hold their topics](postgres/holding.ts), the others come with the next
-     * such record, or with the next poll. Default: each record is.
+     * such record, with a fetch of another group in the process, or with the next poll. Default: each record is.
      */
     isUrgent?: ((envelope: Envelope) => boolean) | undefined;
     /** On Kafka: the topics hold no envelopes, so each record is put into one, by [wrapForeign](foreign.ts). */

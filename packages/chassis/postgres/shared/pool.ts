@@ -28,7 +28,8 @@ export interface SharedPoolOptions {
 
 /** Sends wakeups to the other processes on a database. */
 export interface Broadcast {
-  send(names: Iterable<string>): void;
+  /** @param mayWaitMs how long they may wait for other wakeups to share a notification with */
+  send(names: Iterable<string>, mayWaitMs?: number): void;
   close(): Promise<void>;
 }
 

@@ -56,7 +56,11 @@ export class PlatformSession {
     const receiver = { channel, onWakeup };
     this.#receivers.add(receiver);
     return {
-      send: (names) => this.#connection.send([...names].map((name) => `${channel} ${name}`)),
+      send: (names, mayWaitMs) =>
+        this.#connection.send(
+          [...names].map((name) => `${channel} ${name}`),
+          mayWaitMs,
+        ),
       close: async () => void this.#receivers.delete(receiver),
     };
   }

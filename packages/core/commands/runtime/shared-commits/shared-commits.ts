@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { appendTogether } from '@tradewind/event-store/joint-append.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
+import { copyJson } from '@tradewind/messages/copy-json.ts';
 import type { Envelope, NewEvent } from '@tradewind/messages/envelope.ts';
 import { Draft, type Step } from './draft.ts';
 
@@ -203,5 +204,5 @@ export async function commitAlone({ store, writes, effects, committed }: Step): 
 
 /** The user's code gets a copy of a message, as it does from a queue or the log. */
 function copy(message: Envelope): Envelope {
-  return JSON.parse(JSON.stringify(message)) as Envelope;
+  return copyJson(message) as Envelope;
 }
