@@ -425,6 +425,11 @@ describe('in a service', () => {
     expect([counted('done'), counted('released')]).toEqual([3, 0]);
   });
 
+  test('children that follow each other do not wait for the polls of the timers', async () => {
+    await begin(buying.child(single, seats), cartOf(...Array.from({ length: 20 }, (_, at) => `s${at}`)));
+    expect(counted('done')).toBe(20);
+  });
+
   test('a child that fails cancels its parent, which undoes the others', async () => {
     const { end } = await begin(family, cartOf('a', 'b', 'gone'));
     expect(await end()).toMatchObject({ reason: 'single-rejected', detail: 'item gone: hold-rejected: Gone' });

@@ -19,7 +19,7 @@ import type { TimerData } from '../timer.ts';
 import { announcedBy } from './announcements.ts';
 import type { SagaCommands } from './commands.ts';
 import type { Move } from './course.ts';
-import { nudgesOf, toTimer } from './nudges.ts';
+import { nudgesOf, toTimer, type Nudge } from './nudges.ts';
 import type { SagaTimers } from './saga-timers.ts';
 
 /** The message or request that led to an input, and its trace. */
@@ -52,6 +52,8 @@ export interface ChangeParts {
   subject: SagaSubject | undefined;
   /** Reports a transition and its events in metrics and traces, after their commit. */
   count(events: EngineEvent[], move: Move): void;
+  /** Is called after the commit of a nudge, so that its receivers need not wait for the next poll. */
+  onNudged(): void;
 }
 
 interface Occasion {
@@ -72,7 +74,7 @@ export class SagaChanges {
   }
 
   async prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change> {
-    const { context, states, commands, timers, count } = this.#parts;
+    const { definition, context, states, commands, timers, count, onNudged } = this.#parts;
     const { id, cause } = occasion;
     const { result, subject } = await this.#decide(input, before.state, occasion);
     const lineage = { ...cause, ...aboutScoped(id) };
@@ -85,16 +87,18 @@ export class SagaChanges {
     const cancellations = this.#cancellationsOf(input, before.state, result, { id, writer });
     const asked = [...withdrawals, ...cancellations, ...this.#commandsOf(result, lineage)];
     const after = states.evolve(before, entries);
+    const nudges = nudgesOf({ definition, commands, id, before: before.state, result });
     return {
       write: { stream: before.stream, expected: before.version, events },
       ofSubject: concluded ? [concluded.write] : [],
       tasks: concluded ? [...asked, ...concluded.tasks] : asked,
-      timers: this.#timersOf(result, before, occasion),
+      timers: this.#timersOf(result, nudges, before, occasion),
       after,
       committed: () => {
         states.cacheCommitted(before, after);
         concluded?.committed();
         this.#handOver(cancellations);
+        if (nudges.length > 0) onNudged();
         const answered = timers.learn(id, input, before.state, result);
         count(result.events, {
           id,
@@ -141,10 +145,9 @@ export class SagaChanges {
         .catch(() => undefined);
   }
 
-  #timersOf(result: Transition, before: VersionedState<SagaState>, { id, cause: { traceparent }, timer }: Occasion) {
-    const { definition, commands, timers, context } = this.#parts;
+  #timersOf(result: Transition, nudges: Nudge[], before: VersionedState<SagaState>, { id, cause: { traceparent }, timer }: Occasion) {
+    const { timers, context } = this.#parts;
     const own = timers.effectsOf(result, { id, traceparent, before: timer });
-    const nudges = nudgesOf({ definition, commands, id, before: before.state, result });
     if (nudges.length === 0) return own;
     const stamp = { now: context.runtime.clock.now(), traceparent };
     const set = nudges.map((nudge, at) => toTimer(nudge, `${before.stream}/${before.version}.${at}`, stamp));

@@ -1,4 +1,3 @@
-import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { Part, PartContext, CreatedPart } from '../../parts/part.ts';
 import { LONGEST_TIMER_MS, toScheduleTimer } from '../../parts/schedule-names.ts';
 import { abilitiesOf } from '../abilities.ts';
@@ -15,7 +14,7 @@ import { createSagaMetrics, registerOverdueSagas, registerSagaProgress } from '.
 import { Presence } from './presence.ts';
 import { Sagas } from './sagas.ts';
 import { TimeoutReports } from './timeouts.ts';
-import { startTimerPoller } from './timer-poller.ts';
+import { startTimerPoller, type TimerPoller } from './timer-poller.ts';
 
 const TIMER_INTERVAL_MS = 250;
 
@@ -41,6 +40,7 @@ export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
   registerSagaProgress(runtime, steps, readCensus);
   registerOverdueSagas(runtime, steps, readCensus);
   const schedules = new Map<string, HandleSchedule>();
+  let poller: TimerPoller | undefined;
   return {
     value: {
       add(definition, subject) {
@@ -56,6 +56,7 @@ export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
             report(move);
             timeouts.note(definition, events, move);
           },
+          onNudged: () => poller?.runSoon(),
           stepTimeoutMs,
           reminderMs,
           needsOperatorMs,
@@ -65,7 +66,7 @@ export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
       },
       addSchedule: (name, handle) => void schedules.set(name, handle),
     },
-    start: async () => [{ stop: () => timeouts.save() }, await presence.start(), startTimers(context, all, schedules)],
+    start: async () => [{ stop: () => timeouts.save() }, await presence.start(), (poller = startTimers(context, all, schedules))],
   };
 }
 
@@ -73,7 +74,7 @@ function hasDefinition(part: Part): part is Part & { definition: SagaDefinition 
   return part.kind === 'saga';
 }
 
-function startTimers(context: PartContext, all: Sagas[], schedules: Map<string, HandleSchedule>): Stoppable {
+function startTimers(context: PartContext, all: Sagas[], schedules: Map<string, HandleSchedule>): TimerPoller {
   const { STEP_TIMEOUT_MS: usuallyMs, REMINDER_MS: reminderMs } = context.use(sagaSettings);
   const steps = all.flatMap(({ definition }) => [...definition.steps.values()]);
   const ofSchedules = schedules.size > 0 ? LONGEST_TIMER_MS + reminderMs : 0;

@@ -33,7 +33,7 @@ import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { createSender } from './sender.ts';
 import { warnIfUnclear } from './unclear-answer.ts';
 
-interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
+interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count' | 'onNudged'> {
   context: Pick<
     PartContext,
     | 'contract'
@@ -168,7 +168,7 @@ export class Sagas implements Kin {
 
   /** Gives a saga an input from its parent or its child. */
   apply(id: string, input: SagaInput, cause: Cause): Promise<void> {
-    return this.#committer.handle(id, { cause, toInput: () => input });
+    return this.#committer.handleMessage(id, { cause, toInput: () => input });
   }
 
   /** Loads a saga's current state from the store. */

@@ -1,8 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import { startJob } from '@tradewind/chassis/scheduler/job.ts';
-import type { Stoppable } from '@tradewind/chassis/service.ts';
+import { startJob, type RunningJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
@@ -24,6 +23,8 @@ interface Parts {
   duration: { usuallyMs: number; mostMs: number };
 }
 
+export type TimerPoller = Pick<RunningJob, 'stop' | 'runSoon'>;
+
 const BATCH_SIZE = 100;
 const RESCHEDULE_INTERVAL_MS = 10_000;
 /** No scan for work finds a timer that is due too late, so there is a round this often even during a rest. */
@@ -44,7 +45,7 @@ const OUTAGE_FROM_MS = 2_000;
 export function startTimerPoller(
   { store, continuity, clock, logger, intervalMs, duration }: Parts,
   handle: (timer: Timer, outage: OwnOutage | undefined) => Promise<void | 'later'>,
-): Stoppable {
+): TimerPoller {
   let hastenAt = -Infinity;
   /** Until when a timer is skipped, by its id. */
   const passedOver = new Map<string, number>();
@@ -132,14 +133,16 @@ export function startTimerPoller(
     if (passedOver.has(id) || passedOver.size < MAX_PASSED_OVER) passedOver.set(id, clock.elapsed() + ms);
   }
 
-  return startJob(clock, {
+  // Each round reads the skipped timers again.
+  const isCostly = () => passedOver.size > MANY_PASSED_OVER;
+  const job = startJob(clock, {
     kind: 'timers',
-    // Each round reads the skipped timers again.
-    everyMs: () => (passedOver.size > MANY_PASSED_OVER ? Math.max(intervalMs, LATER_MS) : intervalMs),
+    everyMs: () => (isCostly() ? Math.max(intervalMs, LATER_MS) : intervalMs),
     restsAtMostMs: RESTING_INTERVAL_MS,
     run: round,
     onError: (err) => logger.warn({ err }, 'due timers cannot be read'),
   });
+  return { stop: job.stop, runSoon: () => void (isCostly() || job.runSoon()) };
 }
 
 function describeTimer({ id, data }: Timer): object {
