@@ -44,8 +44,29 @@ test.each([
   expect(Math.round(sizeOf(value) / 1_000)).toBe(100);
 });
 
-test('an object that occurs twice, or within itself, counts once', () => {
-  const shared: Record<string, unknown> = { text: text(100_000) };
-  shared['self'] = shared;
-  expect(Math.round(sizeOf([shared, shared]) / 1_000)).toBe(100);
+test('an object within itself counts once', () => {
+  const looped: Record<string, unknown> = { text: text(100_000) };
+  looped['self'] = looped;
+  expect(Math.round(sizeOf(looped) / 1_000)).toBe(100);
+});
+
+test.each<[string, (list: object[]) => object[]]>([
+  ['longer', (list) => [...list, { text: text(9_000) }]],
+  ['shorter', (list) => list.slice(0, 300)],
+  ['shifted', (list) => list.slice(1)],
+  ['changed', (list) => list.with(5, { text: text(9_000) })],
+])('a list that is %s has the same size, whether or not the former one is known', (_, change) => {
+  const former = { list: Array.from({ length: 500 }, (__, n) => ({ text: text(n) })) };
+  sizeOf(former);
+  const next = { list: change(former.list) };
+  expect(sizeOf(next, former)).toBe(sizeOf(structuredClone(next)));
+});
+
+test('a cache does not measure again the items that a list has kept', () => {
+  let reads = 0;
+  const item = Object.defineProperty({}, 'n', { enumerable: true, get: () => (reads += 1) });
+  const [cache, list] = [new Cache(new CacheBudget(1_000_000)), Array.from({ length: 500 }, () => item)];
+  cache.set('a', { list });
+  cache.set('a', { list: [...list, item] });
+  expect(reads).toBe(501);
 });

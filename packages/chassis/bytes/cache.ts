@@ -56,8 +56,9 @@ export class Cache<Value> {
 
   /** A value counts as half the budget at most. So even one that exceeds the budget stays while it is in use. */
   set(key: string, value: Value): void {
+    const size = sizeOf(value, this.get(key));
     this.delete(key);
-    const bytes = Math.min(ENTRY_BYTES + key.length + sizeOf(value), Math.ceil(this.#budget.maxBytes / 2));
+    const bytes = Math.min(ENTRY_BYTES + key.length + size, Math.ceil(this.#budget.maxBytes / 2));
     this.#entries.set(key, { value, bytes });
     this.#grow(bytes);
     if (this.#entries.size > this.#maxEntries) this.shrink();

@@ -1,4 +1,5 @@
 import { types } from 'node:util';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 
 const SLOT_BYTES = 8;
 const TEXT_BYTES = 16;
@@ -11,27 +12,45 @@ const WIDE = /[\u0100-\uffff]/;
 const sizes = new WeakMap<object, number>();
 
 /**
- * Estimates the bytes of memory that a value holds. An object that occurs twice counts once.
+ * Estimates the bytes of memory that a value holds. An object that occurs twice counts twice.
  * @param value must not change after it has been measured.
+ * @param former a measured value from which this one was made. Items that their long lists share are not measured again.
  */
-export function sizeOf(value: unknown, seen?: Set<object>): number {
+export function sizeOf(value: unknown, former?: unknown): number {
+  return measure(value, former, []);
+}
+
+/** @param around the objects that contain the value */
+function measure(value: unknown, former: unknown, around: object[]): number {
   if (typeof value === 'string') return TEXT_BYTES + (WIDE.test(value) ? 2 : 1) * value.length;
-  if (typeof value !== 'object' || value === null) return SLOT_BYTES;
-  const met = seen ?? new Set();
-  if (met.has(value)) return SLOT_BYTES;
-  met.add(value);
+  if (typeof value !== 'object' || value === null || around.includes(value)) return SLOT_BYTES;
   const known = sizes.get(value);
   if (known !== undefined) return known;
-  const size = OBJECT_BYTES + sizeOfContent(value, met);
+  around.push(value);
+  const size = Array.isArray(value)
+    ? measureList(value, Array.isArray(former) && sizes.has(former) ? former : [], around)
+    : OBJECT_BYTES + measureContent(value, asRecord(former), around);
+  around.pop();
   if (size >= REMEMBERED_BYTES) sizes.set(value, size);
   return size;
 }
 
-function sizeOfContent(value: object, seen: Set<object>): number {
+function measureList(list: unknown[], former: unknown[], around: object[]): number {
+  let size = sizes.get(former) ?? OBJECT_BYTES;
+  for (let at = 0; at < list.length; at += 1) {
+    if (at >= former.length) size += measure(list[at], undefined, around);
+    else if (list[at] !== former[at]) size += measure(list[at], former[at], around) - sizeOf(former[at]);
+  }
+  for (let at = list.length; at < former.length; at += 1) size -= sizeOf(former[at]);
+  return size;
+}
+
+function measureContent(value: object, former: Record<string, unknown>, around: object[]): number {
   if (ArrayBuffer.isView(value)) return value.byteLength;
+  if (types.isSet(value)) return measureList([...value], [], around);
+  if (types.isMap(value)) return measureList([...value.keys(), ...value.values()], [], around);
   let size = 0;
-  if (Array.isArray(value) || types.isSet(value)) for (const item of value) size += sizeOf(item, seen);
-  else if (types.isMap(value)) for (const [key, item] of value) size += sizeOf(key, seen) + sizeOf(item, seen);
-  else for (const field in value) size += field.length + sizeOf((value as Record<string, unknown>)[field], seen);
+  for (const field in value)
+    size += field.length + measure((value as Record<string, unknown>)[field], former[field], around);
   return size;
 }
