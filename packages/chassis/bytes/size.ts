@@ -28,12 +28,14 @@ function measure(value: unknown, former: unknown, around: object[]): number {
   if (known !== undefined) return known;
   around.push(value);
   const size = Array.isArray(value)
-    ? measureList(value, Array.isArray(former) && sizes.has(former) ? former : [], around)
+    ? measureList(value, asMeasuredList(former), around)
     : OBJECT_BYTES + measureContent(value, asRecord(former), around);
   around.pop();
   if (size >= REMEMBERED_BYTES) sizes.set(value, size);
   return size;
 }
+
+const asMeasuredList = (value: unknown): unknown[] => (Array.isArray(value) && sizes.has(value) ? value : []);
 
 function measureList(list: unknown[], former: unknown[], around: object[]): number {
   let size = sizes.get(former) ?? OBJECT_BYTES;

@@ -145,7 +145,12 @@ export class SagaChanges {
         .catch(() => undefined);
   }
 
-  #timersOf(result: Transition, nudges: Nudge[], before: VersionedState<SagaState>, { id, cause: { traceparent }, timer }: Occasion) {
+  #timersOf(
+    result: Transition,
+    nudges: Nudge[],
+    before: VersionedState<SagaState>,
+    { id, cause: { traceparent }, timer }: Occasion,
+  ) {
     const { timers, context } = this.#parts;
     const own = timers.effectsOf(result, { id, traceparent, before: timer });
     if (nudges.length === 0) return own;

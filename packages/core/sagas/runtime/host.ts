@@ -66,7 +66,11 @@ export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
       },
       addSchedule: (name, handle) => void schedules.set(name, handle),
     },
-    start: async () => [{ stop: () => timeouts.save() }, await presence.start(), (poller = startTimers(context, all, schedules))],
+    start: async () => [
+      { stop: () => timeouts.save() },
+      await presence.start(),
+      (poller = startTimers(context, all, schedules)),
+    ],
   };
 }
 
