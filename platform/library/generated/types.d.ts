@@ -4146,6 +4146,8 @@ declare module 'tradewind/internal/core/sagas/runtime/changes.ts' {
     subject: SagaSubject | undefined;
     /** Reports a transition and its events in metrics and traces, after their commit. */
     count(events: EngineEvent[], move: Move): void;
+    /** Is called after the commit of a nudge, so that its receivers need not wait for the next poll. */
+    onNudged(): void;
   }
   interface Occasion {
     id: string;
@@ -4373,7 +4375,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { type Kin } from 'tradewind/internal/core/sagas/runtime/family.ts';
   import { SagaInputs } from 'tradewind/internal/core/sagas/runtime/inputs.ts';
   import { type TimerSettings } from 'tradewind/internal/core/sagas/runtime/saga-timers.ts';
-  interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
+  interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count' | 'onNudged'> {
     context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf' | 'sharedProcess'>;
     /**
      * Returns the plan for a new saga.
