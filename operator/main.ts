@@ -26,6 +26,7 @@ import { askForDatabase } from './signals/pod-database.ts';
 import { readPodMetrics } from './signals/pod-metrics.ts';
 import { queryPrometheus } from './signals/prometheus.ts';
 import { RabbitQueueReader } from './signals/queue-reader.ts';
+import { WorkerCommands } from './signals/worker-commands.ts';
 
 const NAME = 'tradewind-operator';
 
@@ -48,6 +49,7 @@ try {
     logger.warn({}, 'pods cannot be probed from here: health and failover pause while this process leads');
   const lag = openLagReader(NAME, settings, runtime);
   const queues = new RabbitQueueReader(NAME, settings, runtime);
+  const readMetrics = reachesPods ? readPodMetrics : () => Promise.reject(new Error(OUT_OF_REACH));
   const controller = new Controller({
     ...runtime,
     api,
@@ -60,7 +62,8 @@ try {
       queues,
       query: (text) => queryPrometheus(settings.PROMETHEUS_URL, text),
       askForDatabase: reachesPods ? askForDatabase : () => Promise.resolve('unknown'),
-      readMetrics: reachesPods ? readPodMetrics : () => Promise.reject(new Error(OUT_OF_REACH)),
+      readMetrics,
+      kept: new WorkerCommands(readMetrics, runtime.clock),
     },
   });
   registerOperatorMetrics(metrics, {

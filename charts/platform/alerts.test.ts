@@ -210,6 +210,17 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     { '14m': [], '26m': ['TradewindProviderDown warning', 'TradewindWorkerPaused warning'], '44m': [] },
   ],
   [
+    'the commands of a reaction keep failing, and those of another worker wait for a limit',
+    {
+      ...busy,
+      [`worker_commands_oldest_seconds{${ofPod('payments')}, worker="payments.on-paid"}`]: meanwhile(0, 1_000),
+      [`worker_commands{${ofPod('payments')}, worker="payments.on-paid", state="retry"}`]: meanwhile(0, 5),
+      [`worker_commands_oldest_seconds{${ofPod('payments')}, worker="payments.charge"}`]: meanwhile(0, 9_000),
+      [`worker_commands{${ofPod('payments')}, worker="payments.charge", state="limit"}`]: meanwhile(0, 500),
+    },
+    { '14m': [], '26m': ['TradewindCommandsKeepFailing warning'], '44m': [] },
+  ],
+  [
     'a canary is aborted',
     {
       ...busy,

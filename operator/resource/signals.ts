@@ -61,7 +61,9 @@ const queueDepth = z
     ...goalOf('message'),
   })
   .meta(oneGoal)
-  .describe('Messages of a RabbitMQ queue: those that wait, and those that consumers have not acknowledged yet.');
+  .describe(
+    'Messages of a RabbitMQ queue: those that wait, and those that consumers have not acknowledged yet. For a Tradewind service, the commands that have left the queue count too if more pods would run them.',
+  );
 
 const prometheus = z
   .object({

@@ -30,7 +30,8 @@ export function openSignal(signal: Signal, options: SignalOptions): SignalSource
     const tails = same.flatMap((each) => each.tails ?? []);
     return new KafkaLagSignal(signal.kafkaLag, readers, clock, { topics: same[0]?.topics, tails, handledPerSecond });
   }
-  if (signal.queueDepth) return new QueueDepthSignal(signal.queueDepth, readers.queues, clock, options);
+  if (signal.queueDepth)
+    return new QueueDepthSignal(signal.queueDepth, readers.queues, clock, { ...options, kept: readers.kept });
   if (signal.prometheus) return new PrometheusSignal(signal.prometheus, readers.query, clock);
   if (signal.requestsInFlight) return new RequestsSignal(signal.requestsInFlight, readers.readMetrics, clock);
   return unknownSignal;

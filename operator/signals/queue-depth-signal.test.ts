@@ -1,8 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { tasksErrors } from '@tradewind/tasks/port.ts';
 import { VirtualClock } from '../../test/harness/virtual-clock.ts';
+import type { Pod } from '../kubernetes/objects.ts';
 import { QueueDepthSignal } from './queue-depth-signal.ts';
 import type { QueueReader } from './queue-reader.ts';
+import { WorkerCommands } from './worker-commands.ts';
 
 /** A fake quorum queue. As in RabbitMQ, the ready count is current, and the other counts are updated every 5 s. */
 class SlowlyCountedQueue implements QueueReader {
@@ -43,6 +45,32 @@ test('new messages count at once, and those that consumers take do not look like
   await clock.sleep(600);
   await read(signal);
   expect(await read(signal)).toEqual([500, 5]);
+});
+
+test('commands that wait in the database count if more pods would run them, and otherwise keep one pod', async () => {
+  let samples = { running: 20, process: 480, limit: 100_000 };
+  const readMetrics = async () =>
+    Object.entries(samples)
+      .map(([state, count]) => `worker_commands{worker="any",state="${state}"} ${count}`)
+      .join('\n');
+  const kept = new WorkerCommands(readMetrics, clock);
+  const signal = new QueueDepthSignal({ queue: 'any', perReplica: 100 }, new SlowlyCountedQueue(), clock, { kept });
+  const pod = { metadata: { name: 'a' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } } as Pod;
+  const readWith = async (pods: Pod[]) => {
+    await signal.read({ ...replicas, pods });
+    await clock.sleep(2_000);
+    const reading = await signal.read({ ...replicas, pods });
+    await clock.sleep(2_000);
+    return reading.state === 'read' && [reading.value, reading.replicas];
+  };
+  expect(await readWith([pod])).toEqual([500, 5]);
+  samples = { running: 0, process: 0, limit: 100_000 };
+  expect([await readWith([pod]), await readWith([])]).toEqual([
+    [0, 1],
+    [0, 1],
+  ]);
+  samples = { running: 0, process: 0, limit: 0 };
+  expect(await readWith([pod])).toEqual([0, 0]);
 });
 
 test('whoever may not ask for what is ready is told what the server counted last', async () => {

@@ -1,6 +1,8 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { tasksErrors } from '@tradewind/tasks/port.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import type { Backlog } from '../plan/lag.ts';
+import type { Pace } from '../plan/pace.ts';
 import type { Reading } from '../plan/plan.ts';
 import { observeReports, type ReportedPace } from '../plan/reported-pace.ts';
 import type { QueueDepthSpec } from '../resource/signals.ts';
@@ -8,6 +10,7 @@ import { desiredReplicas } from './desired-replicas.ts';
 import { Polled } from './polled.ts';
 import type { QueueReader } from './queue-reader.ts';
 import type { Replicas, SignalSource } from './signal-source.ts';
+import type { KeptCommands, WorkerCommands } from './worker-commands.ts';
 
 const COUNT_EVERY_MS = 500;
 /** Wait after RabbitMQ refuses a passive declare, since each refusal costs a channel and a line in the server's log. */
@@ -17,6 +20,8 @@ interface QueueDepthOptions {
   /** The throughput of one replica in an earlier measurement. */
   handledPerSecond?: number | undefined;
   isDamped?: boolean | undefined;
+  /** Tells of the commands that have left the queue, and wait in the service's database. */
+  kept?: Pick<WorkerCommands, 'of'> | undefined;
 }
 
 /**
@@ -31,6 +36,8 @@ export class QueueDepthSignal implements SignalSource {
   readonly #messages: Polled<number>;
   readonly #handled: Polled<number>;
   readonly #known: number | undefined;
+  readonly #kept: QueueDepthOptions['kept'];
+  #lastKept: KeptCommands = { work: 0, all: 0 };
   #seen: ReportedPace | undefined;
   #refusedUntil = -Infinity;
 
@@ -39,6 +46,7 @@ export class QueueDepthSignal implements SignalSource {
     this.#queues = queues;
     this.#clock = clock;
     this.#known = options.handledPerSecond;
+    this.#kept = options.kept;
     const { queue, perReplica } = spec;
     const everyMs = COUNT_EVERY_MS;
     this.#messages = new Polled({ ask: () => this.#countMessages(queue), everyMs, clock });
@@ -58,7 +66,7 @@ export class QueueDepthSignal implements SignalSource {
       const written = handled + backlog.records;
       const position = { at: this.#clock.elapsed(), written, handled, replicas: replicas.ready, partitions: 1 };
       this.#seen = observeReports(this.#seen, position, this.#known);
-      const desired = desiredReplicas(backlog, this.#seen.pace, { goal: this.#spec, current: replicas.set });
+      const desired = this.#withKept(backlog, this.#seen.pace, replicas);
       // A server without statistics always reports a total of 0.
       return { signal, state: 'read', ...desired, ...(handled > 0 && { handled }) };
     } catch (error) {
@@ -66,6 +74,15 @@ export class QueueDepthSignal implements SignalSource {
       // Consumers declare their queue, so a missing queue needs one replica to create it.
       return { signal, state: 'unreadable', problem, ...(tasksErrors.is(error, 'queue-unknown') && { replicas: 1 }) };
     }
+  }
+
+  #withKept(backlog: Backlog, pace: Pace, { pods, set }: Replicas) {
+    const { work, all } = (this.#lastKept = this.#kept?.of(this.#spec.queue, pods) ?? this.#lastKept);
+    const desired = desiredReplicas({ ...backlog, records: backlog.records + work }, pace, {
+      goal: this.#spec,
+      current: set,
+    });
+    return all > 0 && desired.replicas === 0 ? { ...desired, replicas: 1 } : desired;
   }
 
   async #countReady(queue: string): Promise<number> {

@@ -4,6 +4,7 @@ import type { CancelWatch, IdleGroup } from './idle-groups.ts';
 import type { ConsumerGroup, GroupReading } from './kafka-lag.ts';
 import type { DatabaseState } from './pod-database.ts';
 import type { QueueReader } from './queue-reader.ts';
+import type { WorkerCommands } from './worker-commands.ts';
 
 /** Reads one scaling signal of one resource. It may keep state between readings. */
 export interface SignalSource {
@@ -28,6 +29,7 @@ export interface SignalReaders {
   /** Watches the offsets of an idle group. It returns undefined if the log cannot do that. */
   watchLag(group: IdleGroup): CancelWatch | undefined;
   queues: QueueReader;
+  kept: Pick<WorkerCommands, 'of'>;
   /**
    * Runs a PromQL query that returns one number.
    * @throws an error with advice if it returns none

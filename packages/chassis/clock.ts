@@ -26,6 +26,7 @@ export type JobKind =
   | 'group'
   | 'records'
   | 'queue'
+  | 'backlog'
   | 'dead-letters';
 
 /** A background job as the scheduler knows it. Its timers are held back while it has no work. */

@@ -89,7 +89,11 @@ function describeGroups(samples: Samples): ServiceReport['consumers'] {
 function describeQueues(samples: Samples): ServiceReport['consumers'] {
   return groupBy(samples('tasks_messages'), 'queue').map(([name, states]) => {
     const dead = sumOf(states, { state: 'dead' });
-    return { name, behind: sumOf(states, {}) - dead, parked: dead };
+    return {
+      name,
+      behind: sumOf(states, {}) - dead + sumOf(samples('worker_commands'), { worker: name }),
+      parked: dead,
+    };
   });
 }
 

@@ -1,12 +1,13 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import type { NewEvent, Envelope } from '@tradewind/messages/envelope.ts';
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
+import type { Backlogs } from './backlog.ts';
 
 /** Number of events in a stream, and so the position of its last event; 0 if it has none. */
 export type Version = number;
 
 /** The port to one service's event store: its streams, and the effects that commit together with them. */
-export interface EventStore extends Partial<Removing>, Partial<StoreClock> {
+export interface EventStore extends Backlogs, Partial<Removing>, Partial<StoreClock> {
   /**
    * Appends events to streams, with effects that commit with them: all or none, in one round trip.
    * Each event then waits in the outbox for the topic of this store.

@@ -16,6 +16,7 @@ export function asCanary(ports: ServicePorts, clock: Pick<Clock, 'now'>): Servic
   const { lot, tasks } = ports;
   return {
     ...ports,
+    isCanary: true,
     ...(lot && { lot: withRedrives(lot, clock.now() - RELEASE_BEGAN_WITHIN_MS) }),
     ...(tasks && { tasks: withoutDeadLetters(tasks) }),
   };

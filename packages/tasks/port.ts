@@ -46,6 +46,11 @@ export interface Tasks {
    */
   deadLetters(queue: string, limit: number): Promise<DeadLetter[]>;
   /**
+   * Makes a dead letter of a message that its consumer has taken off the queue, and kept elsewhere.
+   * @throws CodedError `queue-unknown` · `tasks-unavailable`
+   */
+  addDeadLetter(queue: string, letter: Omit<DeadLetter, 'id' | 'at'>): Promise<void>;
+  /**
    * Puts dead letters back at the end of their queue, as if never tried: all, or those with these ids.
    * @returns how many. @throws CodedError `queue-unknown`
    */

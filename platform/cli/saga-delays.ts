@@ -2,10 +2,14 @@ import { describeAwaited, isAlarming, isDelayed } from '@tradewind/core/sagas/in
 import { describeHeld } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
+import { describeWaits } from '@tradewind/core/workers/waits.ts';
 import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { formatNumber } from './number-format.ts';
 import { formatAge } from './process-reports.ts';
 import { formatTable } from './table.ts';
+
+/** Most failures have passed before this time. */
+const FAILING_FROM_MS = 30_000;
 
 /** The part of `tradewind status` about work that waits, or that has been given up. */
 export interface Delays {
@@ -14,6 +18,8 @@ export interface Delays {
   timedOut?: (NonNullable<SagaList['timedOut']>[number] & { saga: string })[];
   /** The workers that are paused, or whose provider is down. */
   heldWorkers?: WorkerReport[];
+  /** The workers for which commands wait outside of their queues. */
+  backlogs?: WorkerReport[];
 }
 
 export function toDelays(lists: SagaList[], workers: WorkerReport[]): Delays {
@@ -22,11 +28,14 @@ export function toDelays(lists: SagaList[], workers: WorkerReport[]): Delays {
   );
   const timedOut = lists.flatMap(({ name: saga, timedOut = [] }) => timedOut.map((each) => ({ saga, ...each })));
   const heldWorkers = workers.filter(({ status }) => status !== 'running');
-  return Object.fromEntries(Object.entries({ waiting, timedOut, heldWorkers }).filter(([, all]) => all.length > 0));
+  const backlogs = workers.filter((each) => each.waiting);
+  return Object.fromEntries(
+    Object.entries({ waiting, timedOut, heldWorkers, backlogs }).filter(([, all]) => all.length > 0),
+  );
 }
 
-/** Formats a table of the sagas that wait, and one of those that have timed out. Empty ones are left out. */
-export function formatDelays({ waiting, timedOut }: Delays, now: number): string[] {
+/** Formats tables of the sagas that wait, of those that have timed out, and of the commands that wait. Empty ones are left out. */
+export function formatDelays({ waiting, timedOut, backlogs }: Delays, now: number): string[] {
   const waits = waiting?.map((each) => [
     each.saga,
     each.step,
@@ -40,20 +49,24 @@ export function formatDelays({ waiting, timedOut }: Delays, now: number): string
     formatNumber(sagas),
     `${ageOf(lastAt, now)} ago`,
   ]);
+  const commands = backlogs?.map((each) => [each.worker, ...formatWaiting(each, now)]);
   return [
     ...(waits ? [formatTable(['SAGA', 'STEP', 'WAITS FOR', 'SAGAS', 'LONGEST'], waits)] : []),
     ...(timeouts ? [formatTable(['SAGA', 'STEP', 'TIMED OUT', 'LAST'], timeouts)] : []),
+    ...(commands ? [formatTable(['WORKER', 'COMMANDS WAIT', 'LONGEST'], commands)] : []),
   ];
 }
 
 /** Says in a sentence each which delays need attention, and where to look next. */
-export function listDelayTroubles({ waiting = [], timedOut = [], heldWorkers = [] }: Delays, now: number): string[] {
+export function listDelayTroubles(delays: Delays, now: number): string[] {
+  const { waiting = [], timedOut = [], heldWorkers = [], backlogs = [] } = delays;
   return [
     ...heldWorkers.map(
       (held) =>
         escapeControls(describeHeld(held, ageOf(held.since ?? '', now))) +
         (held.status === 'paused' ? `: tradewind workers resume ${held.worker}` : '.'),
     ),
+    ...backlogs.flatMap((each) => describeFailing(each, now) ?? []),
     ...waiting
       .filter((each) => isDelayed(each, now))
       .map(
@@ -67,6 +80,22 @@ export function listDelayTroubles({ waiting = [], timedOut = [], heldWorkers = [
           `The saga ${saga} timed out at ${step} ${ageOf(lastAt, now)} ago: tradewind sagas list --state cancelled --reason step-timed-out`,
       ),
   ];
+}
+
+/** Returns what the commands of a worker wait for, and the longest wait. */
+export function formatWaiting({ waiting }: WorkerReport, now: number): [string, string] {
+  return waiting ? [describeWaits(waiting.for, formatNumber), ageOf(waiting.since, now)] : ['', ''];
+}
+
+/** Commands that fail while their provider takes others point to a bug, or to their data. */
+function describeFailing({ worker, status, waiting, lastError }: WorkerReport, now: number): string | undefined {
+  const count = waiting?.for.retry ?? 0;
+  if (status !== 'running' || !waiting || count === 0 || now - Date.parse(waiting.since) < FAILING_FROM_MS)
+    return undefined;
+  const subject = count === 1 ? `1 command of ${worker} keeps` : `${formatNumber(count)} commands of ${worker} keep`;
+  return escapeControls(
+    `${subject} failing, for up to ${ageOf(waiting.since, now)}${lastError ? ` (${lastError})` : ''}.`,
+  );
 }
 
 function countOf({ sagas, isLeast }: { sagas: number; isLeast?: true }): string {

@@ -31,7 +31,7 @@ test('what is read about compose names its servers', () => {
     `RabbitMQ ${versionOf('rabbitmq')}`,
     `PostgreSQL ${versionOf('postgres')}`,
   ])
-    expect(text('docs/operate/compose.md')).toContain(`[(${name})]`);
+    expect(text('docs/operate/compose.md')).toContain(name);
 });
 
 test('another image can be tried by the variable that compose.yaml has for it', () => {

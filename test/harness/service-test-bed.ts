@@ -166,12 +166,14 @@ export class ServiceTestBed {
     );
   }
 
-  /** Waits until every queue is empty and every event is in the log. */
+  /** Waits until every queue and backlog is empty and every event is in the log. */
   waitUntilSettled(): Promise<void> {
     return this.clock.until(async () => {
       const depths = await this.ports.tasks.depths();
       const backlogs = await Promise.all([this.ports.store.backlog('log'), this.ports.store.backlog('tasks')]);
+      const waiting = await this.ports.store.summarizeBacklogs(depths.map(({ queue }) => queue));
       return (
+        waiting.every(({ held, since }) => held === 0 && since === null) &&
         depths.every(({ ready, unsettled, retrying }) => [ready, unsettled, retrying].every((count) => count === 0)) &&
         backlogs.every(({ rows }) => rows === 0)
       );

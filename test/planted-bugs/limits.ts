@@ -1,17 +1,30 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-/** Planted bugs in the limiter of workers. */
+const inMailer = (name: string, description: string, file: string, [find, replace]: [string, string]): Mutant => ({
+  name,
+  description,
+  system: 'test/systems/mailer/system.ts',
+  patches: [{ file: `packages/core/commands/runtime/backlog/${file}`, find, replace }],
+});
+
+/** Planted bugs in the backlogs of workers. */
 export const limitBugs: Mutant[] = [
-  {
-    name: 'limit-for-each-process',
-    description: "a process keeps a worker's limits, but does not count the calls of the others",
-    system: 'test/systems/mailer/system.ts',
-    patches: [
-      {
-        file: 'packages/core/workers/runtime/limiter.ts',
-        find: 'deal(linesOf({ ...others, [this.#shares.id]: { lines: own } }),',
-        replace: 'deal(own,',
-      },
-    ],
-  },
+  inMailer(
+    'limit-for-each-process',
+    "a process keeps a worker's limits, but does not count the calls of the others",
+    'holder.ts',
+    ['holder !== this.#id || !removed.includes(id)', 'holder === this.#id && !removed.includes(id)'],
+  ),
+  inMailer(
+    'retry-loses-its-place',
+    'a command of a key with `atOnce: 1` waits for its retry behind the later ones',
+    'rows.ts',
+    ['inOrder: place?.inOrder === true', 'inOrder: false'],
+  ),
+  inMailer(
+    'oldest-row-first',
+    'the oldest row starts first, so a key with many rows keeps the others waiting',
+    'choose.ts',
+    ['a.round - b.round || a.turn - b.turn', 'a.row.dueAt - b.row.dueAt'],
+  ),
 ];

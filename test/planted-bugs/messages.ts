@@ -19,8 +19,8 @@ export const messageBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/core/commands/runtime/dispatcher.ts',
-        find: 'await executor.handle(toDelivered(service, { command, executor, lineage, copy }, envelope));',
-        replace: `const handling = executor.handle(toDelivered(service, { command, executor, lineage, copy }, envelope));
+        find: 'await executor.handle(toDelivered(service, { command, executor, lineage, copy, turn }, envelope));',
+        replace: `const handling = executor.handle(toDelivered(service, { command, executor, lineage, copy, turn }, envelope));
           await (copy.queue.startsWith('notifications.') ? void handling.catch(() => undefined) : handling);`,
       },
     ],
@@ -31,8 +31,8 @@ export const messageBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/core/parts/runtime/event-consumer.ts',
-        find: '(batch) => parking.handleBatch(batch, { width, cares }, traced),',
-        replace: 'async (batch) => void parking.handleBatch(batch, { width, cares }, traced).catch(() => undefined),',
+        find: 'return finish ? handling.then(() => finish(batch)) : handling;',
+        replace: 'return Promise.resolve(void handling.then(() => finish?.(batch)).catch(() => undefined));',
       },
     ],
   },

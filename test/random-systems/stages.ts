@@ -52,9 +52,9 @@ export function onMemory(system: System): Stage {
   };
 }
 
-/** Counts what waits in a store: for the relay, or for a timer that is due within a minute. */
+/** Counts what waits in a store: for the relay, for a worker, or for a timer that is due within a minute. */
 const STORE = `
-  select (select count(*) from waiting_events(0, null)) + (select count(*) from outbox_tasks)
+  select (select count(*) from waiting_events(0, null)) + (select count(*) from outbox_tasks) + (select count(*) from backlog)
     + (select count(*) from timers where due_at < extract(epoch from now()) * 1000 + 60000) as waiting,
     (select count(*) from events) as done`;
 /** Counts the commands in queues, and the records that a consumer group has not passed. */

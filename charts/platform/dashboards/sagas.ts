@@ -88,10 +88,20 @@ export const sagas = dashboard({
       },
       {
         title: 'Workers that are paused or wait',
-        about: '1 while a worker is paused, or probes a provider that is down: `tradewind workers list`.',
+        about:
+          '1 while a worker is paused, is held by its provider, or probes one that is down: `tradewind workers list`.',
         unit: 'short',
         queries: {
           '{{worker}} {{state}}': `max by (worker, state) (${select('worker_state', 'state!="running"')}) or on () vector(0)`,
+        },
+      },
+      {
+        title: 'Commands that wait',
+        about:
+          'Commands that have left their queue, by what they wait for. Only those that wait for a `process` need more pods.',
+        unit: 'short',
+        queries: {
+          '{{worker}} {{state}}': `max by (worker, state) (${select('worker_commands', 'state!="running"')}) or on () vector(0)`,
         },
       },
     ],

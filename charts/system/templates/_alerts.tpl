@@ -54,6 +54,11 @@
   for: 15m
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.worker }}" }} is still paused: tradewind workers list" }
+- alert: TradewindCommandsKeepFailing
+  expr: max by (worker) (worker_commands_oldest_seconds{ {{- $here }}}) > 900 and on (worker) worker_commands{ {{- $here }}, state="retry"} > 0
+  for: 5m
+  labels: { severity: warning }
+  annotations: { summary: "Some commands of {{ "{{ $labels.worker }}" }} keep failing: tradewind workers list" }
 - alert: TradewindSagaParked
   expr: increase(sagas_parked_total{ {{- $here }}}[15m]) > 0
   labels: { severity: warning }

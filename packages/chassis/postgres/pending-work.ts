@@ -51,15 +51,16 @@ export interface WorkSource {
 
 /** Creates the scan that asks all these adapters of one database by one statement. */
 export function scanDatabase(sources: WorkSource[], findWork: FindWork): WorkScan {
-  const stamps = new Map<number, string>();
+  const stamps = new Map<string, string>();
   return {
     kinds: toQuestion(sources, 0).clauses.flatMap(({ kinds, inPlaceOf }) => kinds.concat(inPlaceOf?.kind ?? [])),
     async find(soon) {
       const { clauses, ...question } = toQuestion(sources, soon);
-      const news = (await findWork(question)).filter(([at, , stamp]) => stamp === null || stamp !== stamps.get(at));
+      const found = await findWork(question);
+      const news = found.filter(([at, name, stamp]) => stamp === null || stamp !== stamps.get(`${at} ${name}`));
       return news.map(([at, name, stamp, detail]) => {
         const { kinds = [], service = '', inPlaceOf } = clauses[at] ?? {};
-        if (stamp !== null) stamps.set(at, stamp);
+        if (stamp !== null) stamps.set(`${at} ${name}`, stamp);
         inPlaceOf?.tell(name ?? service, detail);
         return kinds.map((kind) => ({ kind, name: name ?? service }));
       });

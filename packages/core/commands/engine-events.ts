@@ -5,8 +5,8 @@ import type { Withdrawal } from './withdrawal.ts';
 /** A message embedded in another message, in the version in which it was written. */
 export const wireMessage = z.object({ type: z.string(), data: z.unknown() });
 
-/** The event by which the runtime answers a command that produced no event. Its `causationid` is the command's id. */
-export const { CommandAnswered } = contract('engine', {
+/** The events that the runtime stores about a command. Their `causationid` is the command's id. */
+export const { CommandAnswered, CommandKept } = contract('engine', {
   events: {
     CommandAnswered: {
       summary: 'A command led to no event, and the runtime answers it: with the first answer if it is a repeated one.',
@@ -16,6 +16,11 @@ export const { CommandAnswered } = contract('engine', {
         z.object({ outcome: z.literal('rejected'), detail: z.string() }),
         z.object({ outcome: z.literal('events'), events: z.array(wireMessage) }),
       ]),
+    },
+    CommandKept: {
+      summary:
+        'A command that nobody would send again has left its queue, and waits in the database. After a restore, a recovery sends it again from this event.',
+      schema: z.object({ exchange: z.string(), routingKey: z.string(), envelope: z.looseObject(wireMessage.shape) }),
     },
   },
 });
@@ -33,6 +38,18 @@ export function toDetail(text: string): string {
 /** The extension attribute of a command whose schema has conversions, if its sender has run them. */
 export interface ConvertedAttribute {
   converted?: boolean;
+}
+
+/** The extension attributes by which a command finds its place among those that wait. */
+export interface BacklogAttributes {
+  /** True on each copy that a saga sends after the first. False on a first one whose id does not show that a saga has sent it. */
+  resent?: boolean;
+  /** For the command of a reaction: the time and the offset of its event in the log, which sort as a text too. */
+  sequence?: string;
+  /** A later command with the same value replaces this one while it waits. */
+  series?: string;
+  /** Set on a dead letter whose key has gone on without it. */
+  late?: boolean;
 }
 
 /** The extension attribute of an answer that its saga has taken in the answer's own commit. */

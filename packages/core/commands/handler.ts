@@ -7,7 +7,7 @@ import { reviewOptions } from '@tradewind/messages/options.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { describeUnknownField, findUnknownField } from '@tradewind/messages/unknown-field.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
-import type { ConvertedAttribute } from '../commands/engine-events.ts';
+import { CommandKept, type ConvertedAttribute } from '../commands/engine-events.ts';
 import type { Withdrawal } from '../commands/withdrawal.ts';
 import { engine } from '../parts/engine.ts';
 import type { Part, PartContext } from '../parts/part.ts';
@@ -50,7 +50,7 @@ export function handler<Command extends CommandType>(
   return {
     kind: 'handler',
     uses: [commandSettings, ...uses],
-    needs: () => ({ handles: commands }),
+    needs: () => ({ handles: commands, publishes: [CommandKept] }),
     warnings: () => doubts,
     create(context) {
       const handle = create(context);

@@ -1,3 +1,4 @@
+import { wireType } from '@tradewind/messages/codec.ts';
 import { contract, type DataOf } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
 
@@ -29,6 +30,12 @@ export const { CommandWithdrawn } = contract('engine', {
     }),
   },
 }).events;
+
+const NOTICE = wireType(CommandWithdrawn.definition);
+
+export function isNotice({ type }: { type: string }): boolean {
+  return type === NOTICE;
+}
 
 export type Withdrawal = DataOf<typeof CommandWithdrawn>;
 export type Cancelled = NonNullable<Withdrawal['cancelled']>;

@@ -5,7 +5,6 @@ import type { Route } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
-import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
@@ -18,6 +17,7 @@ import type { QuestionType } from '@tradewind/messages/question.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
 import type { Handling } from '../commands/handling.ts';
+import type { ServiceBacklogs } from '../commands/runtime/backlog/backlogs.ts';
 import type { SharedCommits } from '../commands/runtime/shared-commits/shared-commits.ts';
 import type { ChangeSource } from '../http/runtime/live/change-source.ts';
 import type { Served } from '../http/served.ts';
@@ -28,7 +28,7 @@ import type { Tenants } from '../tenants/tenants.ts';
 import type { WatchCall } from '../workers/limits.ts';
 import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
-import type { SagaDirectory } from './runtime/saga-directory.ts';
+import type { NearStore, SagaDirectory } from './runtime/saga-directory.ts';
 import type { SharedProcess } from './runtime/shared-process.ts';
 import type { Renamable } from './stored-names.ts';
 
@@ -225,8 +225,10 @@ export interface PartContext {
   readonly sharedCommits?: SharedCommits | undefined;
   /** Tells the services what has become of a saga's commands, if all services run in this process. */
   readonly sagaDirectory?: SagaDirectory | undefined;
-  /** Finds the outbox of this service, or of another one that runs in this process. */
-  readonly outboxOf?: ((service: string) => Pick<Outbox, 'backlog'> | undefined) | undefined;
+  /** Finds the store of this service, or of another one that runs in this process. */
+  readonly storeOf?: ((service: string) => NearStore | undefined) | undefined;
+  /** The commands that wait for the service's workers. A service without an event store has none. */
+  readonly backlogs?: ServiceBacklogs | undefined;
   /** What the service shares with the others of its process. */
   readonly sharedProcess?: SharedProcess | undefined;
   /** The names that the service lists as given up. */

@@ -9,6 +9,7 @@ import {
   personal,
   post,
   Refusal,
+  RetryAfter,
   saga,
   service,
   system,
@@ -21,6 +22,7 @@ import type { ArchivedLetter } from '../commands/dead-letters/schemas.ts';
 import { SagaDirectory } from '../parts/runtime/saga-directory.ts';
 import type { DeclaredService } from '../services/service.ts';
 import { assembleSystem } from '../systems/system.ts';
+import { fetchLastErrors } from './inspection/last-errors.ts';
 import { listSchema, storySchema } from './inspection/schemas.ts';
 import type { Saga } from './saga.ts';
 
@@ -130,9 +132,10 @@ test("an undo that waits for its failing step says that the error is the step's"
       .undo(bank.Void, { done: bank.Voided }),
   );
   await pass(180);
-  expect(await report('void')).toMatchObject({
-    failure: { error: 'the provider answered 400 (from Charge, which must end before it is undone)' },
-  });
+  const get = async (path: string) => (await bed.request(banks, `GET ${path}`)).body;
+  expect(await fetchLastErrors(await story(), get)).toMatchObject([
+    { step: 'void', error: 'the provider answered 400 (from its step, which must end before it is undone)' },
+  ]);
 });
 
 describe('a skip', () => {
@@ -218,8 +221,7 @@ describe('a skip', () => {
     before = { stamp: fail };
     await start(begin().step(bank.Stamp, { done: bank.Signed, attempts: Infinity, mayStay: true }).wait('30d'));
     await pass(40);
-    const depths = await banks.ports.tasks!.depths();
-    expect(depths.find(({ queue }) => queue === 'bank.stamp')?.retrying).toBeGreaterThan(0);
+    expect(await banks.ports.store!.listBacklog('bank.stamp', undefined, 9)).toHaveLength(1);
     await skip('stamp');
     await pass(1);
     before = {};
@@ -353,7 +355,8 @@ describe('an answer by hand', () => {
   });
 
   test('that is a rejection cancels the saga, although the undo overtakes the withdrawal', async () => {
-    before = { charge: fail };
+    // The retry is due after the undo has come, and before the withdrawal.
+    before = { charge: () => Promise.reject(new RetryAfter('3s')) };
     await start(billing);
     await banks.stop();
     await answer('charge', { jobId: 'j1' }, 'Declined');

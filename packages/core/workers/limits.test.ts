@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
-import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
+import { hasChanges, type BacklogStep } from '@tradewind/event-store/backlog.ts';
+import { storeErrors } from '@tradewind/event-store/port.ts';
 import { contract, get, id, post, RetryAfter, saga, service, worker, z } from 'tradewind';
 import { ending, expectLedgerToHold } from '../../../test/harness/endings.ts';
 import { SystemTestBed, type Replica } from '../../../test/harness/system-test-bed.ts';
@@ -29,7 +30,7 @@ interface Options {
   of?: 'Send' | 'Recall';
 }
 
-/** The saga sends its command again every few seconds, so the queue has copies of each command that waits. */
+/** The saga sends its command again every few seconds, so copies of each command that waits keep coming. */
 function mailer({ takesMs = 0, fails, of = 'Send', ...options }: Options, timeout: '2s' | '1d' = '2s') {
   const act = async (data: Mail) => {
     const call = { ...data, at: bed.clock.now(), until: Infinity };
@@ -56,19 +57,15 @@ async function send(to: Replica, tenant: string, count = 1): Promise<void> {
     await bed.request(to, 'POST /mails', { body: { mailId: `${tenant}${n}`, tenant } });
 }
 
-/** Starts a process whose reads and writes of the shares go through `around`. */
-const startWith = (declared: ReturnType<typeof mailer>, around: <T>(call: () => Promise<T>) => Promise<T>) =>
+/** Starts a process whose steps of its backlogs go through `around`. */
+const startWith = (
+  declared: ReturnType<typeof mailer>,
+  around: <T>(call: () => Promise<T>, step: BacklogStep) => Promise<T>,
+) =>
   bed.start(declared, {
-    ports({ store }) {
-      const isShares = (name = '') => name.startsWith('limits:');
-      const findLevels: EventStore['findLevels'] = (names) =>
-        isShares(names[0]) ? around(() => store!.findLevels(names)) : store!.findLevels(names);
-      const append: EventStore['append'] = (writes, effects) =>
-        isShares(effects?.levels?.[0]?.name)
-          ? around(() => store!.append(writes, effects))
-          : store!.append(writes, effects);
-      return { store: { ...store!, findLevels, append } };
-    },
+    ports: ({ store }) => ({
+      store: { ...store!, stepBacklog: (queue, step) => around(() => store!.stepBacklog(queue, step), step) },
+    }),
   });
 
 const of = (tenant: string) => calls.filter((call) => call.tenant === tenant);
@@ -104,11 +101,12 @@ test.each([
   await send(replica, 'busy', 70);
   await untilCalls(1);
   const sentAt = bed.clock.now();
+  const { ready } = await replica.ports.store!.stepBacklog('mails.send', { want: 1 });
+  expect(ready.map(({ key }) => key)).toEqual([expect.not.stringContaining('busy')]);
   await send(replica, 'quiet');
   await untilCalls(71, 20_000);
   expect(of('quiet')[0]!.at - sentAt).toBeLessThan(1_000);
   expect([mostAtOnce(of('busy')), await deadLetters(replica)]).toEqual([1, []]);
-  expect(JSON.stringify(await replica.ports.store!.listLevels('limits:', '', 9))).not.toContain('busy');
 });
 
 test('a long call keeps its slot, and a process that falls silent loses it after 15 s', async () => {
@@ -130,14 +128,14 @@ test('a long call keeps its slot, and a process that falls silent loses it after
   expect(calls).toHaveLength(2);
 });
 
-test('a process that stops gives its slots back, and an idle one leaves the shares alone', async () => {
+test('a process that stops gives its slots back, and an idle one writes nothing', async () => {
   let statements = 0;
   const declared = mailer({ limits: { perSecond: 2 } }, '1d');
   const first = await bed.start(declared);
   await send(first, 'a', 6);
   await untilCalls(2);
   await first.stop();
-  await startWith(declared, (call) => ((statements += 1), call()));
+  await startWith(declared, (call, step) => ((statements += Number(hasChanges(step))), call()));
   await untilCalls(6, 3_000);
   await bed.clock.sleep(1_100);
   const busy = statements;

@@ -12,8 +12,11 @@ type KeyField<Data> = { [Field in keyof Data]-?: Data[Field] extends string | nu
 
 /** The limits of a worker as they are declared. */
 export interface Limits<Data> extends Bounds {
-  /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
-  each?: Bounds & { by: KeyField<Data> | 'tenant' | ((command: Data) => string | number) };
+  /**
+   * The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. Keys take turns.
+   * With `atOnce: 1`, the calls of a key keep their order, and `keep: 'latest'` lets a command replace those that wait before it.
+   */
+  each?: Bounds & { by: KeyField<Data> | 'tenant' | ((command: Data) => string | number); keep?: 'latest' };
 }
 
 /** The limits of a worker without the means to find a key. */
@@ -22,7 +25,13 @@ export interface AllBounds extends Bounds {
 }
 
 /** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
-export type WatchCall = (call: { worker: string; limits: AllBounds; key: string }) => () => void;
+export type WatchCall = (call: {
+  worker: string;
+  limits: AllBounds;
+  key: string;
+  id: string;
+  isLate: boolean;
+}) => () => void;
 
 /**
  * Checks declared limits.
@@ -32,10 +41,17 @@ export type WatchCall = (call: { worker: string; limits: AllBounds; key: string 
 export function checkLimits<Data>(limits: Limits<Data>, worker: string): ((command: Data) => string) | undefined {
   const { each } = limits;
   const given = [limits.atOnce, limits.perSecond, each?.atOnce, each?.perSecond].filter((n) => n !== undefined);
-  if (given.length === 0 || given.some((n) => !Number.isInteger(n) || n < 1))
+  if ((given.length === 0 && !each) || given.some((n) => !Number.isInteger(n) || n < 1))
     refuseDeclaration(`the limits of the worker ${worker} need atOnce or perSecond, as whole numbers from 1 on`);
-  if (!each) return undefined;
-  const { by } = each;
+  return each && checkKeys(each, worker);
+}
+
+function checkKeys<Data>(
+  { by, keep, atOnce }: NonNullable<Limits<Data>['each']>,
+  worker: string,
+): (command: Data) => string {
+  if (keep !== undefined && (keep !== 'latest' || atOnce !== 1))
+    refuseDeclaration(`limits.each of the worker ${worker} can only have keep: 'latest', and needs atOnce: 1 for that`);
   if (typeof by === 'function') return (command) => String(by(command));
   if (typeof by !== 'string')
     refuseDeclaration(`limits.each of the worker ${worker} needs by: a field of its command, or a function`);

@@ -80,12 +80,15 @@ test.each([{ attempts: 1 }, { timeout: '1h' as const }])(
   },
 );
 
-test('a kept command that fails goes to its queue, sealed', async () => {
+test('a kept command that fails waits in its backlog, sealed', async () => {
   const { seen, send, settle } = await startPod({ work: (call) => call === 1 && Promise.reject(new Error('jammed')) });
   await send();
+  await bed.clock.sleep(50);
+  const rows = [...bed.memory.of('office').store.backlogs.get('office.send')!.rows.values()];
+  expect(rows).toHaveLength(1);
+  expect(JSON.stringify(rows)).not.toMatch(/Lovelace|isKept/);
   await settle();
-  expect([seen.queued.length, seen.names.length]).toEqual([1, 2]);
-  expect(JSON.stringify(seen.queued)).not.toMatch(/Lovelace|isKept/);
+  expect([seen.queued.length, seen.names.length]).toEqual([0, 2]);
 });
 
 test("a kept command that is lost with its commit's answer is sent again by its saga", async () => {

@@ -14,18 +14,45 @@ export interface Retries {
   maxWait?: Duration;
 }
 
+interface FailureOptions extends ErrorOptions {
+  /**
+   * Says that the call has certainly changed nothing, as when its request was turned away. If all calls of a command say so, a
+   * cancellation withdraws it. Otherwise the command is run to its end, and is then undone.
+   */
+  effect?: 'none' | undefined;
+}
+
 /** A worker throws this to have its command tried again later. That uses up no attempt. */
 export class RetryAfter extends Error {
   override readonly name: string = 'RetryAfter';
   readonly wait: string | null | undefined;
+  readonly effect: FailureOptions['effect'];
+  readonly holds: 'key' | 'worker' | undefined;
 
   /**
    * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. A time in epoch
    * seconds or milliseconds is a date too. Anything else makes this an ordinary failure.
+   * @param options with `holds`, the other commands of its key in `limits.each` wait too, or all of its worker.
    */
-  constructor(wait: string | null | undefined, options?: ErrorOptions) {
+  constructor(wait: string | null | undefined, options?: FailureOptions & { holds?: 'key' | 'worker' | undefined }) {
     super(`the worker asks to be tried again after ${wait}`, options);
     this.wait = wait;
+    this.effect = options?.effect;
+    this.holds = options?.holds;
+  }
+}
+
+/** A worker throws this in the place of an ordinary error, to say what it knows about the failure. */
+export class CallFailure extends Error {
+  override readonly name: string = 'CallFailure';
+  readonly effect: FailureOptions['effect'];
+  readonly permanent: boolean;
+
+  /** @param options with `permanent`, no retry can help, so the command becomes a dead letter at once. */
+  constructor(message: string, options?: FailureOptions & { permanent?: boolean | undefined }) {
+    super(message, options);
+    this.effect = options?.effect;
+    this.permanent = options?.permanent === true;
   }
 }
 

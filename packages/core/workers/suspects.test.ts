@@ -154,6 +154,25 @@ test('a call that hangs neither keeps other work out for long, nor hides the com
   expect(await outcomeOf('/mails/well')).toBe('confirmed');
 });
 
+test('suspects hold up no other worker while they take their turns', async () => {
+  behave = (call) => (call.startsWith('render') ? current.clock.sleep(25_000) : undefined);
+  for (const jobId of 'abcd') await start('/jobs', jobId);
+  for (const kills of [1, 2]) {
+    await supervise(60_000, () => calls.length === 4 * kills);
+    void current.kill();
+  }
+  await supervise(60_000, () => calls.length > 8);
+  for (const jobId of 'efgh') {
+    await start('/mails', jobId);
+    await supervise(1_000);
+    expect(calls).toContain(`send ${jobId}`);
+    await supervise(15_000);
+  }
+  await supervise(120_000);
+  expect([await outcomeOf('/jobs/d'), deadLetters()]).toEqual(['confirmed', []]);
+  await expectLedgerToHold(bed, office, printer, mailer);
+});
+
 test('processes that end at a breakpoint in a call make no suspect of its command', async () => {
   isDebugged = true;
   behave = () => (deaths < 7 ? killsAfter(20_000) : undefined);

@@ -6,6 +6,7 @@ import { kebabCase } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { RetryPolicy } from '@tradewind/tasks/port.ts';
 import { dispatcher } from '../commands/dispatcher.ts';
+import { CommandKept } from '../commands/engine-events.ts';
 import { commandSettings } from '../commands/handler.ts';
 import { toHandling } from '../commands/handling.ts';
 import { engine } from '../parts/engine.ts';
@@ -23,6 +24,8 @@ export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http
   tenant: string | undefined;
   /** For a compensation, the `key` of the command that it undoes. */
   undoes: string | undefined;
+  /** Set if the command was a dead letter, and later commands of its key may have run since. */
+  isLate?: boolean;
   /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
   signal: AbortSignal;
   /** The command's correlation id and trace context, to pass on to the external system. */
@@ -40,6 +43,8 @@ export interface WorkerDefinition<Command extends CommandType, Result, Db = unkn
   deadline?: Duration;
   /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
   limits?: Limits<DataOf<Command>>;
+  /** Says which commands start first when many wait: from 1, the most urgent, to 5. Default 3. */
+  priority?(command: DataOf<Command>): number;
   /** How often a call that throws is tried, and the waits between. */
   retries?: Retries;
   /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
@@ -82,6 +87,7 @@ const OPTIONS: KnownOptions<WorkerDefinition<CommandType, unknown>> = {
   queue: 'plain',
   deadline: 'guard',
   limits: 'guard',
+  priority: 'plain',
   retries: 'plain',
   transaction: 'guard',
   confined: 'plain',
@@ -113,11 +119,12 @@ export function worker<
   const name = kebabCase(command.type);
   const doubts = reviewWorker(`the worker ${name}`, definition);
   checkConfined(name, definition);
+  checkPriority(name, definition.priority);
   const storedAs = kebabCase(command.formerly ?? command.type);
   const deadlineMs =
     deadline === undefined ? undefined : toMilliseconds(deadline, `the deadline of the worker ${name}`);
   const keyIn = limits && checkLimits(limits, name);
-  const retry = retryPolicyOf(name, { limits, retries });
+  const retry = retries && toRetryPolicy(retries, name);
   const { queued, needs } = bindQueue(name, command, definition.queue);
   return {
     kind: 'worker',
@@ -126,7 +133,7 @@ export function worker<
     handling: toHandling(`the worker ${name}`, 'worker', definition.replaces, ['handler', 'program']),
     isPaced: (retries ?? limits) !== undefined,
     ...withTables(name, definition, [dispatcher, commandSettings, ...uses]),
-    needs: () => needs,
+    needs: () => ({ ...needs, publishes: [CommandKept] }),
     warnings: () => doubts,
     create: (context) =>
       engine().createWorker({ name, storedAs, command: queued, definition, deadlineMs, keyIn, retry }, context),
@@ -154,12 +161,12 @@ function reviewWorker(subject: string, definition: { limits?: { each?: unknown }
   return [
     ...reviewOptions(subject, definition, OPTIONS),
     ...reviewOptions(`limits of ${subject}`, limits, { ...BOUNDS, each: 'guard' }),
-    ...reviewOptions(`limits.each of ${subject}`, limits?.each, { ...BOUNDS, by: 'plain' }),
+    ...reviewOptions(`limits.each of ${subject}`, limits?.each, { ...BOUNDS, by: 'plain', keep: 'plain' }),
     ...reviewOptions(`retries of ${subject}`, retries, RETRIES),
   ];
 }
 
-/** The delays of a queue grow with each wait for a limit, so a worker with limits always counts its failures itself. */
-function retryPolicyOf(name: string, { limits, retries }: { limits: unknown; retries: Retries | undefined }) {
-  return (retries ?? limits) ? toRetryPolicy(retries ?? {}, name) : undefined;
+function checkPriority(name: string, priority: unknown): void {
+  if (priority !== undefined && typeof priority !== 'function')
+    refuseDeclaration(`the priority of the worker ${name} must be a function of its command, which returns 1 to 5`);
 }

@@ -1,6 +1,7 @@
 import { describe } from '@jest/globals';
 import { appendEffects } from './append-effects.ts';
 import { appends } from './appends.ts';
+import { backlog } from './backlog.ts';
 import { concurrency } from './concurrency.ts';
 import type { OpenStore } from './harness.ts';
 import { levels } from './levels.ts';
@@ -25,6 +26,7 @@ export function eventStoreConformance(name: string, open: OpenStore): void {
       outboxes,
       takingBack,
       removals,
+      backlog,
     ])
       part(open);
   });

@@ -35,8 +35,6 @@ export const LEVEL_KINDS = {
     isWrittenAtStart: true,
   },
   leftCopies: { name: 'personal-data:copies:', schema: 'LeftCopies', tenant: 'in-key', lives: 'for-good' },
-  workerState: { name: 'limits:state:', schema: 'WorkerState', tenant: 'in-data', lives: 'for-good' },
-  workerShares: { name: 'limits:', schema: 'Entries<Share>', tenant: 'in-data', lives: 'with-processes' },
   slowCalls: { name: 'slow-calls', schema: 'SlowCalls', tenant: 'in-data', lives: 'with-processes' },
   roster: {
     name: 'sagas:roster',

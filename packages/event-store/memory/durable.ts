@@ -1,6 +1,7 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { OutboxLane, OutboxRow } from '../outbox.ts';
 import type { Level, StoredResponse, Snapshot, Timer } from '../port.ts';
+import type { DurableBacklog } from './backlog.ts';
 
 interface Lease {
   holder: string;
@@ -23,6 +24,7 @@ export class DurableState {
   readonly responses = new Map<string, StoredResponse>();
   readonly timers = new Map<string, Timer>();
   readonly levels = new Map<string, Level>();
+  readonly backlogs = new Map<string, DurableBacklog>();
   readonly tombstones = new Set<string>();
   readonly snapshots = new Map<string, Snapshot>();
   /** The rows of the outbox by id, in order. An event gets a row only if `relayPosition` moved past it unpublished. */

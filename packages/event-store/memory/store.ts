@@ -5,6 +5,7 @@ import type { Outbox } from '../outbox.ts';
 import type { EventStore, LoadedStream, OutgoingTask, StreamRead, Version } from '../port.ts';
 import { storableJson } from '../storable.ts';
 import { append, checkAppend, findResponse } from './append.ts';
+import { memoryBacklogs } from './backlog.ts';
 import { compareNames } from './compare-names.ts';
 import { deepFreeze } from './deep-freeze.ts';
 import { DurableState } from './durable.ts';
@@ -75,6 +76,7 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
       for (const [id, timer] of durable.timers) if (timer.dueAt > latest) durable.timers.set(id, { ...timer, dueAt });
     },
     ...listing(durable),
+    ...memoryBacklogs(durable.backlogs, clock),
     ...memoryRemoval(durable, clock, () => hints.wakeRelay('log')),
     ...memoryOutbox(durable, clock, topic),
     async prune(before) {

@@ -10,7 +10,7 @@ import { migrate } from './migrate.ts';
 import { openPostgresEventStore } from './store.ts';
 
 const TABLES =
-  'events outbox_log outbox_tasks inbox answers timers snapshots tombstones levels relay_leases pinned_partitions';
+  'events outbox_log outbox_tasks inbox answers timers snapshots tombstones levels relay_leases pinned_partitions backlog backlog_lines backlog_queues';
 
 let database: Awaited<ReturnType<typeof testDatabase>>;
 let admin: pg.Client;

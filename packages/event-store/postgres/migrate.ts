@@ -2,7 +2,7 @@ import { migrate as run } from '@tradewind/chassis/postgres/migrate.ts';
 
 const GUARDED = `
   events outbox_log outbox_tasks relay_leases relay_position published_ahead pinned_partitions
-  inbox answers timers snapshots levels tombstones`
+  inbox answers timers snapshots levels tombstones backlog backlog_lines backlog_queues`
   .trim()
   .split(/\s+/);
 

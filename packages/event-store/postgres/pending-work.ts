@@ -3,7 +3,7 @@ import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import type { OutboxLane } from '../outbox.ts';
 
 /**
- * A store has work while something waits in its outbox, or a timer is due soon.
+ * A store has work while something waits in its outbox, a timer is due soon, or a backlog has changed.
  * @param keepsLeases whether a lane of the outbox must have a leader even without work
  */
 export function pendingWorkOfStore(url: string, keepsLeases = false): PendingWork {
@@ -27,6 +27,7 @@ export function pendingWorkOfStore(url: string, keepsLeases = false): PendingWor
         where e.position <> all(r.ahead) and not exists (select from ${at}published_ahead where id = e.position offset 0))`,
     ),
     { kinds: ['timers'], source: `where coalesce((select min(due_at) from ${at}timers) < ${soon}, false)` },
+    { kinds: ['backlog'], name: 'queue', stamp: 'changes::text', source: `from ${at}backlog_queues` },
   ];
   return { url, toClauses };
 }

@@ -40,6 +40,9 @@ eventStoreConformance('PostgreSQL', async () => ({
       'snapshots',
       'tombstones',
       'levels',
+      'backlog',
+      'backlog_lines',
+      'backlog_queues',
       'relay_leases',
       'pinned_partitions',
     ];

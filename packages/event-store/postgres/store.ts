@@ -15,6 +15,7 @@ import { outboxChannel, type Outbox, type OutboxLane } from '../outbox.ts';
 import type { EventStore, Timer, TimerCount } from '../port.ts';
 import { RelayNotices } from '../relay/notices.ts';
 import { Appender } from './append.ts';
+import { postgresBacklogs } from './backlog.ts';
 import { connect, type Database } from './database.ts';
 import { toStoreError } from './errors.ts';
 import { findSettledEnd } from './high-water-mark.ts';
@@ -177,6 +178,7 @@ function createStore(
       return rows;
     },
     ...postgresRemoval(database, () => committed('log')),
+    ...postgresBacklogs(database),
     ...upkeep(database, responses),
     ping: () => health.check(database),
     async close() {

@@ -9,6 +9,8 @@ const INVARIANTS: Record<string, string> = {
   'no-internal-error': 'no request is answered with a status of 500, and no read fails after its write',
   'no-uncaught-error': 'no error goes unhandled',
   'workers-keep-their-limits': 'no worker has more calls at once or in a second than its limits allow',
+  'keys-keep-their-order': 'a call of a key with atOnce: 1 begins only when the command before it has ended',
+  'keys-take-turns': 'no key waits while another one gets turn after turn',
   'no-dead-letters': 'each command is handled in the end',
   'only-poison-is-parked': 'each event can be handled by those who read it',
   'views-ignore-the-order-of-keys': 'a view gives the same row in each order of events that have different keys',

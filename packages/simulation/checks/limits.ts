@@ -1,12 +1,13 @@
-import { HEARTBEAT_LASTS_MS } from '@tradewind/core/parts/runtime/process-registry.ts';
+import { WINDOW_MS } from '@tradewind/core/commands/runtime/backlog/choose.ts';
+import { LEASE_MS } from '@tradewind/core/commands/runtime/backlog/holder.ts';
+import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
 import type { ServicePorts } from '@tradewind/core/services/runtime/service-ports.ts';
 import type { Bounds, WatchCall } from '@tradewind/core/workers/limits.ts';
-import { WINDOW_MS } from '@tradewind/core/workers/runtime/lines.ts';
-import { shareLevels } from '@tradewind/core/workers/runtime/shares.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { Breach } from './breach.ts';
+import { TurnWatch } from './turns.ts';
 
 const INVARIANT = 'workers-keep-their-limits';
 
@@ -14,6 +15,7 @@ const INVARIANT = 'workers-keep-their-limits';
 interface Watched {
   clock: { now(): number };
   plan: Plan;
+  durable: SystemMemory;
   breaches: Breach[];
 }
 
@@ -29,33 +31,40 @@ interface Call {
 /** Counts the calls of the workers that have limits, in true time and over all processes, and reports one too many. */
 export class LimitWatch {
   readonly #simulation: Watched;
+  #turns: TurnWatch | undefined;
   #calls: Call[] = [];
 
   constructor(simulation: Watched) {
     this.#simulation = simulation;
   }
 
-  /** Returns the ports of a process with its calls watched. A restore takes the shares back, so its runs are not judged. */
+  /** Returns the ports of a process with its calls watched. A restore takes the claims back, so its runs are not judged. */
   watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts {
     const { clock, plan } = this.#simulation;
     const { store } = ports;
     if (!store || plan.restorable) return ports;
+    const turns = (this.#turns ??= new TurnWatch(this.#simulation));
     const heartbeats = new Map<string, { at: number; lapses: number }>();
-    const lapsesOf = (level: string) => {
-      const { at = clock.now(), lapses = 0 } = heartbeats.get(level) ?? {};
-      return { past: lapses, all: lapses + Number(clock.now() - at >= HEARTBEAT_LASTS_MS) };
+    const lapsesOf = (queue: string) => {
+      const { at = clock.now(), lapses = 0 } = heartbeats.get(queue) ?? {};
+      return { past: lapses, all: lapses + Number(clock.now() - at >= LEASE_MS) };
     };
-    const append: EventStore['append'] = (writes, effects) => {
-      const [level = '', at] = [effects?.levels?.[0]?.name, clock.now()];
-      const appending = store.append(writes, effects);
-      if (!level.startsWith(shareLevels.nameOf())) return appending;
-      return appending.then((versions) => (heartbeats.set(level, { at, lapses: lapsesOf(level).all }), versions));
+    const stepBacklog: EventStore['stepBacklog'] = (queue, step) => {
+      const [stepping, at] = [store.stepBacklog(queue, step), clock.now()];
+      if (!step.holder) return stepping;
+      return stepping.then((view) => {
+        heartbeats.set(queue, { at, lapses: lapsesOf(queue).all });
+        turns.noteStep(queue, view);
+        return view;
+      });
     };
-    const watchCall: WatchCall = ({ worker, limits, key }) => {
-      const { past } = lapsesOf(shareLevels.nameOf(worker));
+    const watchCall: WatchCall = (begun) => {
+      const { worker, limits, key } = begun;
+      turns.noteCall(begun);
+      const { past } = lapsesOf(worker);
       let hasEnded = false;
       const isRunning = () => !hasEnded && !process.dead;
-      const hasLapsed = () => lapsesOf(shareLevels.nameOf(worker)).all > past;
+      const hasLapsed = () => lapsesOf(worker).all > past;
       this.#calls = this.#calls.filter((call) => call.isRunning() || this.#isRecent(call));
       this.#calls.push({ worker, key, at: clock.now(), isRunning, hasLapsed });
       const calls = this.#calls.filter((call) => call.worker === worker && !call.hasLapsed());
@@ -64,7 +73,7 @@ export class LimitWatch {
       this.#check(`${worker} for ${key}`, ofKey, limits.each ?? {});
       return () => void (hasEnded = true);
     };
-    return { ...ports, store: { ...store, append }, watchCall };
+    return { ...ports, store: { ...store, stepBacklog }, watchCall };
   }
 
   #isRecent({ at }: Call): boolean {

@@ -26,7 +26,10 @@ function* pendingInOutboxes({ system, durable }: Simulation): Generator<string> 
   }
 }
 
-function* pendingInQueues({ durable, clock }: Simulation): Generator<string> {
+function* pendingInQueues({ system, durable, clock }: Simulation): Generator<string> {
+  for (const { name } of system.services)
+    for (const [queue, { rows }] of durable.of(name).store.backlogs)
+      if (rows.size > 0) yield `${queue} has ${rows.size} in its backlog`;
   for (const queue of durable.tasks.queues.values()) {
     const { ready, unsettled: inHand, retrying } = queue.depth(clock.now());
     if (ready + inHand + retrying > 0)

@@ -1,4 +1,4 @@
-import { CommandAnswered } from '@tradewind/core/commands/engine-events.ts';
+import { CommandAnswered, CommandKept } from '@tradewind/core/commands/engine-events.ts';
 import { receiptLevels } from '@tradewind/core/commands/runtime/receipt-store.ts';
 import { expiringOf } from '@tradewind/core/retention/expires-with.ts';
 import { HistoryExpired } from '@tradewind/core/retention/notice.ts';
@@ -149,5 +149,5 @@ function is({ type }: Envelope, { definition }: EventType): boolean {
 }
 
 function isEffect(event: Envelope): boolean {
-  return !is(event, HistoryExpired) && !is(event, CommandAnswered);
+  return ![HistoryExpired, CommandAnswered, CommandKept].some((type) => is(event, type));
 }

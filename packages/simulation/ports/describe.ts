@@ -1,3 +1,4 @@
+import type { BacklogStep } from '@tradewind/event-store/backlog.ts';
 import type { AppendEffects, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 
@@ -35,4 +36,9 @@ export function describeAppend(
         ]
       : []),
   ].join(', ');
+}
+
+export function describeStep(queue: string, { remove = [], putBack = [], add = [], claim }: BacklogStep): string {
+  const lists = { remove, wait: [...putBack, ...add].map(({ id }) => id), claim: claim?.ids ?? [] };
+  return [queue, ...Object.entries(lists).flatMap(([verb, ids]) => (ids.length > 0 ? [verb, ...ids] : []))].join(' ');
 }

@@ -6,7 +6,7 @@ import { portOperations } from '../runtime/port-operation.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { toCommitMoment } from '../story/shared-stories.ts';
-import { describeAppend } from './describe.ts';
+import { describeAppend, describeStep } from './describe.ts';
 import { faultyMethods } from './faulty-methods.ts';
 
 const operationsOn = (name: string) =>
@@ -31,10 +31,14 @@ const operationsOn = (name: string) =>
       'scan',
       'highWaterMark',
       'backlog',
+      'summarizeBacklogs',
+      'listBacklog',
+      'sizeOfBacklogWith',
     ],
     changing: [
       'append',
       'takeBack',
+      'stepBacklog',
       'remove',
       'rescheduleTimersAfter',
       'saveSnapshot',
@@ -71,6 +75,7 @@ export function faultyStore(
       load: (wanted) => wanted.map(({ stream }) => stream).join(' '),
       findLevels: (names) => names.join(' '),
       saveSnapshot: (stream) => stream,
+      stepBacklog: describeStep,
       findResponse: (_scope, key) => key,
       acquireLease: (lane) => lane,
       leaseLeftMs: (lane) => lane,

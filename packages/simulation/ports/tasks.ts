@@ -12,7 +12,7 @@ import { describeMessages, describeMessage } from './describe.ts';
 
 const operations = portOperations('tasks', {
   reading: ['depths', 'deadLetters'],
-  changing: ['declare', 'publish', 'consume', 'redrive', 'discard'],
+  changing: ['declare', 'publish', 'consume', 'addDeadLetter', 'redrive', 'discard'],
 });
 const { handle: handleOperation } = portOperations('tasks', { reading: [], changing: ['handle'] });
 

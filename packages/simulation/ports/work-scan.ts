@@ -10,7 +10,7 @@ import type { Simulation } from '../runtime/simulation.ts';
 
 const ROUND_TRIP_US = 500;
 const RECENT_MS = { deadLetter: 15_000, failure: 60_000 };
-const OF_DATABASE: JobKind[] = ['outbox-log', 'outbox-tasks', 'timers', 'parking'];
+const OF_DATABASE: JobKind[] = ['outbox-log', 'outbox-tasks', 'timers', 'backlog', 'parking'];
 const OF_BROKERS: JobKind[] = ['queue', 'dead-letters', 'group', 'records'];
 
 /**
@@ -24,6 +24,7 @@ export function scanMemory(simulation: Simulation, process: SimulatedProcess, se
   const stamps = new Map<string, string>();
   const findAll = (soon: number) => [
     ...services.flatMap(({ name, needs }) => (needs.store ? findInStore(simulation, name, soon) : [])),
+    ...services.flatMap(({ name }) => findChangedBacklogs(simulation, name, stamps)),
     ...services.filter(hasParkingLot).flatMap(({ name }) => findInLot(simulation, name, stamps)),
     ...(oneDatabase ? [...findInQueues(simulation, soon), ...findInLog(simulation, services)] : []),
   ];
@@ -50,6 +51,14 @@ function findInStore({ durable, clock, oneDatabase }: Simulation, name: string, 
     ['timers', [...store.timers.values()].some(({ dueAt }) => dueAt < soon)],
   ];
   return found.flatMap(([kind, hasWork]) => (hasWork ? [[{ kind, name }]] : []));
+}
+
+function findChangedBacklogs({ durable }: Simulation, service: string, stamps: Map<string, string>): JobId[][] {
+  return [...durable.of(service).store.backlogs].flatMap(([name, { changes }]) => {
+    if (stamps.get(name) === String(changes)) return [];
+    stamps.set(name, String(changes));
+    return [[{ kind: 'backlog' as const, name }]];
+  });
 }
 
 function findInLot({ durable, clock }: Simulation, name: string, stamps: Map<string, string>): JobId[][] {

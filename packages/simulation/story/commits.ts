@@ -1,4 +1,4 @@
-import { CommandAnswered } from '@tradewind/core/commands/engine-events.ts';
+import { CommandAnswered, CommandKept } from '@tradewind/core/commands/engine-events.ts';
 import { PartAdded } from '@tradewind/core/parts/part-added.ts';
 import { endedByHand, engine, type Decision, type EngineEvent } from '@tradewind/core/sagas/domain/events.ts';
 import { scheduleEvents, type ScheduleEvent } from '@tradewind/core/schedules/events.ts';
@@ -26,7 +26,7 @@ export interface ToldCommit {
 /** A system, and during a release both of its versions. */
 export type Versioned = System & { versions?: Record<Version, System> };
 
-const engineEvents = new Decoder<EventType>([...Object.values(engine.events), CommandAnswered, PartAdded]);
+const engineEvents = new Decoder<EventType>([...Object.values(engine.events), CommandAnswered, CommandKept, PartAdded]);
 const ofSchedules = new Decoder<EventType>(Object.values(scheduleEvents.events));
 
 /** Describes commits for the failure report, with the declared names. It remembers which values it has shown. */
@@ -90,6 +90,7 @@ export class CommitTeller {
   #describe(event: NewEvent): string | undefined {
     const ofEngine = engineEvents.find(event);
     if (ofEngine === CommandAnswered) return describeAnswer(event.data as DataOf<typeof CommandAnswered>);
+    if (ofEngine === CommandKept) return 'the command waits';
     if (ofEngine) return describeEngineEvent(engineEvents.decode(event) as EngineEvent);
     if (ofSchedules.find(event)) return describeSchedule(ofSchedules.decode(event) as ScheduleEvent);
     const name = this.#find(event)?.type ?? event.type;

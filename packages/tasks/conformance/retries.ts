@@ -29,6 +29,24 @@ export function retriesConformance(use: () => TasksTestBed, features: TasksFeatu
     await expectDepth({ ready: 0, unsettled: 0, retrying: 0, dead: 1 });
   });
 
+  test('a message that its consumer has kept elsewhere becomes a dead letter, and can be redriven', async () => {
+    const { tasks, queue, until } = use();
+    const { name, send, depth } = await queue();
+    const handler = scripted();
+    const consumer = await tasks.consume(name, { prefetch: 1 }, handler.handle);
+    await send(1);
+    await until('it was taken', () => handler.seen.length === 1);
+    const { exchange, routingKey, envelope } = handler.seen[0]!;
+    const letter = { exchange, routingKey, envelope, reason: 'it never worked', attempts: 12 };
+    await tasks.addDeadLetter(name, letter);
+    await until('it is dead', async () => (await depth())?.dead === 1);
+    expect(await tasks.deadLetters(name, 10)).toMatchObject([letter]);
+    await tasks.redrive(name);
+    await until('it came again', () => handler.seen.length === 2);
+    expect(handler.seen[1]).toEqual(handler.seen[0]);
+    await consumer.stop();
+  });
+
   test('a retry waits at least half of what the policy says, or as long as the handler says', async () => {
     const { tasks, clock, queue, until } = use();
     const at: number[] = [];

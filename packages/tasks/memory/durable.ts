@@ -1,7 +1,7 @@
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Topology } from '../port.ts';
 import { findMissingTopology, requireQueue, type DeclaredExchange, type DeclaredTopology } from '../topology.ts';
-import { MemoryQueue } from './queue.ts';
+import { MemoryQueue, type DeadTask } from './queue.ts';
 
 /**
  * The data of the in-memory work queue, which survives a simulated crash: exchanges, queues with their messages, and
@@ -48,6 +48,11 @@ export class DurableTasks implements DeclaredTopology {
     this.queues.delete(queue);
     for (const exchange of this.exchanges.values())
       exchange.bindings = exchange.bindings.filter((binding) => binding.queue !== queue);
+  }
+
+  addDead(queue: string, line: string, death: Omit<DeadTask, 'task'>): void {
+    this.#lastMessage += 1;
+    requireQueue(this, queue).addDead(this.#lastMessage, line, death);
   }
 
   /** Puts a message at the end of a queue. */

@@ -12,7 +12,7 @@ export interface StoredTask {
   redelivered: boolean;
 }
 
-interface DeadTask {
+export interface DeadTask {
   task: StoredTask;
   reason: string;
   attempts: number;
@@ -38,6 +38,10 @@ export class MemoryQueue implements DeclaredQueue {
 
   add(id: number, line: string): void {
     this.#ready.push({ id, line, attempt: 1, retries: 0, redelivered: false });
+  }
+
+  addDead(id: number, line: string, death: Omit<DeadTask, 'task'>): void {
+    this.#dead.push({ task: { id, line, attempt: 1, retries: 0, redelivered: false }, ...death });
   }
 
   /** Gives the oldest ready messages to a session. */

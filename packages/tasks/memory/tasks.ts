@@ -8,6 +8,7 @@ import { decodeTask, encodeTask } from '../message.ts';
 import {
   tasksErrors,
   type Consumer,
+  type DeadLetter,
   type Delivery,
   type Task,
   type Tasks,
@@ -70,6 +71,7 @@ export function memoryTasks(options: MemoryTasksOptions): MemoryTasks {
     consume: async (queue, { prefetch }, handle) => client.consume(queue, prefetch, handle),
     depths: async () => client.depths(),
     deadLetters: async (queue, limit) => client.deadLetters(queue, limit),
+    addDeadLetter: async (queue, letter) => client.addDeadLetter(queue, letter),
     redrive: async (queue, ids) => client.redrive(queue, ids),
     discard: async (queue, ids) => client.discard(queue, ids),
     close: () => client.close(),
@@ -171,6 +173,11 @@ class MemoryTasksClient {
         at,
         ...decodeTask(line),
       }));
+  }
+
+  addDeadLetter(queue: string, { reason, attempts, ...task }: Omit<DeadLetter, 'id' | 'at'>): void {
+    this.#assertOpen();
+    this.#durable.addDead(queue, encodeTask(task), { reason, attempts, at: this.#options.clock.now() });
   }
 
   redrive(queue: string, ids: string[] | undefined): number {

@@ -1,3 +1,4 @@
+import { encodeTask } from '../message.ts';
 import type { DeadLetter, QueueDepth, Task } from '../port.ts';
 import { requireQueue } from '../topology.ts';
 import type { TasksDatabase } from './database.ts';
@@ -38,6 +39,10 @@ const REDRIVE = {
     select count(*)::int as count from given`,
 };
 
+const ADD = {
+  name: 'tasks-add-dead',
+  text: 'insert into tasks.dead (queue, attempts, reason, task) values ($1, $2, $3, $4)',
+};
 const DISCARD = {
   name: 'tasks-discard',
   text: 'delete from tasks.dead where queue = $1 and id = any($2::bigint[]) returning id',
@@ -56,6 +61,16 @@ export async function selectDeadLetters(
   const { id } = requireQueue(await topologies.refresh(), queue);
   const rows = await database.rows<Omit<DeadLetter, keyof Task> & { task: Task }>(SELECT_DEAD_LETTERS, [id, limit]);
   return rows.map(({ task, ...rest }) => ({ ...rest, ...task }));
+}
+
+export async function insertDeadLetter(
+  database: TasksDatabase,
+  topologies: TopologyCache,
+  queue: string,
+  { attempts, reason, ...task }: Omit<DeadLetter, 'id' | 'at'>,
+): Promise<void> {
+  const { id } = requireQueue(await topologies.refresh(), queue);
+  await database.rows(ADD, [id, attempts, reason, encodeTask(task)]);
 }
 
 export async function redriveDeadLetters(

@@ -10,7 +10,13 @@ import { queueChannel } from '../topology.ts';
 import { Claims, type QueuesInCommit } from './claims.ts';
 import { PostgresConsumers } from './consumers.ts';
 import { openTasksDatabase } from './database.ts';
-import { discardDeadLetters, selectDeadLetters, selectQueueDepths, redriveDeadLetters } from './dead-letters.ts';
+import {
+  discardDeadLetters,
+  insertDeadLetter,
+  selectDeadLetters,
+  selectQueueDepths,
+  redriveDeadLetters,
+} from './dead-letters.ts';
 import { migrateTasks } from './migrate.ts';
 import { pendingWorkOfTasks } from './pending-work.ts';
 import { PostgresTaskPublisher } from './publisher.ts';
@@ -125,6 +131,7 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     consume: (queue, { prefetch }, handle) => consumers.consume(queue, prefetch, handle),
     depths: () => selectQueueDepths(database),
     deadLetters: (queue, limit) => selectDeadLetters(database, topologies, queue, limit),
+    addDeadLetter: (queue, letter) => insertDeadLetter(database, topologies, queue, letter),
     async redrive(queue, ids) {
       const count = await redriveDeadLetters(database, topologies, queue, ids);
       if (count > 0) wakeConsumers([queue]);

@@ -1,25 +1,13 @@
-import type { Task, Topology } from '../port.ts';
+import type { Topology } from '../port.ts';
 import { RabbitConnection } from './connection.ts';
 import { asTasksError, unavailableError } from './failure.ts';
-import { bucketForDelay, deadQueue, encodeExpiration, moveTarget, type MoveKey } from './layout.ts';
-import { deadLetterHeaders, encodeOutgoing, type OutgoingMessage } from './message-codec.ts';
+import { encodeHeld, type HeldTask } from './held-task.ts';
+import { bucketForDelay, deadQueue } from './layout.ts';
 import { RequestChannel } from './request-channel.ts';
 import { ConfirmedSender } from './sender.ts';
 import { parseServerUrl } from './server.ts';
 import type { RabbitTasksOptions } from './tasks.ts';
 import { TopologyClient } from './topology-client.ts';
-
-/** A task as another work queue holds it, with what has happened to it so far. */
-export interface HeldTask extends Task {
-  queue: string;
-  attempt: number;
-  /** The number of retries, including those that used up no attempt. */
-  retries: number;
-  redelivered: boolean;
-  /** Why the last attempt failed. */
-  reason?: string | undefined;
-  place: { type: 'ready' } | { type: 'delayed'; delayMs: number } | { type: 'dead'; id: string; at: number };
-}
 
 /** Takes over the tasks of another work queue. */
 export interface TaskIntake {
@@ -76,26 +64,4 @@ export async function openRabbitIntake({
     },
     close: () => connection.close(),
   };
-}
-
-/** Encodes a task with the headers that it would have if its attempts had been made on RabbitMQ. */
-function encodeHeld(task: HeldTask): OutgoingMessage {
-  const { queue, exchange, routingKey, attempt, retries, redelivered, reason, place } = task;
-  const { content, options } = encodeOutgoing(task);
-  const headers = {
-    exchange,
-    'routing-key': routingKey,
-    attempt,
-    retries,
-    ...(redelivered && { redelivered }),
-    ...(reason !== undefined && { reason }),
-    ...(place.type === 'dead' && deadLetterHeaders(place.id, place.at)),
-  };
-  const expiry = place.type === 'delayed' && { expiration: encodeExpiration(place.delayMs) };
-  return { ...moveTarget(queue, moveKeyOf(place), false), content, options: { ...options, headers, ...expiry } };
-}
-
-function moveKeyOf(place: HeldTask['place']): MoveKey {
-  if (place.type === 'delayed') return `${bucketForDelay(place.delayMs)}`;
-  return place.type === 'dead' ? 'dead' : 'due';
 }

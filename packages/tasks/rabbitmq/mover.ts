@@ -1,8 +1,10 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { ConsumeMessage, GetMessage } from 'amqplib';
+import type { DeadLetter } from '../port.ts';
 import type { Settlement } from '../settlement.ts';
 import { asTasksError, unavailableError } from './failure.ts';
+import { encodeHeld } from './held-task.ts';
 import { bucketForDelay, encodeExpiration, moveTarget, type MoveKey } from './layout.ts';
 import { ChannelClosed, type ConfirmedSender } from './sender.ts';
 import type { TopologyClient } from './topology-client.ts';
@@ -70,6 +72,14 @@ export class Mover {
         content: message.content,
         options: moveOptions(message, headers),
       },
+    ]);
+  }
+
+  async addDeadLetter(queue: string, { attempts, ...letter }: Omit<DeadLetter, 'id' | 'at'>): Promise<void> {
+    const { clock, random } = this.#options;
+    const counts = { attempt: attempts, retries: attempts - 1, redelivered: false };
+    await this.#sendAll([
+      encodeHeld({ ...letter, queue, ...counts, place: { type: 'dead', id: random.id(), at: clock.now() } }),
     ]);
   }
 

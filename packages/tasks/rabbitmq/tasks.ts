@@ -110,6 +110,7 @@ export async function openRabbitTasks(options: RabbitTasksOptions): Promise<Task
         ...(management && { management }),
       }),
     deadLetters: (queue, limit) => deadLetters.list(queue, limit),
+    addDeadLetter: (queue, letter) => mover.addDeadLetter(queue, letter),
     redrive: (queue, ids) => deadLetters.redrive(queue, ids),
     discard: (queue, ids) => deadLetters.discard(queue, ids),
     close: () => (closing ??= close()),

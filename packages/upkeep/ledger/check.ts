@@ -28,6 +28,7 @@ import { findScope } from './partners/scope.ts';
 import { ReadingProgress, type OnProgress } from './reading-progress.ts';
 import type { LedgerSources } from './sources.ts';
 import { States } from './states.ts';
+import { countBacklogsIn } from './waiting-commands.ts';
 
 /** How much later than its timestamp an event may be committed, including the skew between two machines' clocks. */
 const MARGIN_MS = 30_000;
@@ -67,6 +68,7 @@ export async function check(system: System, sources: LedgerSources, options: Che
   const expiry = await openExpiry(system, sources, now);
   const contextOf = (owner: string): AuditContext => ({
     ...sources,
+    tasks: countBacklogsIn(system, sources),
     system,
     expiry,
     continuedSince,

@@ -31,6 +31,8 @@ export interface StoreSource {
    * @param after leaves out the streams that have no event above this cursor's mark.
    */
   streams(prefix: string, after?: StoreCursor): AsyncIterable<{ stream: string; version: number }>;
+  /** Counts the commands that have left each queue for its backlog. */
+  backlogs?(): AsyncIterable<{ queue: string; commands: number }>;
   /** What retention has left. */
   expiry?: Pick<Removing, 'findTombstones'> & {
     readHorizon(): Promise<Horizon | undefined>;

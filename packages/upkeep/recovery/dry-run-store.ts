@@ -21,6 +21,7 @@ export function dryRunStore(store: EventStore & Outbox): EventStore & Outbox {
     ...store,
     remove: async (removal) => removal.streams.forEach(({ stream }) => removed.add(stream)),
     append: async (writes) => writes.map(({ expected, events }) => (expected === 'any' ? 0 : expected) + events.length),
+    stepBacklog: (queue) => store.stepBacklog(queue, {}),
     saveSnapshot: async () => undefined,
     async takeBack(batch) {
       for (const event of batch.events ?? []) {

@@ -182,6 +182,18 @@ describe.each(Object.entries(REPAIRS))('after %s', (_, repair) => {
     },
   );
 
+  test.each(['before', 'after'])('a command that has begun to wait %s the backup is run once', async (when) => {
+    const early = when === 'after' && (await backUp());
+    await production.call('bank', 'POST /worker-states/bank/pause', { worker: 'bank.pay' });
+    await production.claim('waiting', 50);
+    await production.settle();
+    await repair(early || (await backUp()));
+    await production.call('bank', 'POST /worker-states/bank/resume', { worker: 'bank.pay' });
+    await production.settle();
+    expect([await production.audit(), await production.parked()]).toEqual([SOUND, []]);
+    expect(effects()).toEqual(['audit later', 'audit waiting', 'pay later', 'pay waiting']);
+  });
+
   test('a dead letter still waits for a person', async () => {
     await letPaymentDie();
     await repair(await backUp());

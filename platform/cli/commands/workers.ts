@@ -5,6 +5,7 @@ import { Argument, type Command } from 'commander';
 import { withApi, type OperatorApi } from '../api.ts';
 import { addCommand, addCommandGroup } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
+import { formatWaiting } from '../saga-delays.ts';
 import { fetchRoutes } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
 import { formatTable } from '../table.ts';
@@ -13,7 +14,7 @@ import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 /** `tradewind workers`: lists, pauses and resumes workers. */
 export function workers(program: Command, context: CommandContext): void {
   const parent = addCommandGroup(program, 'workers', {
-    summary: 'see which workers wait for a provider; pause and resume them',
+    summary: 'see what waits for each worker, and why; pause and resume workers',
     examples: ['workers list', `workers pause ${someWorker(context)}`, `workers resume ${someWorker(context)}`],
   });
   for (const add of [list, pause, resume]) add(parent, context);
@@ -23,7 +24,7 @@ const someWorker = ({ system }: CommandContext) => system.names.queues[0] ?? 'WO
 
 function list(parent: Command, context: CommandContext): void {
   addCommand(parent, 'list', {
-    summary: 'list the workers: running, probing a provider that is down, or paused',
+    summary: 'list the workers with their states, the commands that wait for them, and the last error',
     examples: ['workers list', 'workers list --json'],
     exits: { 0: 'the list was printed, even if it is empty' },
   }).action(({ json }: { json?: true }, command: Command) =>
@@ -32,7 +33,7 @@ function list(parent: Command, context: CommandContext): void {
       writeResult(context, json, all, () =>
         all.length === 0
           ? 'The system has no worker.'
-          : formatTable(['WORKER', 'STATE', 'SINCE', 'BY', 'WHY'], all.map(toRow)),
+          : formatTable(['WORKER', 'STATE', 'SINCE', 'BY', 'COMMANDS WAIT', 'LONGEST', 'WHY'], all.map(toRow)),
       );
     }),
   );
@@ -45,15 +46,23 @@ async function fetchWorkers(api: OperatorApi): Promise<WorkerReport[]> {
   return (await Promise.all(withWorkers.map(ofService))).flatMap((each) => each.workers);
 }
 
-function toRow({ worker, status, since = '', by = '', reason, lastError }: WorkerReport): string[] {
-  return [worker, status, since, describePrincipal(by), reason ?? lastError ?? ''];
+function toRow(report: WorkerReport): string[] {
+  const { worker, status, since = '', by = '', reason, lastError } = report;
+  return [
+    worker,
+    status,
+    since,
+    describePrincipal(by),
+    ...formatWaiting(report, Date.now()),
+    reason ?? lastError ?? '',
+  ];
 }
 
 function pause(parent: Command, context: CommandContext): void {
   addCommand(parent, 'pause', {
     summary: 'stop the calls of a worker in all processes, until it is resumed',
     description:
-      'Within 5 s, no process begins a further call of the worker. Its commands wait in their queue, also over a restart. ' +
+      'Within 5 s, no process begins a further call of the worker. Its commands wait, also over a restart. ' +
       'A step that has a time limit can run out meanwhile.',
     examples: [`workers pause ${someWorker(context)} --reason "maintenance at the provider"`],
     changes: true,

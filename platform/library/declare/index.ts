@@ -51,7 +51,7 @@ export { counter } from '@tradewind/core/parts/counter.ts';
 export { port } from '@tradewind/core/parts/port.ts';
 export { settings } from '@tradewind/core/parts/settings.ts';
 export { Refusal } from '@tradewind/messages/decider.ts';
-export { RetryAfter } from '@tradewind/core/workers/retries.ts';
+export { CallFailure, RetryAfter } from '@tradewind/core/workers/retries.ts';
 export { invariant } from '@tradewind/upkeep/ledger/invariant.ts';
 export { workload, type Visitor } from '@tradewind/core/systems/workload.ts';
 

@@ -415,10 +415,11 @@ declare module 'tradewind/event-store/idempotent-responses.ts' {
 declare module 'tradewind/event-store/port.ts' {
   import type { Connection } from 'tradewind/internal/chassis/postgres/connection.ts';
   import type { NewEvent, Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { Backlogs } from 'tradewind/internal/event-store/backlog.ts';
   /** Number of events in a stream, and so the position of its last event; 0 if it has none. */
   export type Version = number;
   /** The port to one service's event store: its streams, and the effects that commit together with them. */
-  export interface EventStore extends Partial<Removing>, Partial<StoreClock> {
+  export interface EventStore extends Backlogs, Partial<Removing>, Partial<StoreClock> {
     /**
      * Appends events to streams, with effects that commit with them: all or none, in one round trip.
      * Each event then waits in the outbox for the topic of this store.
@@ -761,7 +762,7 @@ declare module 'tradewind/internal/chassis/clock.ts' {
     scheduling?: Scheduling | undefined;
   }
   /** The kinds of jobs that rest by themselves. `service` stands for all jobs of a service that name no other kind. */
-  export type JobKind = 'service' | 'roster' | 'outbox-log' | 'outbox-tasks' | 'timers' | 'parking' | 'group' | 'records' | 'queue' | 'dead-letters';
+  export type JobKind = 'service' | 'roster' | 'outbox-log' | 'outbox-tasks' | 'timers' | 'parking' | 'group' | 'records' | 'queue' | 'backlog' | 'dead-letters';
   /** A background job as the scheduler knows it. Its timers are held back while it has no work. */
   export interface Job extends Pick<Clock, 'after'> {
     /** Notes that the job has work. */
@@ -1617,6 +1618,105 @@ declare module 'tradewind/internal/core/commands/handling.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/core/commands/runtime/backlog/backlog.ts' {
+  import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
+  import { type Backlogs } from 'tradewind/internal/event-store/backlog.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  import type { Consumer, DeliveryOutcome, Task, Tasks } from 'tradewind/tasks/port.ts';
+  import type { AllBounds } from 'tradewind/internal/core/workers/limits.ts';
+  import type { Place, PlacedTask, TurnDelivery } from 'tradewind/internal/core/commands/runtime/backlog/turn.ts';
+  type Handle = (delivery: TurnDelivery) => Promise<DeliveryOutcome>;
+  /** What a worker declares about the commands that wait for it. */
+  export interface Policy {
+    limits?: AllBounds | undefined;
+    /** Finds the place of a command. A worker that has this gets each command through a row. */
+    place?: ((data: unknown, envelope: Pick<Envelope, 'tenant'> & {
+      undoes?: string;
+    }) => Place) | undefined;
+  }
+  export interface BacklogPorts {
+    store: Backlogs;
+    tasks: Pick<Tasks, 'consume' | 'addDeadLetter'>;
+    runtime: ServiceRuntime;
+    /** Whether the process leaves its failures to the other replicas. */
+    isCanary: boolean;
+    /** Is called before the message of a command that has got a row is acknowledged. */
+    onKept: ((task: Task) => Promise<void>) | undefined;
+  }
+  /** Keeps the commands of one queue that cannot run now, or run for long, and hands them to the queue's handler in their turn. */
+  export class Backlog {
+    #private;
+    readonly policy: Policy;
+    constructor(queue: string, policy: Policy, ports: BacklogPorts);
+    /** Whether a new command would be called at once, without a row. */
+    get isOpen(): boolean;
+    /** The number of rows, as of the last step. */
+    get size(): number;
+    /** Adds commands that have not come through the queue. @throws as `stepBacklog` */
+    add(tasks: PlacedTask[]): Promise<void>;
+    /** Has the row of a command handled at once, if it has one, since its receipt has changed. */
+    recheck(commandId: string): void;
+    /** Reads the backlog again without waiting for the scheduler. */
+    refresh(): void;
+    consume(options: {
+      prefetch: number;
+    }, handle: Handle): Promise<Consumer>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/core/commands/runtime/backlog/backlogs.ts' {
+  import type { Tasks } from 'tradewind/tasks/port.ts';
+  import { Backlog, type BacklogPorts, type Policy } from 'tradewind/internal/core/commands/runtime/backlog/backlog.ts';
+  /** The backlogs of one service, by their queues. */
+  export class ServiceBacklogs {
+    #private;
+    constructor(ports: BacklogPorts);
+    /** Gives a queue a backlog. That must happen before the queue is consumed. */
+    open(queue: string, policy?: Policy): Backlog;
+    of(queue: string): Backlog | undefined;
+    /** Wraps the work queue, so that its consumers get the rows of their backlogs too. It sees personal values only sealed. */
+    wrap(tasks: Tasks): Tasks;
+  }
+}
+
+declare module 'tradewind/internal/core/commands/runtime/backlog/turn.ts' {
+  import type { Delivery, Task } from 'tradewind/tasks/port.ts';
+  /** Where a command stands among those of its worker. Only its data can tell, which a backlog sees sealed. */
+  export interface Place {
+    /** Keys take turns. The text is stored only as a digest, since it may be personal data. */
+    key: string;
+    /** From 1, which starts first, to 5. */
+    priority: number;
+    /** Whether the commands of the key start in the order of their events. */
+    inOrder: boolean;
+    /** Whether a later command of the key replaces this one while it waits. */
+    yields: boolean;
+  }
+  /** What a backlog allows one delivery. */
+  export interface Turn {
+    /**
+     * A command may be called if it comes `direct` from its queue, or if its row is `claimed`. With `none`, it must get a row.
+     * The others are rows that were sent ahead, since they may need no call: to `recheck` their receipt, or as `replaced`.
+     */
+    readonly type: 'direct' | 'claimed' | 'none' | 'recheck' | 'replaced';
+    /** Whether nothing shows that the command was tried before. */
+    readonly isFirst: boolean;
+    /** The handler sets this once it has read the command. */
+    place?: Place | undefined;
+    /** Says that the call begins now. */
+    begin(): void;
+  }
+  /** A delivery has a turn if its queue has a backlog. */
+  export type TurnDelivery = Delivery & {
+    turn?: Turn;
+  };
+  /** A task with a place goes straight into the backlog of its queue, which must be one of the sender's own. */
+  export type PlacedTask = Task & {
+    place?: Place;
+  };
+}
+
 declare module 'tradewind/internal/core/commands/runtime/shared-commits/draft.ts' {
   import type { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
   import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
@@ -2213,7 +2313,6 @@ declare module 'tradewind/internal/core/parts/part.ts' {
   import type { ServiceRuntime, Stoppable } from 'tradewind/internal/chassis/service.ts';
   import type { Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
   import type { Continuity } from 'tradewind/internal/event-store/continuity/port.ts';
-  import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { PartsOf } from 'tradewind/internal/event-store/relay/publish.ts';
   import type { ParkingLot } from 'tradewind/internal/log/parking/port.ts';
@@ -2225,6 +2324,7 @@ declare module 'tradewind/internal/core/parts/part.ts' {
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
   import type { Handling } from 'tradewind/internal/core/commands/handling.ts';
+  import type { ServiceBacklogs } from 'tradewind/internal/core/commands/runtime/backlog/backlogs.ts';
   import type { SharedCommits } from 'tradewind/internal/core/commands/runtime/shared-commits/shared-commits.ts';
   import type { ChangeSource } from 'tradewind/internal/core/http/runtime/live/change-source.ts';
   import type { Served } from 'tradewind/internal/core/http/served.ts';
@@ -2235,7 +2335,7 @@ declare module 'tradewind/internal/core/parts/part.ts' {
   import type { WatchCall } from 'tradewind/internal/core/workers/limits.ts';
   import type { PartOutline } from 'tradewind/internal/core/parts/outline-types.ts';
   import type { PartRecovery } from 'tradewind/internal/core/parts/recovery.ts';
-  import type { SagaDirectory } from 'tradewind/internal/core/parts/runtime/saga-directory.ts';
+  import type { NearStore, SagaDirectory } from 'tradewind/internal/core/parts/runtime/saga-directory.ts';
   import type { SharedProcess } from 'tradewind/internal/core/parts/runtime/shared-process.ts';
   import type { Renamable } from 'tradewind/internal/core/parts/stored-names.ts';
   /**
@@ -2428,8 +2528,10 @@ declare module 'tradewind/internal/core/parts/part.ts' {
     readonly sharedCommits?: SharedCommits | undefined;
     /** Tells the services what has become of a saga's commands, if all services run in this process. */
     readonly sagaDirectory?: SagaDirectory | undefined;
-    /** Finds the outbox of this service, or of another one that runs in this process. */
-    readonly outboxOf?: ((service: string) => Pick<Outbox, 'backlog'> | undefined) | undefined;
+    /** Finds the store of this service, or of another one that runs in this process. */
+    readonly storeOf?: ((service: string) => NearStore | undefined) | undefined;
+    /** The commands that wait for the service's workers. A service without an event store has none. */
+    readonly backlogs?: ServiceBacklogs | undefined;
     /** What the service shares with the others of its process. */
     readonly sharedProcess?: SharedProcess | undefined;
     /** The names that the service lists as given up. */
@@ -2594,7 +2696,7 @@ declare module 'tradewind/internal/core/parts/recovery.ts' {
 }
 
 declare module 'tradewind/internal/core/parts/runtime/call-gate.ts' {
-  /** The right of one call to keep the others of its process from beginning. */
+  /** The right of one call to keep the other suspects of its process from beginning, or all other calls. */
   export interface Closure {
     /** Resolves when the next of the other calls ends. */
     untilCallEnds(): Promise<void>;
@@ -2604,14 +2706,14 @@ declare module 'tradewind/internal/core/parts/runtime/call-gate.ts' {
   /** Counts the calls of all workers of a process, and lets one call keep new ones from beginning. Times are monotonic. */
   export class CallGate {
     #private;
-    /** When the gate was closed; undefined while it is open. */
+    /** When the gate was closed to all calls; undefined while ordinary ones may begin. */
     get closedAt(): number | undefined;
     /** When the youngest of the running calls began; undefined if none runs. */
     get lastBeganAt(): number | undefined;
     /** Counts a call, until the returned function is called. */
     count(beganAt: number): () => void;
     /** @returns undefined if another call has closed the gate, or has only just opened it */
-    close(at: number): Closure | undefined;
+    close(at: number, toAll: boolean): Closure | undefined;
   }
 }
 
@@ -2635,6 +2737,7 @@ declare module 'tradewind/internal/core/parts/runtime/left-out.ts' {
 }
 
 declare module 'tradewind/internal/core/parts/runtime/saga-directory.ts' {
+  import type { Backlogs } from 'tradewind/internal/event-store/backlog.ts';
   import type { Outbox } from 'tradewind/internal/event-store/outbox.ts';
   /** What a saga knows of a command that it has sent. */
   export interface SentCommand {
@@ -2649,12 +2752,14 @@ declare module 'tradewind/internal/core/parts/runtime/saga-directory.ts' {
      */
     isAnswered: boolean;
   }
+  /** What a saga may ask a participant's store: whether an answer waits to be published, and whether a command waits for its call. */
+  export type NearStore = Pick<Outbox, 'backlog'> & Pick<Backlogs, 'sizeOfBacklogWith'>;
   type Finder = (commandId: string) => Promise<SentCommand | undefined>;
   /** Lets the services of one process ask its sagas about their commands. Services that run apart have no directory. */
   export class SagaDirectory {
     #private;
-    /** The outboxes by service, from which the sagas learn whether an answer still waits to be published. */
-    readonly outboxes: Map<string, Pick<Outbox, "backlog">>;
+    /** The stores by service. */
+    readonly stores: Map<string, NearStore>;
     add(finder: Finder): void;
     find(commandId: string): Promise<SentCommand | undefined>;
   }
@@ -4146,8 +4251,6 @@ declare module 'tradewind/internal/core/sagas/runtime/changes.ts' {
     subject: SagaSubject | undefined;
     /** Reports a transition and its events in metrics and traces, after their commit. */
     count(events: EngineEvent[], move: Move): void;
-    /** Is called after the commit of a nudge, so that its receivers need not wait for the next poll. */
-    onNudged(): void;
   }
   interface Occasion {
     id: string;
@@ -4218,6 +4321,11 @@ declare module 'tradewind/internal/core/sagas/runtime/commands.ts' {
       writer: EventWriter;
       at: number;
     }): OutgoingTask[];
+    /** Returns the id of a step's command, and for an undo also that of the command which it undoes. */
+    idsOf(id: string, saga: Underway, pending: PendingStep): {
+      id: string;
+      undoes?: string;
+    };
   }
 }
 
@@ -4344,6 +4452,8 @@ declare module 'tradewind/internal/core/sagas/runtime/saga-timers.ts' {
     constructor(definition: SagaDefinition, commands: SagaCommands, clock: Pick<Clock, 'now'>, settings: TimerSettings);
     /** Translates a due timer into an input for a saga in this state. */
     toInput(id: string, saga: SagaState, data: TimerData, outage?: OwnOutage): SagaInput;
+    /** Whether a timer is that of a saga in this state, and not one that the saga has replaced since. */
+    awaitsAll(id: string, saga: SagaState, data: TimerData): boolean;
     /** Returns the steps that would give up at a due timer, if there are any. */
     deadlineOf({ id: timerId, dueAt, data }: Timer, outage?: OwnOutage): Deadline | undefined;
     /** Returns the timers to commit with a transition. */
@@ -4356,7 +4466,7 @@ declare module 'tradewind/internal/core/sagas/runtime/saga-timers.ts' {
 
 declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
-  import type { Timer } from 'tradewind/event-store/port.ts';
+  import { type Timer } from 'tradewind/event-store/port.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { TakenAttribute } from 'tradewind/internal/core/commands/engine-events.ts';
   import type { Sender } from 'tradewind/internal/core/commands/runtime/shared-commits/shared-commits.ts';
@@ -4375,8 +4485,8 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { type Kin } from 'tradewind/internal/core/sagas/runtime/family.ts';
   import { SagaInputs } from 'tradewind/internal/core/sagas/runtime/inputs.ts';
   import { type TimerSettings } from 'tradewind/internal/core/sagas/runtime/saga-timers.ts';
-  interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count' | 'onNudged'> {
-    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'outboxOf' | 'sharedProcess'>;
+  interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
+    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'storeOf' | 'sharedProcess'>;
     /**
      * Returns the plan for a new saga.
      * @throws CodedError `saga-not-deployed`
@@ -4397,7 +4507,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
-      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "lot" | "personal" | "wakeup" | "sharedCommits" | "outboxOf" | "sharedProcess">;
+      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "lot" | "personal" | "wakeup" | "sharedCommits" | "storeOf" | "sharedProcess">;
       subject: import("tradewind/internal/core/sagas/definition.ts").SagaSubject | undefined;
       settings: TimerSettings;
       commands: SagaCommands;
@@ -4450,7 +4560,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
      */
     owns({ data }: Timer): boolean;
     /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
-    handleTimer({ id: timerId, data }: Timer, outage?: OwnOutage): Promise<void>;
+    handleTimer(due: Timer, outage?: OwnOutage): Promise<void>;
   }
 }
 
@@ -5007,6 +5117,8 @@ declare module 'tradewind/internal/core/services/runtime/service-ports.ts' {
     }) => Promise<boolean>) | undefined;
     openKafka?: PartContext['openKafka'];
     tasks?: Tasks | undefined;
+    /** Set if the process leaves its failures to the other replicas, and so makes no dead letters. */
+    isCanary?: boolean;
     /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
     lot?: ParkingLot | undefined;
     /** The encryption key of each person, for a service with personal data. */
@@ -6183,9 +6295,13 @@ declare module 'tradewind/internal/core/workers/limits.ts' {
   }[keyof Data];
   /** The limits of a worker as they are declared. */
   export interface Limits<Data> extends Bounds {
-    /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
+    /**
+     * The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. Keys take turns.
+     * With `atOnce: 1`, the calls of a key keep their order, and `keep: 'latest'` lets a command replace those that wait before it.
+     */
     each?: Bounds & {
       by: KeyField<Data> | 'tenant' | ((command: Data) => string | number);
+      keep?: 'latest';
     };
   }
   /** The limits of a worker without the means to find a key. */
@@ -6197,6 +6313,8 @@ declare module 'tradewind/internal/core/workers/limits.ts' {
     worker: string;
     limits: AllBounds;
     key: string;
+    id: string;
+    isLate: boolean;
   }) => () => void;
   export {};
 }
@@ -6221,16 +6339,39 @@ declare module 'tradewind/internal/core/workers/retries.ts' {
     /** The longest wait. Default: `30s`, or `wait` if that is longer. */
     maxWait?: Duration;
   }
+  interface FailureOptions extends ErrorOptions {
+    /**
+     * Says that the call has certainly changed nothing, as when its request was turned away. If all calls of a command say so, a
+     * cancellation withdraws it. Otherwise the command is run to its end, and is then undone.
+     */
+    effect?: 'none' | undefined;
+  }
   /** A worker throws this to have its command tried again later. That uses up no attempt. */
   export class RetryAfter extends Error {
     readonly name: string;
     readonly wait: string | null | undefined;
+    readonly effect: FailureOptions['effect'];
+    readonly holds: 'key' | 'worker' | undefined;
     /**
      * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. A time in epoch
      * seconds or milliseconds is a date too. Anything else makes this an ordinary failure.
+     * @param options with `holds`, the other commands of its key in `limits.each` wait too, or all of its worker.
      */
-    constructor(wait: string | null | undefined, options?: ErrorOptions);
+    constructor(wait: string | null | undefined, options?: FailureOptions & {
+      holds?: 'key' | 'worker' | undefined;
+    });
   }
+  /** A worker throws this in the place of an ordinary error, to say what it knows about the failure. */
+  export class CallFailure extends Error {
+    readonly name: string;
+    readonly effect: FailureOptions['effect'];
+    readonly permanent: boolean;
+    /** @param options with `permanent`, no retry can help, so the command becomes a dead letter at once. */
+    constructor(message: string, options?: FailureOptions & {
+      permanent?: boolean | undefined;
+    });
+  }
+  export {};
 }
 
 declare module 'tradewind/internal/core/workers/transactional.ts' {
@@ -6277,6 +6418,8 @@ declare module 'tradewind/internal/core/workers/worker.ts' {
     tenant: string | undefined;
     /** For a compensation, the `key` of the command that it undoes. */
     undoes: string | undefined;
+    /** Set if the command was a dead letter, and later commands of its key may have run since. */
+    isLate?: boolean;
     /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
     signal: AbortSignal;
     /** The command's correlation id and trace context, to pass on to the external system. */
@@ -6292,6 +6435,8 @@ declare module 'tradewind/internal/core/workers/worker.ts' {
     deadline?: Duration;
     /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
     limits?: Limits<DataOf<Command>>;
+    /** Says which commands start first when many wait: from 1, the most urgent, to 5. Default 3. */
+    priority?(command: DataOf<Command>): number;
     /** How often a call that throws is tried, and the waits between. */
     retries?: Retries;
     /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
@@ -6323,6 +6468,144 @@ declare module 'tradewind/internal/core/workers/worker.ts' {
    * `COMMAND:SAGA-ID`.
    */
   export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>, Db = undefined, StandIn = never>(command: Command, definition: WorkerDefinition<Command, Result, Db, StandIn>): Part<undefined, NamesIn<Awaited<Result>>>;
+}
+
+declare module 'tradewind/internal/event-store/backlog.ts' {
+  import type { Task } from 'tradewind/tasks/port.ts';
+  export interface Backlogs {
+    /**
+     * Makes a step's changes in the order of its fields, all or none, and reads the backlog as it is then. A step without changes
+     * writes nothing.
+     * @throws CodedError `store-unavailable`
+     */
+    stepBacklog(queue: string, step: BacklogStep): Promise<BacklogView>;
+    /** Counts the rows of these backlogs without reading them, in the order of `queues`. */
+    summarizeBacklogs(queues: string[]): Promise<BacklogSummary[]>;
+    /** Returns the number of a backlog's rows if this command has one, and otherwise 0. Concurrent calls share a statement. */
+    sizeOfBacklogWith(queue: string, commandId: string): Promise<number>;
+    /** Reads a page of a backlog's commands, oldest first. */
+    listBacklog(queue: string, after: ListedCommand | undefined, limit: number): Promise<ListedCommand[]>;
+  }
+  export interface BacklogStep {
+    /** How many rows the view should offer. Default 0. */
+    want?: number;
+    /** The process that makes the step. A step with changes renews its lease, and replaces what it tells the others. */
+    holder?: {
+      id: string;
+      leaseMs: number;
+      share: unknown;
+    };
+    /** Deletes rows of the holder. One that was asked for again since its claim goes to the free lane instead. */
+    remove?: string[];
+    /** Lets rows of the holder wait again. */
+    putBack?: Waiting[];
+    /** Frees the rows of a holder that is gone or has lost them, as `redelivered`. */
+    release?: {
+      id: string;
+      holder: string;
+    }[];
+    /**
+     * Adds rows, each id once. If a command has a row already, that keeps its place, and takes the message that was sent first.
+     * Then each row of a series, except the one with the highest rank, goes to the free lane and waits for `replaced`.
+     */
+    add?: NewRow[];
+    /** Moves rows to the free lane, at once or when their holders settle them. */
+    recheck?: string[];
+    /** Keeps the lines of keys back. */
+    hold?: {
+      key: string;
+      forMs: number;
+    }[];
+    /** Is merged into the backlog's state, where `null` removes a field. That counts as a new revision. */
+    state?: object;
+    /** Gives due rows to the holder, and merges `state`, unless the backlog has another revision. The claimed keys have had their turn. */
+    claim?: {
+      revision: number;
+      ids: string[];
+      state?: object;
+    };
+  }
+  /** How a row waits. */
+  export interface Waiting {
+    id: string;
+    /** From 0 to 99. */
+    lane: number;
+    waitMs: number;
+    /** The word under which the row is counted. */
+    waitsFor: string;
+    /** What its holders keep of the row's attempts. A summary shows `error`. */
+    notes: {
+      error?: string | undefined;
+    };
+  }
+  export interface NewRow extends Waiting {
+    task: Task;
+    /** When the message was sent, by its sender's clock. */
+    sentAt: number;
+    redelivered: boolean;
+    key: string;
+    /** Whether the rows of the key start by rank, so that one which is not due holds back the others. Otherwise they start by due time. */
+    inOrder: boolean;
+    rank: number;
+    /** Decides between equal ranks. Default: the order of adding. */
+    tie?: number | undefined;
+    series?: string | undefined;
+    /** Set if the holder has begun with the command. It gets the row, unless another holder has it. */
+    isHeld?: boolean;
+  }
+  export interface BacklogView {
+    now: number;
+    revision: number;
+    state: object;
+    /** The number of all rows. */
+    size: number;
+    /** The processes that have made changes lately. */
+    holders: Record<string, {
+      until: number;
+      share: unknown;
+    }>;
+    held: {
+      id: string;
+      key: string;
+      lane: number;
+      holder: string;
+    }[];
+    /**
+     * The first due rows of each lane's first lines, by lane, turn and place. A line's `turn` is the latest of its first row's
+     * due time, its key's last claim and the end of its key's hold. Each held row adds one line to those that are wanted.
+     */
+    ready: {
+      id: string;
+      key: string;
+      lane: number;
+      dueAt: number;
+      turn: number;
+    }[];
+    /** The next turn that has not come yet. */
+    nextAt: number | null;
+    /** The rows that this step has claimed, in any order. */
+    claimed: ClaimedRow[];
+  }
+  export interface ClaimedRow extends Pick<NewRow, 'id' | 'key' | 'lane' | 'waitsFor' | 'notes' | 'task' | 'redelivered'> {
+    inOrder: boolean;
+  }
+  export interface BacklogSummary {
+    now: number;
+    state: object;
+    /** The number of rows that processes hold. */
+    held: number;
+    /** The rows that no process holds, by what they wait for. */
+    counts: Record<string, number>;
+    /** When the oldest of those was added. */
+    since: number | null;
+    /** The last error of one row that is held, or is the next of its lane. */
+    error: string | null;
+  }
+  export interface ListedCommand {
+    id: string;
+    since: number;
+    task: Task;
+  }
 }
 
 declare module 'tradewind/internal/event-store/continuity/port.ts' {
@@ -6396,6 +6679,32 @@ declare module 'tradewind/internal/event-store/joint-append.ts' {
   }
 }
 
+declare module 'tradewind/internal/event-store/memory/backlog.ts' {
+  import { type BacklogView, type NewRow } from 'tradewind/internal/event-store/backlog.ts';
+  interface Row extends Omit<NewRow, 'waitMs' | 'isHeld'> {
+    tie: number;
+    dueAt: number;
+    since: number;
+    holder?: string | undefined;
+    /** Set if the command was asked for again while the row was held. */
+    isRepeated: boolean;
+  }
+  /** The backlog of one queue in memory. */
+  export class DurableBacklog {
+    readonly rows: Map<string, Row>;
+    /** When each key with rows was last claimed, and until when each key is held back. */
+    readonly claimedAt: Map<string, number>;
+    readonly holds: Map<string, number>;
+    holders: BacklogView['holders'];
+    state: object;
+    revision: number;
+    /** Counts the steps that have changed something. */
+    changes: number;
+    added: number;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/event-store/memory/continuity.ts' {
   import type { DatabaseIdentity } from 'tradewind/internal/event-store/continuity/port.ts';
   /** The identity of a database in memory. A test or the simulation says when it is restarted or replaced. */
@@ -6411,6 +6720,7 @@ declare module 'tradewind/internal/event-store/memory/durable.ts' {
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { OutboxLane, OutboxRow } from 'tradewind/internal/event-store/outbox.ts';
   import type { Level, StoredResponse, Snapshot, Timer } from 'tradewind/event-store/port.ts';
+  import type { DurableBacklog } from 'tradewind/internal/event-store/memory/backlog.ts';
   interface Lease {
     holder: string;
     epoch: number;
@@ -6431,6 +6741,7 @@ declare module 'tradewind/internal/event-store/memory/durable.ts' {
     readonly responses: Map<string, StoredResponse>;
     readonly timers: Map<string, Timer>;
     readonly levels: Map<string, Level>;
+    readonly backlogs: Map<string, DurableBacklog>;
     readonly tombstones: Set<string>;
     readonly snapshots: Map<string, Snapshot>;
     /** The rows of the outbox by id, in order. An event gets a row only if `relayPosition` moved past it unpublished. */
@@ -6617,8 +6928,7 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
 declare module 'tradewind/internal/host/replicas/port.ts' {
   /** Sends messages to the other processes. They may get lost. */
   export interface Channel {
-    /** @param mayWaitMs how long they may wait for other messages to travel with */
-    send(messages: string[], mayWaitMs?: number): void;
+    send(messages: string[]): void;
     close(): Promise<void>;
   }
   /** Port for the connection by which the processes on one database signal each other. The database sees it end with its process. */
@@ -7873,7 +8183,7 @@ declare module 'tradewind/internal/platform/library/declare/index.ts' {
   export { port } from 'tradewind/internal/core/parts/port.ts';
   export { settings } from 'tradewind/internal/core/parts/settings.ts';
   export { Refusal } from 'tradewind/internal/messages/decider.ts';
-  export { RetryAfter } from 'tradewind/internal/core/workers/retries.ts';
+  export { CallFailure, RetryAfter } from 'tradewind/internal/core/workers/retries.ts';
   export { invariant } from 'tradewind/internal/upkeep/ledger/invariant.ts';
   export { workload, type Visitor } from 'tradewind/internal/core/systems/workload.ts';
   export { part } from 'tradewind/internal/core/parts/custom.ts';
@@ -8341,6 +8651,7 @@ declare module 'tradewind/internal/simulation/checks/breach.ts' {
 }
 
 declare module 'tradewind/internal/simulation/checks/limits.ts' {
+  import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
   import type { ServicePorts } from 'tradewind/internal/core/services/runtime/service-ports.ts';
   import type { Plan } from 'tradewind/internal/simulation/plan/plan.ts';
   import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
@@ -8351,13 +8662,14 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
       now(): number;
     };
     plan: Plan;
+    durable: SystemMemory;
     breaches: Breach[];
   }
   /** Counts the calls of the workers that have limits, in true time and over all processes, and reports one too many. */
   export class LimitWatch {
     #private;
     constructor(simulation: Watched);
-    /** Returns the ports of a process with its calls watched. A restore takes the shares back, so its runs are not judged. */
+    /** Returns the ports of a process with its calls watched. A restore takes the claims back, so its runs are not judged. */
     watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts;
   }
   export {};
@@ -9585,7 +9897,7 @@ declare module 'tradewind/internal/tasks/memory/durable.ts' {
   import { type Wakeup } from 'tradewind/internal/chassis/wakeup.ts';
   import type { Topology } from 'tradewind/tasks/port.ts';
   import { type DeclaredExchange, type DeclaredTopology } from 'tradewind/internal/tasks/topology.ts';
-  import { MemoryQueue } from 'tradewind/internal/tasks/memory/queue.ts';
+  import { MemoryQueue, type DeadTask } from 'tradewind/internal/tasks/memory/queue.ts';
   /**
    * The data of the in-memory work queue, which survives a simulated crash: exchanges, queues with their messages, and
    * sessions.
@@ -9607,6 +9919,7 @@ declare module 'tradewind/internal/tasks/memory/durable.ts' {
      */
     declare(topology: Topology, session: number): void;
     dropQueue(queue: string): void;
+    addDead(queue: string, line: string, death: Omit<DeadTask, 'task'>): void;
     /** Puts a message at the end of a queue. */
     enqueue(queue: string, line: string): void;
   }
@@ -9625,7 +9938,7 @@ declare module 'tradewind/internal/tasks/memory/queue.ts' {
     retries: number;
     redelivered: boolean;
   }
-  interface DeadTask {
+  export interface DeadTask {
     task: StoredTask;
     reason: string;
     attempts: number;
@@ -9639,6 +9952,7 @@ declare module 'tradewind/internal/tasks/memory/queue.ts' {
     owner?: number;
     constructor(spec: QueueSpec, session: number);
     add(id: number, line: string): void;
+    addDead(id: number, line: string, death: Omit<DeadTask, 'task'>): void;
     /** Gives the oldest ready messages to a session. */
     take(session: number, now: number, limit: number): StoredTask[];
     /**
@@ -9661,7 +9975,6 @@ declare module 'tradewind/internal/tasks/memory/queue.ts' {
       dead: number;
     };
   }
-  export {};
 }
 
 declare module 'tradewind/internal/tasks/memory/tasks.ts' {
@@ -10081,6 +10394,11 @@ declare module 'tradewind/internal/upkeep/ledger/sources.ts' {
     streams(prefix: string, after?: StoreCursor): AsyncIterable<{
       stream: string;
       version: number;
+    }>;
+    /** Counts the commands that have left each queue for its backlog. */
+    backlogs?(): AsyncIterable<{
+      queue: string;
+      commands: number;
     }>;
     /** What retention has left. */
     expiry?: Pick<Removing, 'findTombstones'> & {
@@ -10606,7 +10924,7 @@ declare module 'tradewind/log/port.ts' {
     gatherMs?: number;
     /**
      * Whether a record is worth a fetch. Where [stores hold their topics](postgres/holding.ts), the others come with the next
-     * such record, with a fetch of another group in the process, or with the next poll. Default: each record is.
+     * such record, or with the next poll. Default: each record is.
      */
     isUrgent?: ((envelope: Envelope) => boolean) | undefined;
     /** On Kafka: the topics hold no envelopes, so each record is put into one, by [wrapForeign](foreign.ts). */
@@ -10639,7 +10957,7 @@ declare module 'tradewind/log/port.ts' {
     /** Finishes the current batches, commits, and releases the partitions. */
     stop(): Promise<void>;
   }
-  export const logErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"topic-unknown" | "topic-differs" | "group-active" | "lease-lost" | "message-too-large" | "record-unreadable" | "log-forbidden" | "log-credentials-refused" | "log-unsupported" | "log-unavailable">;
+  export const logErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"message-too-large" | "topic-unknown" | "topic-differs" | "group-active" | "lease-lost" | "record-unreadable" | "log-forbidden" | "log-credentials-refused" | "log-unsupported" | "log-unavailable">;
   /** The largest encoded message in bytes, which is Kafka's own default. */
   export const MAX_MESSAGE_BYTES = 1000000;
 }
@@ -10843,6 +11161,11 @@ declare module 'tradewind/tasks/port.ts' {
      */
     deadLetters(queue: string, limit: number): Promise<DeadLetter[]>;
     /**
+     * Makes a dead letter of a message that its consumer has taken off the queue, and kept elsewhere.
+     * @throws CodedError `queue-unknown` · `tasks-unavailable`
+     */
+    addDeadLetter(queue: string, letter: Omit<DeadLetter, 'id' | 'at'>): Promise<void>;
+    /**
      * Puts dead letters back at the end of their queue, as if never tried: all, or those with these ids.
      * @returns how many. @throws CodedError `queue-unknown`
      */
@@ -10969,7 +11292,7 @@ declare module 'tradewind/tasks/port.ts' {
     envelope: Envelope;
   }
   export const DEFAULT_RETRY: RetryPolicy;
-  export const tasksErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"message-too-large" | "exchange-unknown" | "queue-unknown" | "unroutable" | "topology-differs" | "tasks-unavailable" | "tasks-credentials-refused" | "tasks-forbidden">;
+  export const tasksErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"exchange-unknown" | "queue-unknown" | "unroutable" | "topology-differs" | "message-too-large" | "tasks-unavailable" | "tasks-credentials-refused" | "tasks-forbidden">;
   /** The largest encoded message in bytes. It equals the log's limit, since commands follow from events there. */
   export const MAX_TASK_BYTES = 1000000;
 }

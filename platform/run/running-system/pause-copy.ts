@@ -1,5 +1,5 @@
 import type { System } from '@tradewind/core/systems/system.ts';
-import { changeState } from '@tradewind/core/workers/runtime/known-states.ts';
+import { setPause } from '@tradewind/core/workers/runtime/pause.ts';
 import { workerQueuesOf } from '@tradewind/core/workers/runtime/routes.ts';
 import type { ConnectionInfo } from './connection-info.ts';
 import { createToolResources, openStoredPorts } from './stored-ports.ts';
@@ -15,15 +15,13 @@ export async function pauseCopy(
   say: (line: string) => void,
 ): Promise<void> {
   const resources = createToolResources('restore');
-  const { runtime } = resources;
-  const paused = { by: 'restore', since: runtime.clock.now(), reason: 'This is a restored copy.' };
+  const paused = { by: 'restore', reason: 'This is a restored copy.' };
   const services = system.services.filter((declared) => workerQueuesOf(declared).length > 0);
   try {
     for (const declared of services) {
       const { store } = await openStoredPorts({ ...declared, ports: [] }, accessAs(declared.name), {}, resources);
       if (!store) continue;
-      for (const queue of workerQueuesOf(declared))
-        await changeState({ runtime, store }, queue, (old) => (old.paused ? undefined : { ...old, paused }));
+      for (const queue of workerQueuesOf(declared)) await setPause(store, queue, paused);
     }
   } finally {
     await resources.close();

@@ -98,11 +98,12 @@ export class CarrierBed extends SystemTestBed {
     return Object.fromEntries([...groups].map(([outcome, { length }]) => [outcome, length]));
   }
 
-  /** Counts the messages of a queue. */
+  /** Counts the messages of a queue, and the rows of its backlog. */
   async depthOf(queue = 'carrier.ship'): Promise<{ waiting: number; dead: number }> {
     const { ready, unsettled, retrying, dead } = (await this.#api!.ports.tasks!.depths()).find(
       (each) => each.queue === queue,
     )!;
-    return { waiting: ready! + unsettled! + retrying!, dead: dead! };
+    const rows = this.memory.of(queue.replace(/\..*/, '')).store.backlogs.get(queue)?.rows.size ?? 0;
+    return { waiting: ready! + unsettled! + retrying! + rows, dead: dead! };
   }
 }

@@ -1,4 +1,4 @@
-// A system whose workers have limits and retries, so that the simulation finds the bugs that are planted in the limiter.
+// A system whose workers have limits and retries, so that the simulation finds the bugs that are planted in the backlog.
 import { contract, id, on, port, post, RetryAfter, saga, service, system, worker, workload, z } from 'tradewind';
 
 const letter = z.object({ letterId: id, tenantId: id, takesMs: z.int().min(0).max(1_000), isRefusedOnce: z.boolean() });
@@ -18,16 +18,21 @@ const send = worker(letters.Send, {
   limits: { atOnce: 3, perSecond: 6, each: { by: 'tenantId', atOnce: 2, perSecond: 4 } },
   retries: { attempts: 12, wait: '100ms', maxWait: '2s' },
   async run(data, { use, key, runtime }) {
-    if ((await use(office).isNew(key)) && data.isRefusedOnce) throw new RetryAfter('2s');
+    if ((await use(office).isNew(key)) && data.isRefusedOnce)
+      throw new RetryAfter('2s', { effect: 'none', holds: data.takesMs === 50 ? 'key' : undefined });
     await runtime.clock.sleep(data.takesMs);
     return letters.Sent(data);
   },
 });
 const recall = worker(letters.Recall, { limits: { atOnce: 1 }, run: letters.Recalled });
 
-const archive = on(letters.Sent).run((_, { runtime }) => runtime.clock.sleep(300), {
-  limits: { atOnce: 2, each: { by: 'tenantId', atOnce: 1 } },
-});
+const archive = on(letters.Sent).run(
+  async ({ isRefusedOnce }, { use, key, runtime }) => {
+    if ((await use(office).isNew(key)) && isRefusedOnce) throw new Error('the archive is locked');
+    await runtime.clock.sleep(300);
+  },
+  { uses: [office], limits: { atOnce: 1, each: { by: 'tenantId', atOnce: 1 } } },
+);
 
 const mailing = saga(letters, 'mailing', { input: letter, id: 'letterId' })
   .step(letters.Send, { done: letters.Sent, attempts: Infinity })

@@ -2,8 +2,6 @@ import type { CommandType } from '@tradewind/messages/contract.ts';
 import { dispatcher } from '../../commands/dispatcher.ts';
 import type { RunningAggregate } from '../../commands/execution.ts';
 import type { CommandDispatcher } from '../../commands/runtime/dispatcher.ts';
-import { retryByAge } from '../../commands/runtime/retry-by-age.ts';
-import { isSentOnce } from '../../commands/runtime/senders.ts';
 import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { foldOf } from '../../state/fold.ts';
 import { UniqueValues } from '../../unique/runtime/unique-values.ts';
@@ -35,10 +33,5 @@ function register(context: PartContext, commands: CommandType[], decider: Aggreg
   return commandDispatcher.register(commands, {
     executor: createExecutor(service, decider),
     receiverOf: (command) => createReceiver(service, decider, command),
-    supervisor: {
-      // An aggregate that throws has a bug and no outage. So a saga's command becomes a dead letter, and its saga sends it again.
-      run: ({ envelope }, handle) =>
-        isSentOnce(envelope.id) ? retryByAge(context.runtime, envelope, handle) : handle(),
-    },
   });
 }

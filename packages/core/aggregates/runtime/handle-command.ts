@@ -2,7 +2,6 @@ import { currentPrincipal } from '@tradewind/chassis/acting.ts';
 import { toExecutedStep } from '../../commands/runtime/answers.ts';
 import type { Delivered, DispatchContext, Executor } from '../../commands/runtime/delivered.ts';
 import {
-  afterItsCommand,
   commit,
   consultReceipt,
   isLikelyNew,
@@ -10,6 +9,9 @@ import {
   type Ending,
 } from '../../commands/runtime/receipt-protocol.ts';
 import { NO_RECEIPT } from '../../commands/runtime/receipt-store.ts';
+import { retryByAge } from '../../commands/runtime/retry-by-age.ts';
+import { isSentOnce } from '../../commands/runtime/senders.ts';
+import { afterItsCommand } from '../../commands/runtime/waiting-undos.ts';
 import { handleBatch } from './batch.ts';
 import type { AggregateDecider } from './decider.ts';
 
@@ -20,7 +22,11 @@ export function createExecutor(service: DispatchContext, decider: AggregateDecid
     actsOutside: false,
     unfolded: decider.unfolded,
     findWriteOf: (...given) => decider.findWriteOf(...given),
-    handle: (delivered) => takeTurn(service, decider, delivered),
+    handle(delivered) {
+      const handle = () => takeTurn(service, decider, delivered);
+      // An aggregate that throws has a bug and no outage. So a saga's command becomes a dead letter, and its saga sends it again.
+      return isSentOnce(delivered.copy.id) ? retryByAge(service.context.runtime, delivered.copy, handle) : handle();
+    },
     finish: async (begun) => (await decideAndCommit(service, decider, begun, false)).type === 'handled',
   };
 }

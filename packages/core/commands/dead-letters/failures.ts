@@ -3,11 +3,10 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
-import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
+import { DEFAULT_RETRY, type Delivery, type DeliveryOutcome, type Tasks } from '@tradewind/tasks/port.ts';
 import { Gauge } from 'prom-client';
 import type { TenantGate } from '../../tenants/runtime/gate.ts';
 import { toDetail } from '../engine-events.ts';
-import { isFatal } from '../runtime/copies.ts';
 import { isSentOnce } from '../runtime/senders.ts';
 
 /** A failure is kept from this attempt on, or once its message is this old. Most failures have passed before that. */
@@ -74,6 +73,12 @@ export function keepFailures<Ports extends { store?: EventStore | undefined; tas
       queues.includes(queue) ? (each) => handle(each).then((outcome) => keep(each, outcome)) : handle,
     );
   return { ...ports, tasks: { ...tasks, consume } };
+}
+
+/** Whether the queue makes a dead letter of a delivery with this outcome. Command queues have the default policy. */
+function isFatal({ attempt }: Delivery, outcome: DeliveryOutcome): boolean {
+  if (outcome.type !== 'retry') return outcome.type === 'dead';
+  return !outcome.uncounted && attempt >= DEFAULT_RETRY.attempts;
 }
 
 function isLasting({ attempt, envelope }: Delivery, outcome: DeliveryOutcome, now: number): boolean {

@@ -15,10 +15,10 @@ export async function reportOn(
 ): Promise<CommandReport> {
   const { id, undoes = id } = command;
   const levels = await store.findLevels([
-    ...new Set([failureLevels.nameOf(id), receiptLevels.nameOf(id), receiptLevels.nameOf(undoes)]),
+    ...new Set([id, undoes].flatMap((each) => [failureLevels.nameOf(each), receiptLevels.nameOf(each)])),
   ]);
   const dataOf = (wanted: string) => levels.find(({ name }) => name === wanted)?.data;
-  const failure = failureLevels.pick(dataOf, id);
+  const failure = findAwaitedFailure(command, dataOf) ?? failureLevels.pick(dataOf, id);
   const sent = await directory?.find(id);
   const superseded = supersededBy(command, dataOf) ?? (sent?.isAnswered && 'answered');
   return {
@@ -26,6 +26,15 @@ export async function reportOn(
     ...(superseded && { superseded }),
     ...(sent && { saga: sent.saga }),
   };
+}
+
+/** Returns the last error of the command that a compensation waits for. */
+function findAwaitedFailure({ undoes }: CommandName, dataOf: (level: string) => unknown) {
+  const failure =
+    undoes !== undefined && receiptLevels.pick(dataOf, undoes).begun && failureLevels.pick(dataOf, undoes);
+  return failure
+    ? { ...failure, error: `${failure.error} (from its step, which must end before it is undone)` }
+    : undefined;
 }
 
 /**

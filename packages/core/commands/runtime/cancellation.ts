@@ -41,7 +41,7 @@ export function isWithdrawnByCancellation({ answer }: Receipt): boolean {
 }
 
 /** Whether a receipt has nothing but the mark of a cancellation, which does not show what a restore may have lost. */
-export function isOnlyCancelled(receipt: Receipt): boolean {
+function isOnlyCancelled(receipt: Receipt): boolean {
   return receipt.cancelledAt !== undefined && isUntouched(receipt);
 }
 

@@ -4,7 +4,8 @@ import { conversionsIn } from '@tradewind/messages/conversions.ts';
 import type { Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
 import { EventWriter } from '../../parts/own-events.ts';
 import type { PartContext } from '../../parts/part.ts';
-import type { ConvertedAttribute } from '../engine-events.ts';
+import type { CausedAt } from '../../retention/runtime/late-messages.ts';
+import type { BacklogAttributes, ConvertedAttribute } from '../engine-events.ts';
 
 /**
  * Builds a command that no saga waits for. Its receiver handles all commands with one id once.
@@ -14,10 +15,10 @@ export function commandTask(
   context: Pick<PartContext, 'contract' | 'runtime'>,
   command: CommandType,
   data: unknown,
-  { id, ...lineage }: Lineage & { id: string },
+  { id, attributes, ...lineage }: Lineage & { id: string; attributes?: BacklogAttributes & CausedAt },
 ): OutgoingTask {
   const message = new EventWriter(context, lineage.correlationid, lineage).message(command, data, id);
-  return toTask(command, message, lineage.correlationid);
+  return toTask(command, { ...message, ...attributes }, lineage.correlationid);
 }
 
 /** Addresses the message of a command to the queue of its receiver. */

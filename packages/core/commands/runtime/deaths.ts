@@ -3,9 +3,9 @@ import { HEARTBEAT_LASTS_MS } from '../../parts/runtime/process-registry.ts';
 
 // This file decides whether a command kills its processes. A call that began and never ended counts as a death.
 
-/** After this many deaths, a command is a suspect, and runs alone in its process. */
+/** After this many deaths, a command is a suspect. A process runs one suspect at a time, which counts as running alone. */
 const DEATHS_OF_A_SUSPECT = 2;
-/** After this many deaths while it ran alone, a command is set aside. */
+/** After this many deaths while it ran alone, a command is set aside. Only the last of these calls stops all other work. */
 const DEATHS_ALONE = 3;
 /**
  * For each death alone, the next process must have lived this long without the command. Processes that die anyway then
@@ -44,7 +44,7 @@ export type Verdict =
   | { type: 'run' }
   /** It is too early to tell whether a process has died, or whether this one would live without the command. */
   | { type: 'wait'; ms: number }
-  | { type: 'run-alone'; forMs: number }
+  | { type: 'run-alone'; forMs: number; stopsOthers: boolean }
   | { type: 'set-aside' };
 
 /** The process that is about to call. */
@@ -79,7 +79,7 @@ export function judge(begins: Begins, deaths: Deaths, { process, now, livedMs, b
   const tooYoungMs = alone.length * LIFE_FOR_EACH_DEATH_MS - livedMs;
   if (tooYoungMs > 0) return { type: 'wait', ms: tooYoungMs };
   const forMs = backoffMs(silent.length - DEATHS_OF_A_SUSPECT, ALONE_MS.first, ALONE_MS.longest);
-  return { type: 'run-alone', forMs };
+  return { type: 'run-alone', forMs, stopsOthers: alone.length >= DEATHS_ALONE - 1 };
 }
 
 /**
@@ -108,8 +108,8 @@ export function without(deaths: Deaths, field: 'alone' | 'undoing', process: str
 /** Says why a command is set aside, and what an operator can do. */
 export function explainSettingAside(commandId: string): string {
   return (
-    `the command ${commandId} is set aside, since ${DEATHS_ALONE} processes have died or frozen while its call was the only ` +
-    'one in them. Look for a lack of memory, a crash or an endless loop in its worker. Then redrive this dead letter, ' +
+    `the command ${commandId} is set aside, since ${DEATHS_ALONE} processes have died or frozen while it was their only ` +
+    'suspect, and the last ran no other call. Look for a lack of memory, a crash or an endless loop in its worker. Then redrive this dead letter, ' +
     'or end its step by hand. No other copy of the command runs meanwhile'
   );
 }

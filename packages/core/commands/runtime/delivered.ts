@@ -2,12 +2,12 @@ import type { AppendEffects } from '@tradewind/event-store/port.ts';
 import { Decoder, parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { Lineage, Envelope } from '@tradewind/messages/envelope.ts';
-import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { isOld, type CausedAt } from '../../retention/runtime/late-messages.ts';
-import type { UndoAttributes } from '../engine-events.ts';
+import type { BacklogAttributes, UndoAttributes } from '../engine-events.ts';
 import type { Execution } from '../execution.ts';
 import { replacesHandler, type Handling } from '../handling.ts';
+import type { Turn } from './backlog/turn.ts';
 import type { Copy } from './deaths.ts';
 import type { Executors, ExecutorTraits } from './executor.ts';
 import { toWire, type ReceiptStore } from './receipt-store.ts';
@@ -31,8 +31,10 @@ export interface Delivered {
   compensation?: Compensation;
   /** For a compensation, the wire type and the sender of the command that it undoes. */
   undone?: { type: string; source: string };
-  /** Set if the command runs only so that it can be undone. */
-  isBeingUndone?: true;
+  /** Set for a redriven command whose key has gone on without it. */
+  isLate?: boolean | undefined;
+  /** What the backlog of a worker allows this delivery. */
+  turn?: Turn | undefined;
   /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
   executed?: Execution;
   /** Whether the call for `executed` was confined, so that its result can still be rolled back whole. */
@@ -50,8 +52,8 @@ export interface Executor extends ExecutorTraits {
   /** If it returns, the message is acknowledged. If it throws, the queue delivers the message again. */
   handle(delivered: Delivered): Promise<void>;
   /**
-   * Runs a command that its compensation has found begun, so that it can be undone.
-   * @returns false if that cannot be done now
+   * Sees to it that a command which its compensation has found begun is run, so that it can be undone.
+   * @returns whether it has been run
    */
   finish(begun: Delivered): Promise<boolean>;
 }
@@ -86,8 +88,8 @@ export interface DispatchContext<Pool extends Workers = Workers> {
 /** Describes a message of a queue, which has been decoded as `command`. */
 export function toDelivered(
   service: DispatchContext,
-  decoded: Pick<Delivered, 'command' | 'executor' | 'lineage' | 'copy'>,
-  envelope: Envelope & UndoAttributes & CausedAt,
+  decoded: Pick<Delivered, 'command' | 'executor' | 'lineage' | 'copy' | 'turn'>,
+  envelope: Envelope & UndoAttributes & CausedAt & BacklogAttributes,
 ): Delivered {
   const { id, time, source, causedat = time, undoes, undoestype = '', undoesunless = '' } = envelope;
   // A command with a hand-written handler leaves no receipt, so its compensation counts as an ordinary command.
@@ -100,7 +102,7 @@ export function toDelivered(
         }
       : { receiptId: id };
   const oldSince = isOld(service.context, causedat) ? causedat : undefined;
-  return complete(service, { ...decoded, wire: toWire(envelope), time, oldSince, ...receipt });
+  return complete(service, { ...decoded, wire: toWire(envelope), time, oldSince, isLate: envelope.late, ...receipt });
 }
 
 function inertEventsOf({ executors }: DispatchContext, { undoestype = '', undoesdone }: UndoAttributes) {
@@ -127,16 +129,7 @@ export function begunCommandOf(
     time,
     copy,
     lineage: ofCommand,
-    isBeingUndone: true,
   });
-}
-
-/** Names a begun command in its error, which would otherwise be shown as the error of the compensation. */
-export function blameBegun({ command }: Delivered, error: unknown): unknown {
-  const outcome = outcomeOfError(error);
-  if (outcome.type === 'done' || (error instanceof OutcomeError && !('cause' in error))) return error;
-  const reason = `${outcome.reason} (from ${command.type}, which must end before it is undone)`;
-  return new OutcomeError({ ...outcome, reason }, { cause: error instanceof OutcomeError ? error.cause : error });
 }
 
 /** Returns the inbox row that a handler writes for a command, which has this wire type. */

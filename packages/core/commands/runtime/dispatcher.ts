@@ -4,7 +4,7 @@ import type { Consumer } from '@tradewind/tasks/port.ts';
 import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { hasExpired } from '../../retention/runtime/late-messages.ts';
 import { handlingsOf, replacesHandler } from '../handling.ts';
-import { startConsumers, type Supervisor } from './consume.ts';
+import { startConsumers } from './consume.ts';
 import { toDelivered, type DispatchContext, type Executor, type Workers } from './delivered.ts';
 import { ReceiptRecovery } from './receipt-recovery.ts';
 import { ReceiptStore } from './receipt-store.ts';
@@ -14,7 +14,6 @@ import { Withdrawals } from './withdrawals.ts';
 /** What an aggregate or a worker gives the dispatcher. */
 interface Registration {
   executor: Executor;
-  supervisor: Supervisor;
   /** Lets the part take a command in the commit that sends it. */
   receiverOf(command: CommandType): Receiver;
 }
@@ -40,10 +39,7 @@ export class CommandDispatcher<Pool extends Workers = Workers> {
   }
 
   /** @returns a function that starts the consumers of these commands */
-  register(
-    commands: readonly CommandType[],
-    { executor, supervisor, receiverOf }: Registration,
-  ): () => Promise<Stoppable[]> {
+  register(commands: readonly CommandType[], { executor, receiverOf }: Registration): () => Promise<Stoppable[]> {
     const [service, withdrawals] = [this.service, this.withdrawals];
     const { context, workers, handlings } = service;
     for (const command of commands) this.#executors.set(command.definition.type, { command, executor });
@@ -52,12 +48,12 @@ export class CommandDispatcher<Pool extends Workers = Workers> {
       const consumers = await startConsumers(
         context,
         commands,
-        async (command, { lineage, inbox, wasUnsettled = false }, envelope) => {
+        async (command, { lineage, inbox, wasUnsettled = false }, envelope, turn) => {
           const copy = { id: envelope.id, time: envelope.time, queue: inbox.consumer, redelivered: wasUnsettled };
           await withdrawals.recordCarriedBy(envelope);
-          await executor.handle(toDelivered(service, { command, executor, lineage, copy }, envelope));
+          await executor.handle(toDelivered(service, { command, executor, lineage, copy, turn }, envelope));
         },
-        { withdrawals, supervisor },
+        withdrawals,
       );
       // A shared commit has room for one inbox row, which is its first step's.
       const sharing = commands.filter(({ definition }) => !replacesHandler(handlings.get(definition.type)));

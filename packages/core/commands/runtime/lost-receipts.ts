@@ -54,5 +54,5 @@ async function mayStillCome({ context }: DispatchContext, { queue }: CommandType
   if (Math.abs(now - Math.max(sentAt, recoveredAt)) < OVERTAKES_BY_MS) return true;
   if (now - recoveredAt > BACKLOG_MS) return false;
   const { ready, retrying } = (await context.tasks.depths()).find((each) => each.queue === queue) ?? {};
-  return (ready ?? 0) + (retrying ?? 0) > 0;
+  return (ready ?? 0) + (retrying ?? 0) + (context.backlogs?.of(queue)?.size ?? 0) > 0;
 }

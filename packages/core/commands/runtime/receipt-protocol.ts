@@ -1,8 +1,7 @@
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { toRecordedStep } from './answers.ts';
 import { isCancelledBeforeUndo } from './cancellation.ts';
-import { begunCommandOf, blameBegun, type Delivered, type DispatchContext } from './delivered.ts';
-import { workerErrors } from './errors.ts';
+import type { Delivered, DispatchContext } from './delivered.ts';
 import { findReceipt, mayHaveLostReceipt } from './find-receipt.ts';
 import { checkNotBegunElsewhere, explainUnseenStep, keepAsDone } from './moved-steps.ts';
 import type { StoredReceipt } from './receipt-store.ts';
@@ -75,28 +74,6 @@ export async function commit({ context }: DispatchContext, step: Step): Promise<
 }
 
 /**
- * Handles a message. If it is a compensation that finds its command begun, that command is finished first. This happens outside
- * of `handle`, so that a worker that hangs holds up no aggregate.
- * @throws CodedError `worker-unavailable` if the compensation must wait for its command
- */
-export async function afterItsCommand(
-  service: DispatchContext,
-  delivered: Delivered,
-  handle: () => Promise<Ending>,
-): Promise<void> {
-  for (let ending = await handle(); ending.type !== 'handled'; ending = await handle()) {
-    const begun = ending.type === 'finish' && begunCommandOf(service, delivered, ending.command);
-    const isFinished =
-      begun && (await begun.executor.finish(begun).catch((error: unknown) => Promise.reject(blameBegun(begun, error))));
-    if (isFinished) continue;
-    throw workerErrors.error(
-      'worker-unavailable',
-      `the compensation waits for the worker that runs for ${delivered.receiptId}`,
-    );
-  }
-}
-
-/**
  * Reads the receipt, and what a hand-written handler has left in its place: see takeover.ts.
  * @returns undefined if the message needs no answer
  */
@@ -127,7 +104,14 @@ async function answerAsRecorded(
   const [id, now] = [delivered.lineage.causationid, service.context.runtime.clock.now()];
   if (!delivered.executed && isAnsweredSince(stored.receipt, { id, time: delivered.time }, now)) return HANDLED;
   const stamped = { ...stored, receipt: recordRepeat(stored.receipt, id, now) };
-  return commit(service, await toRecordedStep(service, delivered, stamped, answer));
+  await commit(service, await toRecordedStep(service, delivered, stamped, answer));
+  if (delivered.undone && !stored.receipt.answer) releaseOvertaken(service, delivered.undone.type, delivered.receiptId);
+  return HANDLED;
+}
+
+/** A command that its compensation has overtaken may wait in a backlog, and need not any more. */
+function releaseOvertaken({ context, executors }: DispatchContext, type: string, commandId: string): void {
+  context.backlogs?.of(executors.get(type)?.command.queue ?? '')?.recheck(commandId);
 }
 
 /**

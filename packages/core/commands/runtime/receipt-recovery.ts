@@ -5,7 +5,7 @@ import type { Part } from '../../parts/part.ts';
 import type { DoubtfulCommand, EventCause, Implied } from '../../parts/recovery.ts';
 import type { UndidAttribute } from '../engine-events.ts';
 import { replacesHandler, type Handling } from '../handling.ts';
-import { isOnlyCancelled } from './cancellation.ts';
+import { isUntouched } from './cancellation.ts';
 import { inboxRowOf, type DispatchContext, type InboxRow } from './delivered.ts';
 import { toWire, receiptLevels } from './receipt-store.ts';
 import { recordEvent, type Receipt } from './receipt.ts';
@@ -41,7 +41,7 @@ export class ReceiptRecovery {
     const executor = this.#parts.executors.get(type)?.executor;
     if (!executor?.actsOutside || executor.isConfined?.()) return false;
     const stored = await this.#parts.receipts.find(id);
-    if (stored.revision > 0 && !stored.receipt.confined && !isOnlyCancelled(stored.receipt)) return false;
+    if (stored.revision > 0 && !stored.receipt.confined && !isUntouched(stored.receipt)) return false;
     const receipt: Receipt = message ? { begun: toWire(message) } : { answer: { outcome: 'accepted' } };
     await this.#parts.receipts.save(id, stored, receipt);
     return true;

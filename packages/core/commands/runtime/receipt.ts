@@ -33,6 +33,8 @@ export interface Receipt {
   undone?: Record<string, RecordedAnswer>;
   /** The calls that never ended: for the command while it has no answer, and then for its compensation. */
   deaths?: Deaths | undefined;
+  /** The oldest copy of a compensation that waits for the end of `begun`. */
+  awaitedBy?: { queue: string; id: string; time: string };
   /** When the saga of a command that had not begun was cancelled, if a compensation will follow. In epoch milliseconds. */
   cancelledAt?: number;
   /** Set once it was reported that the command of a cancelled saga ran, and has no compensation. */
@@ -90,7 +92,7 @@ export function hadEffect(answer: Answer, { unless, inert }: Pick<Compensation, 
 
 /** Returns the receipt of a command for which a process begins a call. */
 export function recordBegun(
-  { begun, confined, runners, backoff, deaths }: Receipt,
+  { begun, confined, runners, backoff, deaths, awaitedBy }: Receipt,
   command: WireMessage,
   runner: { process: string; at: number; isConfined?: boolean | undefined; by?: Handling | undefined },
 ): Receipt {
@@ -100,8 +102,18 @@ export function recordBegun(
     runners: { ...runners, [runner.process]: runner.at },
     ...(backoff && { backoff }),
     ...(deaths && { deaths }),
+    ...(awaitedBy && { awaitedBy }),
     ...(runner.isConfined && (!begun || confined) && { confined: true }),
   };
+}
+
+/** Returns the receipt of a command whose only call has had no effect. If a compensation waits, no other call begins. */
+export function recordNoEffect(receipt: Receipt, now: number): Receipt {
+  const rest = { ...receipt };
+  delete rest.begun;
+  delete rest.confined;
+  delete rest.awaitedBy;
+  return receipt.awaitedBy ? { ...rest, cancelledAt: now } : rest;
 }
 
 /** Returns the receipt without a process whose calls have ended; the same receipt if it does not name the process. */

@@ -8,12 +8,20 @@ import { isSentOnce } from './senders.ts';
 /** A command that nothing sends again is tried for this long. */
 const TRIED_FOR_MS = 86_400_000;
 
+const POLL = { leastMs: 500, usualMs: 15_000, longestMs: 300_000 };
+
 export function isWorthTrying(commandId: string, failingMs: number): boolean {
   return !isSentOnce(commandId) || failingMs < TRIED_FOR_MS;
 }
 
-export function waitByAge(ageMs: number, leastMs: number, random: Random): number {
-  const longestMs = Math.min(Math.max(ageMs || 0, leastMs), DEFAULT_RETRY.maxDelayMs);
+/** Returns the wait for something whose end is not known. It grows with the command's age, so a long backlog is seldom asked. */
+export function pollByAge(ageMs: number, random: Random): number {
+  const { leastMs, usualMs, longestMs } = POLL;
+  return waitByAge(ageMs / 2, leastMs, random, Math.min(Math.max(ageMs / 10 || 0, usualMs), longestMs));
+}
+
+function waitByAge(ageMs: number, leastMs: number, random: Random, mostMs = DEFAULT_RETRY.maxDelayMs): number {
+  const longestMs = Math.min(Math.max(ageMs || 0, leastMs), mostMs);
   return Math.ceil(longestMs * (0.5 + random.next() / 2));
 }
 
@@ -23,7 +31,7 @@ export function waitByAge(ageMs: number, leastMs: number, random: Random): numbe
  */
 export function retryByAge<Result>(
   { clock, random }: ServiceRuntime,
-  { id, time }: Envelope,
+  { id, time }: Pick<Envelope, 'id' | 'time'>,
   handle: () => Promise<Result>,
 ): Promise<Result> {
   return handle().catch((cause: unknown) => {

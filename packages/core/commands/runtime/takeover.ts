@@ -21,7 +21,7 @@ export async function isTakenByHandler(service: DispatchContext, delivered: Deli
   delivered.isInInbox = await isInInbox(service, inbox);
   const answer = compensation ? receipt.undone?.[compensation.id] : receipt.answer;
   // A compensation waits until its begun command has an answer in the receipt.
-  if (answer || delivered.isBeingUndone) return false;
+  if (answer || (!compensation && receipt.awaitedBy)) return false;
   if (delivered.isInInbox) return true;
   // If an operator has skipped a handler's compensation, the notice is in a receipt of the compensation's own.
   return compensation !== undefined && (await service.receipts.find(compensation.id)).receipt.answer !== undefined;

@@ -26,7 +26,10 @@ interface EventConsumer {
   findPositions?(): Promise<SubscribeOptions['loadPosition']>;
   /** Leaves out records before they can be parked. */
   wants?(record: LogRecord): boolean;
-  handle(envelope: Envelope): Promise<void>;
+  /** @param batch is the same for all records that are handled together */
+  handle(envelope: Envelope, record: LogRecord, batch: object): Promise<void>;
+  /** Completes what `handle` has collected for a batch. If it fails, the whole batch comes again. */
+  finish?(batch: object): Promise<void>;
 }
 
 /**
@@ -34,14 +37,22 @@ interface EventConsumer {
  * event on which `handle` fails is parked, with the later ones of its id.
  */
 export function createEventConsumer(context: PartContext, consumer: EventConsumer) {
-  const { group, events, name = group, width = 50, concerns = isOneOf(events), isUrgent, wants, handle } = consumer;
+  const { group, events, name = group, width = 50, concerns = isOneOf(events), isUrgent, wants } = consumer;
+  const { handle, finish } = consumer;
   const { log, lot, runtime } = context;
   const { tracer } = runtime;
   const parking = new Parking({ lot, group, key: correlationKey, events, ...runtime });
   const topics = topicsOfEvents(events);
   const cares = (record: LogRecord) => concerns(record.envelope) && (wants?.(record) ?? true);
-  const plain = ({ envelope }: LogRecord) => handle(envelope);
-  const traced = tracer ? traceHandling(plain, { tracer, system: log.features.adapter, group }) : plain;
+  const handlerOf = (batch: object) => {
+    const plain = (record: LogRecord) => handle(record.envelope, record, batch);
+    return tracer ? traceHandling(plain, { tracer, system: log.features.adapter, group }) : plain;
+  };
+  const handleBatch = (batch: LogRecord[]) => {
+    const handling = parking.handleBatch(batch, { width, cares }, handlerOf(batch));
+    return finish ? handling.then(() => finish(batch)) : handling;
+  };
+  const redrive = async (record: LogRecord) => (await handlerOf(record)(record), finish?.(record));
   return {
     routes: parkingRoutes({ lot, group, operation: pascalCase(name), ...runtime }),
     problems: parkingProblems,
@@ -52,10 +63,11 @@ export function createEventConsumer(context: PartContext, consumer: EventConsume
       await parking.join();
       if (context.retention) await warnIfOvertaken(context, group, topics);
       const loadPosition = await consumer.findPositions?.();
-      const reading = await log.subscribe({ group, topics, isUrgent, ...(loadPosition && { loadPosition }) }, (batch) =>
-        parking.handleBatch(batch, { width, cares }, traced),
+      const reading = await log.subscribe(
+        { group, topics, isUrgent, ...(loadPosition && { loadPosition }) },
+        handleBatch,
       );
-      return [reading, startRedriver({ parking, ...runtime, handle: traced })];
+      return [reading, startRedriver({ parking, ...runtime, handle: redrive })];
     },
   };
 }

@@ -1,3 +1,4 @@
+import type { Backlogs } from '@tradewind/event-store/backlog.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 
 /** What a saga knows of a command that it has sent. */
@@ -10,12 +11,15 @@ export interface SentCommand {
   isAnswered: boolean;
 }
 
+/** What a saga may ask a participant's store: whether an answer waits to be published, and whether a command waits for its call. */
+export type NearStore = Pick<Outbox, 'backlog'> & Pick<Backlogs, 'sizeOfBacklogWith'>;
+
 type Finder = (commandId: string) => Promise<SentCommand | undefined>;
 
 /** Lets the services of one process ask its sagas about their commands. Services that run apart have no directory. */
 export class SagaDirectory {
-  /** The outboxes by service, from which the sagas learn whether an answer still waits to be published. */
-  readonly outboxes = new Map<string, Pick<Outbox, 'backlog'>>();
+  /** The stores by service. */
+  readonly stores = new Map<string, NearStore>();
   readonly #finders: Finder[] = [];
 
   add(finder: Finder): void {

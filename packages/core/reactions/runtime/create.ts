@@ -1,4 +1,3 @@
-import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
@@ -6,6 +5,7 @@ import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
+import type { PlacedTask } from '../../commands/runtime/backlog/turn.ts';
 import { commandTask } from '../../commands/runtime/command-task.ts';
 import { checkMadeData } from '../../parts/own-events.ts';
 import { storedNameOfEvent, type Reading } from '../../parts/part-added.ts';
@@ -13,7 +13,7 @@ import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { createEventConsumer } from '../../parts/runtime/event-consumer.ts';
 import { findFirstStart, readStarts } from '../../parts/runtime/first-start.ts';
 import { LeftOutEvents } from '../../parts/runtime/left-out.ts';
-import { isOld, hasExpired, type CausedAt } from '../../retention/runtime/late-messages.ts';
+import { isOld, hasExpired } from '../../retention/runtime/late-messages.ts';
 import type { ReactionDefinition } from '../reaction.ts';
 import { findOverruled, sinceOf } from './changed-reading.ts';
 import { listChanges, toSending, type ReactionChange } from './changes.ts';
@@ -31,8 +31,8 @@ export interface CreatedReaction extends CreatedPart<undefined> {
   listChanges(): Promise<ReactionChange[]>;
   /** Returns those of these records that are the reaction's and were not left out, and whether today's code has a command for each. */
   findDue(records: LogRecord[]): Promise<{ record: LogRecord; hasCommand: boolean }[]>;
-  /** Puts the commands for these events into the outbox, under their old ids. @returns their number */
-  resend(events: Envelope[]): Promise<number>;
+  /** Sends the commands for these records again, under their old ids. @returns their number */
+  resend(records: LogRecord[]): Promise<number>;
 }
 
 export function createReaction(definition: ReactionDefinition, group: string, context: PartContext): CreatedReaction {
@@ -41,16 +41,27 @@ export function createReaction(definition: ReactionDefinition, group: string, co
   const decoder = new Decoder([event]);
   const leftOut = new LeftOutEvents(context, group);
   const toCommand = commandMaker(definition, group, context);
-  const open = async (events: Envelope[]) => (await context.personal?.openAll(events)) ?? events;
-  let since = -Infinity;
-  const handle = async (envelope: Envelope) => {
-    const made = await toCommand(envelope);
-    if (made === 'left-out') await leftOut.add(envelope);
-    else if (made !== 'expired' && !(leftOut.mayHave(envelope) && (await leftOut.has(envelope))))
-      await context.tasks.publish([made]);
+  const open = async (records: LogRecord[]) => {
+    const events = await context.personal?.openAll(records.map(({ envelope }) => envelope));
+    return records.map((record, at) => ({ ...record, envelope: events?.[at] ?? record.envelope }));
   };
+  let since = -Infinity;
+  // Consumers compete for a queue, which loses the order. So commands that need a row anyway get it here, a batch at a time.
+  const placed = new WeakMap<object, PlacedTask[]>();
+  const handle = async (envelope: Envelope, record: LogRecord, batch: object) => {
+    const made = await toCommand(record);
+    if (made === 'left-out') return leftOut.add(envelope);
+    if (made === 'expired' || (leftOut.mayHave(envelope) && (await leftOut.has(envelope)))) return;
+    if (!made.place) return context.tasks.publish([made]);
+    placed
+      .set(batch, placed.get(batch) ?? [])
+      .get(batch)
+      ?.push(made);
+  };
+  const finish = async (batch: object) =>
+    void (placed.has(batch) && (await context.tasks.publish(placed.get(batch) ?? [])));
   const wants = (record: LogRecord) => isSince(record, since);
-  const consumer = createEventConsumer(context, { group, events: [event], wants, handle });
+  const consumer = createEventConsumer(context, { group, events: [event], wants, handle, finish });
   return {
     ...consumer,
     command,
@@ -62,19 +73,21 @@ export function createReaction(definition: ReactionDefinition, group: string, co
       since = from === 'now' ? sinceOf({ starts }, readingOf(definition)) : -Infinity;
       const wanted = records.filter((each) => decoder.find(each.envelope) && wants(each));
       const due = new Map<string, boolean>();
-      for (const each of await open(await leftOut.without(wanted.map(({ envelope }) => envelope)))) {
+      const kept = new Set(await leftOut.without(wanted.map(({ envelope }) => envelope)));
+      for (const each of await open(wanted.filter(({ envelope }) => kept.has(envelope)))) {
         // An event on which today's code fails has no command.
         const made = await toCommand(each).catch(ignoreUnlessOutage);
-        if (made !== 'expired') due.set(each.id, typeof made === 'object');
+        if (made !== 'expired') due.set(each.envelope.id, typeof made === 'object');
       }
       return wanted
         .filter(({ envelope }) => due.has(envelope.id))
         .map((record) => ({ record, hasCommand: due.get(record.envelope.id) === true }));
     },
-    async resend(events) {
-      const made = await Promise.all((await open(events)).map(toCommand));
+    async resend(records) {
+      const made = await Promise.all((await open(records)).map(toCommand));
       const commands = made.filter((each) => typeof each === 'object');
-      if (commands.length > 0) await context.store.append([], { tasks: commands });
+      if (commands[0]?.place) await context.tasks.publish(commands);
+      else if (commands.length > 0) await context.store.append([], { tasks: commands });
       return commands.length;
     },
     recovery: {
@@ -95,25 +108,32 @@ export function createReaction(definition: ReactionDefinition, group: string, co
 function commandMaker({ event, commandIn, toData, worker }: ReactionDefinition, group: string, context: PartContext) {
   const command = commandIn(context.contract.service);
   const decoder = new Decoder([event]);
-  return async (envelope: Envelope): Promise<OutgoingTask | 'left-out' | 'expired'> => {
-    const { id, time, correlationid, traceparent, tenant } = envelope;
+  const findPlace = () => context.backlogs?.of(command.queue)?.policy.place;
+  return async ({ envelope, at, offset }: LogRecord): Promise<PlacedTask | 'left-out' | 'expired'> => {
+    const { time } = envelope;
     const made = toData(decoder.check(envelope).data, { time });
     // A recovery may publish an old event again. Each reaction had read it before the horizon passed it.
     if (isOld(context, time) && (await hasExpired(context, time))) return 'expired';
     if (made === undefined) return 'left-out';
-    const address = {
-      id: `${group}:${id}`,
-      correlationid,
-      causationid: id,
-      ...(traceparent && { traceparent }),
-      ...tenantField(tenant),
-    };
     // The command of a reaction's own worker carries the event, whose newest version `writeOld` might not be able to.
     const isNewest = worker !== undefined && envelope.type === wireType(event.definition);
     const sent = isNewest ? { ...command, definition: { ...command.definition, writeOld: undefined } } : command;
-    const task = commandTask(context, sent as CommandType, checkMadeData(command, made, [event]), address);
-    const age: CausedAt = context.retention ? { causedat: time } : {};
-    return { ...task, envelope: { ...task.envelope, ...age } };
+    const sequence = [Math.floor(at), offset].map((each) => String(each).padStart(15, '0')).join('-');
+    const data = checkMadeData(command, made, [event]);
+    const attributes = { sequence, ...(context.retention && { causedat: time }) };
+    const task = commandTask(context, sent as CommandType, data, { ...addressOf(group, envelope), attributes });
+    const place = findPlace()?.(data, task.envelope);
+    return place ? { ...task, place } : task;
+  };
+}
+
+function addressOf(group: string, { id, correlationid, traceparent, tenant }: LogRecord['envelope']) {
+  return {
+    id: `${group}:${id}`,
+    correlationid,
+    causationid: id,
+    ...(traceparent && { traceparent }),
+    ...tenantField(tenant),
   };
 }
 

@@ -31,7 +31,7 @@ export interface Deadline {
   steps: StepDefinition[];
 }
 
-type Context = Pick<PartContext, 'log' | 'lot' | 'outboxOf' | 'runtime'>;
+type Context = Pick<PartContext, 'log' | 'lot' | 'storeOf' | 'runtime'>;
 
 /** Holds a deadline back while an answer that came in time may not have been handled. */
 export class Deadlines {
@@ -132,7 +132,7 @@ export class Deadlines {
   async #readOutboxes(now: number): Promise<Map<string, number>> {
     const publishedUntil = new Map<string, number>();
     for (const service of this.#sources) {
-      const backlog = await this.#context.outboxOf?.(service)?.backlog('log');
+      const backlog = await this.#context.storeOf?.(service)?.backlog('log');
       if (backlog) publishedUntil.set(service, now - backlog.oldestMs);
     }
     return publishedUntil;

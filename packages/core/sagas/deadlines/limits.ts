@@ -18,7 +18,7 @@ export function hasDeadline({ kind, timeoutMs, due }: StepDefinition): boolean {
 }
 
 /** Whether a command's saga is cancelled after some attempts. Compensations and steps after the confirmation have no limit. */
-function countsAttempts(step: StepDefinition): step is StepDefinition & { attempts: number } {
+export function countsAttempts(step: StepDefinition): step is StepDefinition & { attempts: number } {
   return step.kind === 'command' && step.attempts !== Infinity && !step.afterwards && step.undoes === undefined;
 }
 

@@ -3,7 +3,7 @@ import { describePrincipal } from '@tradewind/messages/principal.ts';
 import type { WorkerReport } from '../../workers/runtime/schemas.ts';
 import type { SagaList, Wait } from './schemas.ts';
 
-// A worker is held while it is paused, or while its provider is down. A browser can import this file.
+// A worker is held while it is paused, or while its provider is down or has asked it to wait. A browser can import this file.
 
 /** Returns the name of a command's worker, such as `shop.send-mail` for `shop.SendMail`. */
 export function toWorkerName(command: string): string {
@@ -37,9 +37,10 @@ export function countInNeed(list: SagaList, workers: WorkerReport[]): number {
  * Says why a worker is held, without a full stop.
  * @param age how long it has been held, in words
  */
-export function describeHeld({ worker, status, by = '', reason, lastError }: WorkerReport, age: string): string {
+export function describeHeld({ worker, status, by = '', reason, until, lastError }: WorkerReport, age: string): string {
   const inBrackets = (text: string | undefined) => (text ? ` (${text})` : '');
-  return status === 'paused'
-    ? `The worker ${worker} was paused by ${describePrincipal(by)} ${age} ago${inBrackets(reason)}`
-    : `The provider of ${worker} has been down for ${age}, and gets only probes${inBrackets(lastError)}`;
+  if (status === 'paused')
+    return `The worker ${worker} was paused by ${describePrincipal(by)} ${age} ago${inBrackets(reason)}`;
+  if (status === 'held') return `The provider of ${worker} has asked for no calls until ${until}`;
+  return `The provider of ${worker} has been down for ${age}, and gets only probes${inBrackets(lastError)}`;
 }

@@ -291,7 +291,7 @@ export class SagaInspector {
     const [summary, state] = [summarise(id, history), history.at(-1)?.after];
     if (!summary || !state) return undefined;
     const { definition, parts } = this.#sagas;
-    const waits = waitsOf(state, definition.steps, timer, (saga, pending) => parts.commands.idOf(id, saga, pending));
+    const waits = waitsOf(state, definition.steps, timer, (saga, pending) => parts.commands.idsOf(id, saga, pending));
     const needsOperator = needOf(state, summary, timer);
     return {
       summary: { ...summary, ...(waits.length > 0 && { waits }), ...(needsOperator && { needsOperator }) },

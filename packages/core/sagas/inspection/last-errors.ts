@@ -1,3 +1,4 @@
+import { reportPath } from '../../commands/dead-letters/describe.ts';
 import type { CommandReport } from '../../commands/report.ts';
 import type { SagaSummary } from './schemas.ts';
 
@@ -15,8 +16,8 @@ export async function fetchLastErrors(
   get: (path: string) => Promise<CommandReport>,
 ): Promise<LastError[]> {
   const unanswered = waits.flatMap(({ step, command }) => (command ? { step, ...command } : []));
-  const asked = unanswered.slice(0, MAX_LOOKED_UP).map(async ({ step, service, id }) => {
-    const report = await get(`/dead-letters/${service}/command?id=${encodeURIComponent(id)}`).catch(() => undefined);
+  const asked = unanswered.slice(0, MAX_LOOKED_UP).map(async ({ step, service, ...ids }) => {
+    const report = await get(reportPath(service, ids)).catch(() => undefined);
     return report?.failure ? [{ step, ...report.failure }] : [];
   });
   return (await Promise.all(asked)).flat();

@@ -28,8 +28,9 @@ const waitSchema = z.strictObject({
   }),
   message: z.string().optional().meta({ description: 'The command that is not answered, or the awaited event.' }),
   attempt: count.optional(),
-  command: z.strictObject({ service: z.string(), id: z.string() }).optional().meta({
-    description: 'The command that is not answered. GET /dead-letters/SERVICE/command has its last error.',
+  command: z.strictObject({ service: z.string(), id: z.string(), undoes: z.string().optional() }).optional().meta({
+    description:
+      'The command that is not answered, and the one that it undoes. GET /dead-letters/SERVICE/command has its last error.',
   }),
   item: z.string().optional().meta({ description: 'The key of the item, for a step with a list.' }),
   saga: z.string().optional().meta({ description: 'The name and the id of the child or the parent.' }),

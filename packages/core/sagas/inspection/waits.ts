@@ -11,6 +11,8 @@ import type { SagaList, SagaStory, SagaSummary, Wait } from './schemas.ts';
 /** The data of a saga's timer. `isLate` is set if the timer has long been due, since its handling fails. */
 export type SeenTimer = TimerData & { isLate?: boolean };
 
+type CommandIds = Omit<NonNullable<Wait['command']>, 'service'>;
+
 /**
  * Says what a saga waits for, at each step that it is at.
  * @param timer the data of the saga's timer, which knows when each wait ends.
@@ -19,7 +21,7 @@ export function waitsOf(
   saga: SagaState,
   steps: SagaDefinition['steps'],
   timer: TimerData = {},
-  commandIdOf?: (saga: Underway, pending: PendingStep) => string,
+  nameCommand?: (saga: Underway, pending: PendingStep) => CommandIds,
 ): Wait[] {
   if (saga.status === 'compensation-failed')
     return [{ step: saga.step, for: 'operator', ...itemOf(saga.halted, saga.step) }];
@@ -34,7 +36,7 @@ export function waitsOf(
     const { dueAt, resent = 0 } = findAwaited(timer, pending);
     return {
       ...found,
-      ...commandOf(declared, () => commandIdOf?.(saga, pending)),
+      ...commandOf(declared, () => nameCommand?.(saga, pending)),
       ...reasonOf(declared, attempt + resent, dueAt === undefined ? {} : { until: new Date(dueAt).toISOString() }),
     };
   });
@@ -92,10 +94,10 @@ export function needOf(
   return pending && { step: pending.step, since };
 }
 
-function commandOf(step: StepDefinition | undefined, findId: () => string | undefined): Pick<Wait, 'command'> {
+function commandOf(step: StepDefinition | undefined, name: () => CommandIds | undefined): Pick<Wait, 'command'> {
   if (step?.kind !== 'command') return {};
-  const id = findId();
-  return id === undefined ? {} : { command: { service: step.send.service, id } };
+  const ids = name();
+  return ids ? { command: { service: step.send.service, ...ids } } : {};
 }
 
 function itemOf(saga: Underway, step: string): Pick<Wait, 'item'> {

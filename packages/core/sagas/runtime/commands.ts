@@ -1,8 +1,9 @@
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
-import type { UndoAttributes } from '../../commands/engine-events.ts';
+import type { BacklogAttributes, UndoAttributes } from '../../commands/engine-events.ts';
 import { toTask } from '../../commands/runtime/command-task.ts';
+import { SAGA_COMMAND_ID } from '../../commands/runtime/senders.ts';
 import { CommandWithdrawn, toCancelledNotice, type Withdrawal } from '../../commands/withdrawal.ts';
 import { checkMadeData, type EventWriter } from '../../parts/own-events.ts';
 import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
@@ -40,15 +41,12 @@ interface Address {
   isOwn?: true;
 }
 
-/** Matches a command id. The saga's id comes last, since only it may contain a colon. */
-const COMMAND_ID = /^([a-z0-9-]+\.[a-z0-9-]+):([a-z0-9-]+(?:~\d+)?(?:\.\d+)?):(\d+):(.+)$/s;
-
 export function toCommandId({ saga, step, resumed, id }: CommandName): string {
   return `${saga}:${step}:${resumed}:${id}`;
 }
 
 export function parseCommandId(commandId: string): CommandName | undefined {
-  const [, saga, step, resumed, id] = COMMAND_ID.exec(commandId) ?? [];
+  const [, saga, step, resumed, id] = SAGA_COMMAND_ID.exec(commandId) ?? [];
   return saga && step && id ? { saga, step, resumed: Number(resumed), id } : undefined;
 }
 
@@ -146,7 +144,8 @@ export class SagaCommands {
       const data = this.#dataOf(step, saga, pending.step);
       const address = this.#addressOf(id, saga, pending);
       const undoing = address.isOwn && this.#undoAttributes(id, saga, pending.step);
-      return [toTask(send, { ...writer.message(send, data, address.id), ...undoing }, address.subject)];
+      const copy: BacklogAttributes = pending.attempt > 1 || !address.isOwn ? { resent: pending.attempt > 1 } : {};
+      return [toTask(send, { ...writer.message(send, data, address.id), ...undoing, ...copy }, address.subject)];
     });
   }
 
@@ -216,6 +215,12 @@ export class SagaCommands {
       if (error instanceof Error) error.cause ??= declaredAt;
       throw error;
     }
+  }
+
+  /** Returns the id of a step's command, and for an undo also that of the command which it undoes. */
+  idsOf(id: string, saga: Underway, pending: PendingStep): { id: string; undoes?: string } {
+    const { undoes } = this.#undoAttributes(id, saga, pending.step);
+    return { id: this.idOf(id, saga, pending), ...(undoes !== undefined && { undoes }) };
   }
 
   #undoAttributes(id: string, saga: Underway, instance: string): UndoAttributes {

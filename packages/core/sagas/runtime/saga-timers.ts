@@ -75,6 +75,13 @@ export class SagaTimers {
     return { type: 'timeout', awaited };
   }
 
+  /** Whether a timer is that of a saga in this state, and not one that the saga has replaced since. */
+  awaitsAll(id: string, saga: SagaState, data: TimerData): boolean {
+    const pending = pendingSteps(saga);
+    const isAwaited = (each: PendingStep) => this.#findEntry(data, this.#describe(id, saga as Underway, each));
+    return pending.length === data.awaited?.length && pending.every(isAwaited);
+  }
+
   /** Returns the steps that would give up at a due timer, if there are any. */
   deadlineOf({ id: timerId, dueAt, data }: Timer, outage?: OwnOutage): Deadline | undefined {
     const [{ id = timerId, awaited = [] }, now] = [data as TimerData, this.#clock.now()];

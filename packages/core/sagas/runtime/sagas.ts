@@ -1,5 +1,5 @@
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
-import type { Timer } from '@tradewind/event-store/port.ts';
+import { storeErrors, type Timer } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { parseData, toWritten } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -32,6 +32,7 @@ import { SagaInputs, type Addressed } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { createSender } from './sender.ts';
 import { warnIfUnclear } from './unclear-answer.ts';
+import { postponeResend } from './waiting-commands.ts';
 
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count' | 'onNudged'> {
   context: Pick<
@@ -44,7 +45,7 @@ interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'cou
     | 'sharedCommits'
     | 'log'
     | 'lot'
-    | 'outboxOf'
+    | 'storeOf'
     | 'sharedProcess'
   >;
   /**
@@ -283,7 +284,8 @@ export class Sagas implements Kin {
   }
 
   /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
-  async handleTimer({ id: timerId, data }: Timer, outage?: OwnOutage): Promise<void> {
+  async handleTimer(due: Timer, outage?: OwnOutage): Promise<void> {
+    const { id: timerId, data } = due;
     const timer = data as TimerData;
     const { id = timerId, traceparent } = timer;
     const cause = { causationid: `${id}:timeout`, ...(traceparent !== undefined && { traceparent }), ...SYSTEM };
@@ -294,6 +296,7 @@ export class Sagas implements Kin {
     // Only a backup that is older than the retention has the timer of a saga that has expired.
     if (this.peek(id).hasExpired)
       return void (await this.#options.context.store.append([], { timers: { clear: [timerId] } }));
+    if (await this.#postpone(id, due)) return;
     // A restore can lose a nudge, so a saga that waits for its family also looks at it whenever its timer is due.
     const kinds = timer.awaited?.map(({ step }) => findStep(this.definition.steps, step)?.kind);
     const hasFamily = kinds?.some((kind) => kind === 'child' || kind === 'parent');
@@ -307,6 +310,22 @@ export class Sagas implements Kin {
         toInput: (saga) => this.#timers.toInput(id, saga, timer, outage),
       });
     }
+  }
+
+  /** Sets a timer again without sending its commands, if those wait in long backlogs. @returns whether it has */
+  async #postpone(id: string, due: Timer): Promise<boolean> {
+    const { context } = this.#options;
+    const later = await postponeResend({ context, commands: this.#commands, settings: this.#options }, due);
+    if (!later) return false;
+    const { stream, version: expected, state } = await this.#states.loadOne(this.#streamOf(id), true);
+    if (!this.#timers.awaitsAll(id, state, due.data as TimerData)) return false;
+    // After a conflict the saga has gone on, and has another timer.
+    await context.store
+      .append([{ stream, expected, events: [] }], { timers: { set: [later] } })
+      .catch((error: unknown) => {
+        if (!storeErrors.is(error, 'stream-conflict')) throw error;
+      });
+    return true;
   }
 
   /**

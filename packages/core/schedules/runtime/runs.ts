@@ -214,7 +214,7 @@ export class ScheduleRuns {
    * @returns the command to store with the tick, for a schedule that sends one.
    */
   async #run(id: string, { event }: Running, at: number): Promise<OutgoingTask[]> {
-    const { name, each, target, data } = this.#definition;
+    const { name, each, target, data, missed } = this.#definition;
     const runId = runIdOf(name, each && unscopedId(id), at);
     const about = aboutScoped(scopedId(tenantOf(id), runId));
     const cause = event && this.#triggers.decode(structuredClone(event)).data;
@@ -223,7 +223,13 @@ export class ScheduleRuns {
     const causationid = `schedule:${this.#context.contract.service}:${about.correlationid}`;
     if ('send' in target) {
       const address = { id: causationid, ...about, causationid };
-      return [commandTask(this.#context, target.send, checkMadeData(target.send, made, sources), address)];
+      const series = missed === 'all' ? {} : { series: `${this.#context.contract.service}/${streamOf(name, id)}` };
+      return [
+        commandTask(this.#context, target.send, checkMadeData(target.send, made, sources), {
+          ...address,
+          attributes: series,
+        }),
+      ];
     }
     const { input, id: field } = target.start.definition;
     if (asRecord(made)[field] !== runId)

@@ -75,11 +75,11 @@ export function createService(
     takeUpCommands(declared, ports, runtime),
     searchPeople(declared, ports, runtime, parts),
     createDeadLetters(declared, ports, runtime),
-    createWorkerStates(declared, ports.store, runtime),
+    createWorkerStates(declared, { store: ports.store, backlogs: wrapped.backlogs }, runtime),
   ];
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);
-  if (store) ports.sagaDirectory?.outboxes.set(declared.name, store);
+  if (store) ports.sagaDirectory?.stores.set(declared.name, store);
   if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });
   const partsOf = derivedEventsOf(created);
   const routes = created
@@ -230,7 +230,7 @@ export function createParts(
 
 function createPartsOn(
   declared: DeclaredService,
-  { ofParts: ports, ofRuntime, sealing, gate, addHooksOf }: ReturnType<typeof wrapPorts>,
+  { ofParts: ports, ofRuntime, sealing, gate, backlogs, addHooksOf }: ReturnType<typeof wrapPorts>,
   runtime: ServiceRuntime,
   settings: SettingValues,
 ): CreatedPart[] {
@@ -262,8 +262,9 @@ function createPartsOn(
     wakeup: ports.wakeup,
     ...tenantChecksOf(gate),
     sagaDirectory: ports.sagaDirectory,
-    outboxOf: (service) => (service === name ? ofRuntime.store : ports.sagaDirectory?.outboxes.get(service)),
+    storeOf: (service) => (service === name ? ofRuntime.store : ports.sagaDirectory?.stores.get(service)),
     sharedProcess: ports.sharedProcess,
+    backlogs,
     // A hand-written wrapper of `append` may not expect a commit that spans services.
     get sharedCommits() {
       return isWrapped ? undefined : ports.sharedCommits;

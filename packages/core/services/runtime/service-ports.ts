@@ -38,6 +38,8 @@ export interface ServicePorts {
   placeLog?: ((service: { derivesEvents: boolean; agreesWithLog: boolean }) => Promise<boolean>) | undefined;
   openKafka?: PartContext['openKafka'];
   tasks?: Tasks | undefined;
+  /** Set if the process leaves its failures to the other replicas, and so makes no dead letters. */
+  isCanary?: boolean;
   /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
   lot?: ParkingLot | undefined;
   /** The encryption key of each person, for a service with personal data. */

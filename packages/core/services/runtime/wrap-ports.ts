@@ -1,8 +1,10 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { Task } from '@tradewind/tasks/port.ts';
 import { hasOwnQueue } from '../../commands/queues.ts';
 import { keepFailures } from '../../commands/dead-letters/failures.ts';
-import { dropCopies } from '../../commands/runtime/copies.ts';
+import { ServiceBacklogs } from '../../commands/runtime/backlog/backlogs.ts';
+import { logKeptCommand } from '../../commands/runtime/backlog/kept-commands.ts';
 import { attributePorts } from '../../http/runtime/attribution.ts';
 import type { CreatedPart } from '../../parts/part.ts';
 import { SharedProcess } from '../../parts/runtime/shared-process.ts';
@@ -36,9 +38,12 @@ export function wrapPorts(
   const keeping = keepsCommands ? keepOwnCommands(checked, runtime) : checked;
   const sources = withHistory(declared, keeping, runtime.clock);
 
+  // The rows of a backlog are delivered like messages, so they pass the further wrappers too.
+  const { backlogs, ports: waiting } = openBacklogs(declared, sources, runtime);
+
   const queues = declared.needs.handles.filter(hasOwnQueue).map(({ queue }) => queue);
-  const recording = keepFailures(stopDeleted(sources, gate), queues, runtime, gate);
-  const ports = attributePorts(dropCopies(recording, queues, runtime.clock));
+  const recording = keepFailures(stopDeleted(waiting, gate), queues, runtime, gate);
+  const ports = attributePorts(recording);
 
   // Sealing wraps all of these, so that none of them stores a personal value or an error that quotes one.
   const sealing = messages && createPersonalData({ contract, messages, ports, runtime, settings });
@@ -49,6 +54,7 @@ export function wrapPorts(
     gate,
     pausable,
     sealing,
+    backlogs,
     /** The relay, pruning and the feed move what is stored as it is. */
     ofRuntime: checked,
     ofParts: { ...sealed, store: hooked?.store, sharedProcess: given.sharedProcess ?? new SharedProcess() },
@@ -58,6 +64,20 @@ export function wrapPorts(
       if (part.findOpenSaga) sealing?.sagaFinders.push(part.findOpenSaga);
     },
   };
+}
+
+function openBacklogs<Ports extends ServicePorts>(
+  { contract }: DeclaredService,
+  ports: Ports,
+  runtime: ServiceRuntime,
+) {
+  const { store, tasks, isCanary = false, continuity, sharesDatabaseWithLog } = ports;
+  if (!store || !tasks) return { ports };
+  // On one database, a restore brings the message back with the loss of its row.
+  const canLoseRows = continuity !== undefined && !sharesDatabaseWithLog;
+  const onKept = canLoseRows ? (task: Task) => logKeptCommand({ contract, runtime, store }, task) : undefined;
+  const backlogs = new ServiceBacklogs({ store, tasks, runtime, isCanary, onKept });
+  return { backlogs, ports: { ...ports, tasks: backlogs.wrap(tasks) } };
 }
 
 function withHooks(inner: EventStore) {

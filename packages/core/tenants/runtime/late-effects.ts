@@ -18,8 +18,8 @@ export const TENANT_IN = {
 
 /** In the heartbeats of workers, these fields have a scoped text. That of a deleted tenant becomes `mask`. */
 export const HEARTBEATS = {
-  kinds: [LEVEL_KINDS.slowCalls, LEVEL_KINDS.workerShares, LEVEL_KINDS.workerState],
-  fields: ['oldest', 'key'],
+  kinds: [LEVEL_KINDS.slowCalls],
+  fields: ['oldest'],
   mask: '(deleted)',
 };
 

@@ -1,36 +1,44 @@
-import type { Receipt } from '../../commands/runtime/receipt.ts';
+import { OutcomeError } from '@tradewind/tasks/command-handler.ts';
+import { mayCall, waitFor } from '../../commands/runtime/backlog/turn.ts';
+import type { Answer, Receipt } from '../../commands/runtime/receipt.ts';
+import { pollByAge } from '../../commands/runtime/retry-by-age.ts';
+import { isSentOnce } from '../../commands/runtime/senders.ts';
 import type { Call } from './call.ts';
+import { IN_HEARTBEAT_AFTER_MS } from './calls.ts';
 import type { WorkerContext } from './pool.ts';
-import { backoffFor, checkWaitIsOver, postponedFor, type Backoff } from './retries.ts';
+import { backoffFor, checkWaitIsOver, hasFailed, isHopeless } from './retries.ts';
+
+export const REPLACED: Answer = {
+  outcome: 'rejected',
+  detail: 'command-replaced: a newer command has taken its place',
+};
+
+/** A rejected step is not undone, so a saga's command that may have had an effect is run to its end. */
+export function isReplaced({ turn, receiptId }: Call, { begun }: Receipt): boolean {
+  return turn.type === 'replaced' && (!begun || isSentOnce(receiptId));
+}
 
 /**
- * Holds a worker's call back for the wait after a failure, for another call of its command, for its limits, and for its gate.
- * @returns `waited` if time has passed, so that the receipt must be read again.
- * @throws OutcomeError that sends the command back to its queue
+ * Holds a worker's call back for the wait after a failure, for another call of its command, and for its turn.
+ * @throws OutcomeError that lets the command wait, or ends one that can never succeed
  */
-export async function admitCall(
-  { context, workers: { calls } }: WorkerContext,
-  call: Call,
-  receipt: Receipt,
-): Promise<'admitted' | 'waited'> {
-  const { worker, lineage, limit, time } = call;
+export async function admitCall(service: WorkerContext, call: Call, receipt: Receipt): Promise<void> {
+  const { turn, time } = call;
+  const [backoff, now] = [backoffFor(receipt.backoff, time), service.context.runtime.clock.now()];
+  if (backoff && isHopeless(backoff, now))
+    throw new OutcomeError({ type: 'dead', reason: 'an earlier call has failed for good' });
+  if (backoff) checkWaitIsOver(backoff, now);
+  await checkNoOtherCall(service, call, receipt);
+  // A command that has failed must not pass those that wait for their probes.
+  if (!mayCall(turn) || (backoff && turn.type === 'direct'))
+    throw waitFor(backoff && hasFailed(backoff) ? 'retry' : 'turn');
+}
+
+async function checkNoOtherCall({ context, workers: { calls } }: WorkerContext, call: Call, receipt: Receipt) {
+  const { compensation, copy, turn, time } = call;
   const { clock, random } = context.runtime;
-  const backoff = backoffFor(receipt.backoff, time);
-  if (backoff) checkWaitIsOver(backoff, clock.now());
-  if (limit && (await limit.admit(receipt)) === 'waited') return 'waited';
-  if (receipt.runners && mayBeCopy(call) && (await calls.isCalledElsewhere(receipt.runners, receipt.backoff?.at)))
-    throw postponedFor('its call in another process', clock.now() - Date.parse(time), random);
-  await worker.gate.admit({ id: lineage.causationid, time }, hasFailed(call, backoff));
-  return 'admitted';
-}
-
-/** A wait that the provider has asked for is no failure, unless the gate has taken it for one. */
-function hasFailed({ worker, lineage }: Call, backoff: Backoff | undefined): boolean {
-  if (!backoff) return false;
-  return backoff.failed + (backoff.outages ?? 0) > 0 || worker.gate.hasFailed(lineage.causationid);
-}
-
-/** A limit and a compensation have waited for the other calls already, and a queue redelivers only what a dead process has had. */
-function mayBeCopy({ limit, compensation, isBeingUndone, copy }: Call): boolean {
-  return !limit && !compensation && !isBeingUndone && !copy.redelivered;
+  // A broker also delivers again what a living process has, if that has lost its connection.
+  if (compensation && copy.redelivered && turn.type === 'direct') throw waitFor('call', IN_HEARTBEAT_AFTER_MS);
+  const elsewhere = compensation ? undefined : await calls.findCallElsewhere(receipt.runners, receipt.backoff?.at);
+  if (elsewhere) throw waitFor('call', elsewhere.unsureMs ?? pollByAge(clock.now() - Date.parse(time), random));
 }

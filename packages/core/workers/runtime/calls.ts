@@ -4,14 +4,16 @@ import { Gauge } from 'prom-client';
 import { workerErrors } from '../../commands/runtime/errors.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { CallGate } from '../../parts/runtime/call-gate.ts';
-import { ProcessRegistry } from '../../parts/runtime/process-registry.ts';
+import { HEARTBEAT_LASTS_MS, ProcessRegistry } from '../../parts/runtime/process-registry.ts';
 import { isRecent } from '../../commands/runtime/deaths.ts';
 import { joinByWorker, slowCallsLevel, type OverdueWorker } from './slow-calls.ts';
 
 /** How often a process with slow calls sends a heartbeat. */
 const HEARTBEAT_EVERY_MS = 5_000;
+/** A call is slow from this age on. The calls are looked at this often. */
+const SLOW_FROM_MS = 1_000;
 /** A call that still runs at this age is in a heartbeat. */
-const IN_HEARTBEAT_AFTER_MS = 8_000;
+export const IN_HEARTBEAT_AFTER_MS = 3_000;
 /** The deadline of a worker that declares none. The heartbeat checks it, so that a call needs no timer of its own. */
 const DEFAULT_DEADLINE_MS = 300_000;
 /** A call without a declared deadline is overdue after this time, or sooner if its saga sends the command again. */
@@ -53,7 +55,8 @@ export class WorkerCalls {
   readonly #calls = new Map<string, Set<RunningCall>>();
   readonly #registry: ProcessRegistry<{ overdue: OverdueWorker[] }>;
   #cancelHeartbeat: (() => void) | undefined;
-  #hasHeartbeat = false;
+  /** When the heartbeat was sent that the other processes see, on the monotonic clock. */
+  #heartbeatAt: number | undefined;
   #isStopping = false;
   #abortAtAgeMs = STOP_AT_AGE_MS;
 
@@ -101,7 +104,7 @@ export class WorkerCalls {
     if (deadlineMs !== undefined) call.timers.push(clock.after(deadlineMs, () => this.#passDeadline(call)));
     this.#calls.set(lineage.causationid, (this.#calls.get(lineage.causationid) ?? new Set()).add(call));
     if (this.#isStopping) this.#giveUpSoon(call);
-    else this.#cancelHeartbeat ??= clock.after(HEARTBEAT_EVERY_MS, () => void this.#heartbeat());
+    else this.#cancelHeartbeat ??= clock.after(SLOW_FROM_MS, () => void this.#heartbeat());
     const end = () => this.#end(call, controller.signal.aborted);
     work(controller.signal).then(
       (result) => (end(), resolve(result)),
@@ -126,25 +129,22 @@ export class WorkerCalls {
    * @param runners when each process began its last call, as the command's receipt has it.
    */
   async mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean> {
-    return this.isRunning(commandId) || this.mayRunElsewhere(runners);
-  }
-
-  /** Whether another of these processes may still run a call that it began after `since`. */
-  async mayRunElsewhere(runners: Record<string, number> = {}, since = 0, graceMs = Infinity): Promise<boolean> {
-    const others = Object.entries(runners).filter(([process, at]) => process !== this.process && at > since);
-    const now = this.#context.runtime.clock.now();
-    if (others.some(([, at]) => isRecent(at, now) && now - at < graceMs)) return true;
-    if (others.length === 0) return false;
-    const busy = await this.listBusyProcesses();
-    return others.some(([process]) => busy.includes(process));
+    return this.isRunning(commandId) || (await this.findCallElsewhere(runners, 0, HEARTBEAT_LASTS_MS)) !== undefined;
   }
 
   /**
-   * Like `mayRunElsewhere`, but waits less long for a first heartbeat. So the first copy that a saga sends takes over from a
-   * process that has died.
+   * Finds out whether another of these processes may still run a call that it began after `since`.
+   * @param graceMs how long a call counts without a heartbeat. It is short by default, so that work goes on soon after a death.
+   * @returns `unsureMs` if that time is not over yet
    */
-  isCalledElsewhere(runners: Record<string, number> | undefined, since: number | undefined): Promise<boolean> {
-    return this.mayRunElsewhere(runners, since, IN_HEARTBEAT_AFTER_MS);
+  async findCallElsewhere(runners: Record<string, number> = {}, since = 0, graceMs = IN_HEARTBEAT_AFTER_MS) {
+    const others = Object.entries(runners).filter(([process, at]) => process !== this.process && at > since);
+    if (others.length === 0) return undefined;
+    const now = this.#context.runtime.clock.now();
+    const unsureMs = Math.max(...others.map(([, at]) => (isRecent(at, now) ? Math.min(at - now, 0) + graceMs : 0)));
+    if (unsureMs > 0) return { unsureMs };
+    const busy = await this.listBusyProcesses();
+    return others.some(([process]) => busy.includes(process)) ? { unsureMs: undefined } : undefined;
   }
 
   /** Notes that a saga has stopped waiting for a command, and has sent it again. */
@@ -214,18 +214,24 @@ export class WorkerCalls {
   async #heartbeat(): Promise<void> {
     const { clock, logger } = this.#context.runtime;
     const ageOf = (call: RunningCall) => clock.elapsed() - call.began;
-    for (const call of this.#all().filter(({ deadlineMs }) => deadlineMs === undefined)) {
-      if (ageOf(call) >= DEFAULT_DEADLINE_MS) this.#passDeadline(call);
-      else if (ageOf(call) >= OVERDUE_AFTER_MS) this.#markOverdue(call);
-    }
-    const hasSlow = this.#all().some((call) => call.isOverdue || ageOf(call) >= HEARTBEAT_EVERY_MS / 2);
-    const goesOn = this.#calls.size > 0;
-    this.#cancelHeartbeat = goesOn ? clock.after(HEARTBEAT_EVERY_MS, () => void this.#heartbeat()) : undefined;
-    if (!hasSlow && !this.#hasHeartbeat) return;
-    this.#hasHeartbeat = hasSlow;
+    this.#watchCallsWithoutDeadline();
+    const hasSlow = this.#all().some((call) => call.isOverdue || ageOf(call) >= SLOW_FROM_MS);
+    const isDue = this.#heartbeatAt === undefined ? hasSlow : clock.elapsed() - this.#heartbeatAt >= HEARTBEAT_EVERY_MS;
+    if (isDue) this.#heartbeatAt = hasSlow ? clock.elapsed() : undefined;
+    const goesOn = this.#calls.size > 0 || this.#heartbeatAt !== undefined;
+    this.#cancelHeartbeat = goesOn ? clock.after(SLOW_FROM_MS, () => void this.#heartbeat()) : undefined;
+    if (!isDue) return;
     await this.#registry
       .announce(hasSlow ? { overdue: this.#overdue() } : undefined)
       .catch((err: unknown) => logger.info({ err }, 'the slow calls of workers were not recorded'));
+  }
+
+  #watchCallsWithoutDeadline(): void {
+    for (const call of this.#all().filter(({ deadlineMs }) => deadlineMs === undefined)) {
+      const ageMs = this.#context.runtime.clock.elapsed() - call.began;
+      if (ageMs >= DEFAULT_DEADLINE_MS) this.#passDeadline(call);
+      else if (ageMs >= OVERDUE_AFTER_MS) this.#markOverdue(call);
+    }
   }
 
   #overdue(): OverdueWorker[] {

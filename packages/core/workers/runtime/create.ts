@@ -2,13 +2,11 @@ import { messageFields, withLogger } from '@tradewind/chassis/log-fields.ts';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
 import { within } from '@tradewind/chassis/tracer.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts';
+import type { CommandType, DataOf } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
-import { scopedText } from '@tradewind/messages/tenant.ts';
 import { dispatcher } from '../../commands/dispatcher.ts';
 import type { Execution } from '../../commands/execution.ts';
-import { commandSettings } from '../../commands/handler.ts';
 import type { CommandDispatcher } from '../../commands/runtime/dispatcher.ts';
 import { checkEvents, EventWriter } from '../../parts/own-events.ts';
 import type { PartContext, CreatedPart } from '../../parts/part.ts';
@@ -18,8 +16,7 @@ import type { Uncommitted } from '../transactional.ts';
 import type { WorkContext, Worked, WorkerDefinition, DeclaredWorker } from '../worker.ts';
 import type { RunningWorker } from './call.ts';
 import { Confinement } from './confinement.ts';
-import { Gate } from './gate.ts';
-import { Limiter } from './limiter.ts';
+import { placeOf } from './place.ts';
 import type { WorkerPool } from './pool.ts';
 import { registerWorker } from './register.ts';
 import { decideReport, readReport } from './reports.ts';
@@ -31,14 +28,10 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
 ): CreatedPart<undefined> {
   const { contract, runtime, http, use } = context;
   const commands = use(dispatcher) as CommandDispatcher<WorkerPool>;
-  const { calls, states } = commands.service.workers;
+  const { calls } = commands.service.workers;
   const { limits } = definition;
-  const keyOf = ({ data }: Pick<Named, 'data'>, { tenant }: Lineage) =>
-    keyIn ? scopedText(tenant, keyIn(data), context.tenants !== undefined) : '';
-  const limited = limits && {
-    limiter: new Limiter(context, { worker: command.queue, limits, prefetch: use(commandSettings).PREFETCH }),
-    keyOf,
-  };
+  const place = placeOf({ definition, keyIn }, context);
+  context.backlogs?.open(command.queue, { limits, place });
   const confinement = new Confinement(name, definition, context);
   const toExecution = (
     { result, transaction }: Uncommitted<Worked>,
@@ -50,15 +43,24 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     const events = new EventWriter(context, correlationid, lineage).events(checkEvents(contract, result ?? undefined));
     return { write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events }, transaction };
   };
+  const showToChecks = (data: unknown, lineage: Lineage, isLate: boolean) =>
+    limits &&
+    context.watchCall?.({
+      worker: command.queue,
+      limits,
+      id: lineage.causationid,
+      isLate,
+      key: place?.(data, lineage).key ?? '',
+    });
   const worker: RunningWorker = {
     isConfined: () => confinement.holds,
-    limited,
+    place,
     retry,
     hasNoAttemptLimit: definition.retries?.attempts === undefined,
-    gate: new Gate(context, states, command.queue),
-    async run({ data }, { lineage, undoes, confined, onLateEnd }) {
+    async run({ data }, { lineage, undoes, confined, isLate, onLateEnd }) {
       const { causationid: key, tenant = firstOf(context.tenants) } = lineage;
-      const noteEnd = limits && context.watchCall?.({ worker: command.queue, limits, key: keyOf({ data }, lineage) });
+      const noteEnd = showToChecks(data, lineage, isLate);
+      if (isLate) warnOfLateCall(runtime, command.queue, lineage);
       let worked: Uncommitted<Worked> | undefined;
       try {
         worked = await calls.run({ worker: command.queue, lineage, deadlineMs, onLateEnd }, (signal) => {
@@ -67,6 +69,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
               key,
               tenant,
               undoes,
+              ...(isLate && { isLate }),
               signal,
               lineage,
               runtime: withLineage(runtime, lineage),
@@ -87,6 +90,11 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
   };
   const recovery = definition.transaction && lostWritesOf(name, storedAs, command.definition.type);
   return { start: registerWorker(commands, command, worker), ...(recovery && { recovery }) };
+}
+
+function warnOfLateCall({ logger }: PartContext['runtime'], worker: string, lineage: Lineage): void {
+  const text = `the command ${lineage.causationid} was a dead letter, and runs late: later ones of its key may have run`;
+  logger.warn({ code: 'command-runs-late', worker, ...messageFields(lineage) }, text);
 }
 
 /** Returns the runtime with a logger whose lines name the command's saga and trace. */

@@ -2,41 +2,34 @@ import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Consumer } from '@tradewind/tasks/port.ts';
 import type { Handle } from '../../commands/handler.ts';
 import { hasOwnQueue } from '../../commands/queues.ts';
-import { startConsumers, type Keeper, type Supervisor } from '../../commands/runtime/consume.ts';
+import { mayCall, waitFor } from '../../commands/runtime/backlog/turn.ts';
+import { startConsumers, type HandleInTurn, type Keeper } from '../../commands/runtime/consume.ts';
 import { retryByAge } from '../../commands/runtime/retry-by-age.ts';
 import { Withdrawals } from '../../commands/runtime/withdrawals.ts';
 import type { PartContext } from '../../parts/part.ts';
-import { Gate } from './gate.ts';
 import { HandlerReceipts } from './handler-receipts.ts';
-import { KnownStates } from './known-states.ts';
+import { obeyProvider } from './retries.ts';
 
-/** Starts the consumers of a hand-written handler. */
+/** Starts the consumers of a hand-written handler. Its commands wait, and are paused and probed, like those of a worker. */
 export function consumeCommands<Command extends CommandType>(
   context: PartContext,
   commands: readonly Command[],
   handle: Handle<Command>,
   withdrawals: Keeper = receiptsOfHandler(context),
 ): Promise<Consumer[]> {
-  return startConsumers(context, commands, handle, {
-    withdrawals,
-    supervisor: supervise(context, commands),
-  });
-}
-
-/** Treats a hand-written handler as a worker. It has no receipts, so each process knows only the failures that it has seen. */
-function supervise(context: PartContext, commands: readonly CommandType[]): Supervisor {
-  const states = new KnownStates(context);
+  const { runtime, backlogs } = context;
   const queues = commands.filter(hasOwnQueue).map(({ queue }) => queue);
-  const gates = new Map((hasStore(context) ? queues : []).map((queue) => [queue, new Gate(context, states, queue)]));
-  return {
-    check: ({ queue, envelope }) => gates.get(queue)?.check(envelope),
-    async run({ queue, envelope }, handle) {
-      if (!queues.includes(queue)) return handle();
-      const gate = gates.get(queue);
-      await gate?.admit(envelope, gate.hasFailed(envelope.id));
-      return retryByAge(context.runtime, envelope, () => (gate ? gate.watch(envelope, handle) : handle()));
-    },
+  for (const queue of hasStore(context) ? queues : []) backlogs?.open(queue);
+  const handleInTurn: HandleInTurn<Command> = async (command, facts, envelope, turn) => {
+    if (!queues.includes(facts.inbox.consumer)) return handle(command, facts, envelope);
+    if (turn?.type === 'replaced') return;
+    if (turn && !mayCall(turn)) throw waitFor('turn');
+    turn?.begin();
+    const obey = (error: unknown) => Promise.reject(obeyProvider(error, runtime.clock.now()).error ?? error);
+    const call = async () => handle(command, facts, envelope);
+    return retryByAge(runtime, envelope, () => call().catch(obey));
   };
+  return startConsumers(context, commands, handleInTurn, withdrawals);
 }
 
 function receiptsOfHandler(context: PartContext): Keeper {

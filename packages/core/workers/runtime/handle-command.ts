@@ -1,8 +1,10 @@
-import { toExecutedStep } from '../../commands/runtime/answers.ts';
-import type { Delivered, Executor } from '../../commands/runtime/delivered.ts';
+import type { CommandType } from '@tradewind/messages/contract.ts';
+import { toExecutedStep, toRecordedStep } from '../../commands/runtime/answers.ts';
+import { mayCall, toUsualPlace, type PlacedTask } from '../../commands/runtime/backlog/turn.ts';
+import { commandTask } from '../../commands/runtime/command-task.ts';
+import type { Executor } from '../../commands/runtime/delivered.ts';
 import { watchReceipts } from '../../commands/runtime/find-receipt.ts';
 import {
-  afterItsCommand,
   commit,
   consultReceipt,
   HANDLED,
@@ -13,43 +15,38 @@ import {
 import { NO_RECEIPT, type StoredReceipt } from '../../commands/runtime/receipt-store.ts';
 import { recordEnd } from '../../commands/runtime/runners.ts';
 import { isInInbox } from '../../commands/runtime/takeover.ts';
-import { admitCall } from './admit-call.ts';
+import { afterItsCommand, wakeCompensation } from '../../commands/runtime/waiting-undos.ts';
+import { admitCall, isReplaced, REPLACED } from './admit-call.ts';
 import type { Call, RunningWorker } from './call.ts';
-import { LimitedCall } from './limited-call.ts';
 import { callWorker, rollBackUnanswered } from './outside-calls.ts';
 import type { WorkerContext } from './pool.ts';
 
 // This file is the way of a worker's command from its queue to its answer, from top to bottom.
 
-export function createExecutor(service: WorkerContext, worker: RunningWorker): Executor {
-  const { calls, slots } = service.workers;
-  const toCall = (delivered: Delivered): Call => {
-    const limit = worker.limited && new LimitedCall(worker.limited, delivered, calls, service.context.runtime);
-    return { ...delivered, worker, watch: {}, limit };
-  };
+export function createExecutor(service: WorkerContext, type: CommandType, worker: RunningWorker): Executor {
   return {
     actsOutside: true,
     isConfined: worker.isConfined,
-    handle: (delivered) => takeSlot(service, toCall(delivered)),
-    finish: (begun) =>
-      slots.lend(
-        begun.copy.queue,
-        begun.receiptId,
-        async () => (await handle(service, toCall(begun), false)).type === 'handled',
-      ),
+    handle(delivered) {
+      if (!delivered.turn) throw new Error(`the queue ${type.queue} has no backlog`);
+      return takeCopy(service, { ...delivered, turn: delivered.turn, worker, watch: {} });
+    },
+    // A call needs a turn under its own worker's limits, so the compensation only makes sure that the command has a row.
+    async finish({ command: { data }, lineage, receiptId: id }) {
+      const task = commandTask(service.context, type, data, { ...lineage, id, attributes: { resent: true } });
+      const place = worker.place?.(data, lineage) ?? toUsualPlace(lineage);
+      await service.context.tasks.publish([{ ...task, place } as PlacedTask]);
+      return false;
+    },
   };
 }
 
-/** 1. Take a slot, so that copies of a slow command do not crowd out other commands. */
-async function takeSlot(service: WorkerContext, call: Call): Promise<void> {
-  const { slots, calls } = service.workers;
-  // A worker with limits reads the receipt first, so that a repeated command does not wait for them.
-  const isNew = isLikelyNew(call) && !call.limit;
-  const taken = await slots.take(call.copy, () => afterItsCommand(service, call, () => handle(service, call, isNew)));
-  if (taken === 'handled') return;
-  // The first copy may only be waiting for a limit, so this one is no sign of a slow call. It stays in the queue.
-  if (call.limit) throw call.limit.postponed();
-  calls.noteResent(call.copy.id);
+/** 1. Take the command, unless another copy of it is being handled here. */
+async function takeCopy(service: WorkerContext, call: Call): Promise<void> {
+  const { copies, calls } = service.workers;
+  const isNew = isLikelyNew(call) && call.turn.isFirst && mayCall(call.turn);
+  const taken = await copies.take(call.copy, () => afterItsCommand(service, call, () => handle(service, call, isNew)));
+  if (taken === 'resent') calls.noteResent(call.copy.id);
 }
 
 /** Makes attempts until one is committed, and then gives back what the call has held. */
@@ -65,7 +62,6 @@ async function handle(service: WorkerContext, call: Call, isNew: boolean): Promi
       return ending;
     });
   } finally {
-    call.limit?.release();
     rollBackUnanswered(call);
     // An early beginning that was recorded during this attempt must not let a later delivery skip the receipt.
     if (!call.compensation) early.forget(call.receiptId);
@@ -88,9 +84,10 @@ async function attempt(
   // 3. Judge a command that may have killed processes: see suspects.ts. If it is set aside, its dead letter stands for this copy,
   // and its compensation waits for the redrive.
   const stored = call.executed ? found.stored : await service.workers.suspects.screen(call, found.stored);
-  if (!stored) return call.isBeingUndone ? { type: 'running' } : HANDLED;
-  // 4. Wait for the pause after a failure, and for the limits. Meanwhile a compensation may have come, with nothing to undo.
-  if (!call.executed && (await admitCall(service, call, stored.receipt)) === 'waited') return 'outdated';
+  if (!stored) return HANDLED;
+  // 4. Ask whether the call may begin now. If not, the command waits in its backlog, where a newer one may replace it.
+  if (isReplaced(call, stored.receipt)) return commit(service, await toRecordedStep(service, call, stored, REPLACED));
+  if (!call.executed) await admitCall(service, call, stored.receipt);
   // 5. Call. The call is noted in the receipt before it begins. For a repeated command that note conflicts, so no call is made.
   const isOutdated = watchReceipts(service);
   const called = await callWorker(
@@ -100,7 +97,9 @@ async function attempt(
   );
   if (isOutdated()) return 'outdated';
   // 6. Commit the answer with the receipt. After a conflict, step 2 begins again.
-  return commit(service, toExecutedStep(service, call, called.stored, called.execution));
+  const ending = await commit(service, toExecutedStep(service, call, called.stored, called.execution));
+  wakeCompensation(service, called.stored.receipt);
+  return ending;
 }
 
 /** @throws as `Suspects.admit`. A call that was recorded early, and does not begin, must not look like a death. */

@@ -1,6 +1,6 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { OutcomeError } from '@tradewind/tasks/command-handler.ts';
-import type { Delivery } from '@tradewind/tasks/port.ts';
+import type { TurnDelivery } from '../../commands/runtime/backlog/turn.ts';
 import type { PartContext } from '../../parts/part.ts';
 import type { UndoAttributes } from '../../commands/engine-events.ts';
 import { BY_HANDLER, handlingsOf, type Handling } from '../../commands/handling.ts';
@@ -30,10 +30,11 @@ export class HandlerReceipts {
    * Whether a command is withdrawn, or a declared part has answered it.
    * @throws OutcomeError that makes a dead letter of a compensation whose step another part has done
    */
-  async covers({ envelope, attempt }: Delivery): Promise<boolean> {
+  async covers({ envelope, attempt, turn }: TurnDelivery): Promise<boolean> {
     const { store, runtime } = this.#context;
     const sentAt = Date.parse(envelope.time);
-    if (attempt > 1 || runtime.clock.now() - sentAt >= WITHDRAWN_AFTER_MS || sentAt <= this.#cancelledAt) {
+    const isTried = attempt > 1 || turn?.type === 'recheck';
+    if (isTried || runtime.clock.now() - sentAt >= WITHDRAWN_AFTER_MS || sentAt <= this.#cancelledAt) {
       const { answer, by } = (await receiptLevels.read(store, envelope.id)).data;
       if (answer && (answer.withdrawn || by)) return true;
     }

@@ -1,12 +1,12 @@
 import type { Execution } from '../../commands/execution.ts';
 import { workerErrors } from '../../commands/runtime/errors.ts';
 import type { StoredReceipt } from '../../commands/runtime/receipt-store.ts';
-import { recordBegun, type Receipt } from '../../commands/runtime/receipt.ts';
+import { recordBegun, recordNoEffect, type Receipt } from '../../commands/runtime/receipt.ts';
 import { recordEnd } from '../../commands/runtime/runners.ts';
 import type { Call } from './call.ts';
 import { isAfterEffect } from './errors.ts';
 import type { WorkerContext } from './pool.ts';
-import { afterFailure, backoffFor } from './retries.ts';
+import { afterFailure, backoffFor, hadNoEffect } from './retries.ts';
 import { recordIfSlow } from './slow-undos.ts';
 
 /**
@@ -16,6 +16,7 @@ import { recordIfSlow } from './slow-undos.ts';
 export async function callWorker(service: WorkerContext, call: Call, found: StoredReceipt) {
   const { compensation, executed, begun } = call;
   const stored = compensation || executed || found === begun ? found : await begin(service, call, found);
+  call.isOnlyCall = found === begun || !found.receipt.begun;
   const execution = await (executed ? reuse(executed) : (compensation ? runUndo : run)(service, call, stored.receipt));
   if (execution.refusal && !compensation) await checkRefusalIsFinal(service, call, stored);
   return { stored, execution };
@@ -67,30 +68,42 @@ async function runUndo(service: WorkerContext, call: Call, receipt: Receipt): Pr
   }
 }
 
-async function run(service: WorkerContext, call: Call, { backoff, confined }: Receipt): Promise<Execution> {
-  const { command, worker, compensation, receiptId, limit, lineage, time } = call;
-  const copy = { id: lineage.causationid, time, tenant: lineage.tenant };
-  const onEnd = async () => void (compensation ?? (await recordEnd(service, receiptId)));
+async function run(service: WorkerContext, call: Call, receipt: Receipt): Promise<Execution> {
+  const { command, worker, compensation, receiptId, lineage, isLate = false } = call;
+  const { confined, awaitedBy } = receipt;
+  const onLateEnd = () => void (compensation ?? recordEnd(service, receiptId));
   call.confined = confined;
   call.watch.wasCalled = true;
   try {
-    const context = { lineage, undoes: compensation && receiptId, confined, onLateEnd: () => void onEnd() };
-    const watched = () => worker.gate.watch(copy, () => worker.run(command, context));
-    return (call.executed = await (limit ? limit.run(watched) : watched()));
+    call.turn.begin();
+    const context = { lineage, undoes: compensation && receiptId, confined, isLate, onLateEnd };
+    return (call.executed = await worker.run(command, context));
   } catch (error) {
-    if (call.isBeingUndone && isAfterEffect(error)) return (call.executed = {});
-    const { clock, random } = service.context.runtime;
-    const { retry: policy, hasNoAttemptLimit } = worker;
-    const next = afterFailure(error, backoffFor(backoff, time) ?? {}, {
-      policy,
-      hasNoAttemptLimit,
-      copy,
-      now: clock.now(),
-      random,
-    });
-    await (next ? recordEnd(service, receiptId, { backoff: next.backoff }) : onEnd());
-    throw next?.error ?? error;
+    if (awaitedBy && isAfterEffect(error)) return (call.executed = {});
+    throw await recordFailure(service, call, receipt, error);
   }
+}
+
+/** @returns the error that says what becomes of the command */
+async function recordFailure(service: WorkerContext, call: Call, before: Receipt, error: unknown): Promise<unknown> {
+  const { worker, compensation, receiptId, lineage, time } = call;
+  const { clock, random } = service.context.runtime;
+  const [{ retry: policy, hasNoAttemptLimit }, copy, now] = [worker, { id: lineage.causationid, time }, clock.now()];
+  const next = afterFailure(error, backoffFor(before.backoff, time) ?? {}, {
+    policy,
+    hasNoAttemptLimit,
+    copy,
+    now,
+    random,
+  });
+  if (!next) return (compensation ?? (await recordEnd(service, receiptId)), error);
+  await recordEnd(service, receiptId, (receipt) => {
+    // Another process has made a call meanwhile if it is among the runners, or has left a backoff.
+    const wasAlone = Object.keys(receipt.runners ?? {}).length === 1 && receipt.backoff?.at === before.backoff?.at;
+    const isUntouched = !compensation && call.isOnlyCall && wasAlone && hadNoEffect(error) && !receipt.answer;
+    return { ...(isUntouched ? recordNoEffect(receipt, now) : receipt), backoff: next.backoff };
+  });
+  return next.error;
 }
 
 /** Rolls back a worker's writes that no answer has committed. Its result is void with them. */

@@ -15,20 +15,15 @@ export function registerWorker(
   worker: RunningWorker,
 ): () => Promise<Stoppable[]> {
   const { service } = dispatcher;
-  const { calls, suspects, early, limiters } = service.workers;
-  const limiter = worker.limited?.limiter;
+  const { calls, suspects, early } = service.workers;
   calls.add(command.queue);
-  if (limiter) limiters.add(limiter);
   const startConsumers = dispatcher.register([command], {
-    executor: createExecutor(service, worker),
+    executor: createExecutor(service, command, worker),
     receiverOf: () => createReceiver(service, command, worker),
-    // The worker's receipt decides its retries.
-    supervisor: { check: ({ envelope }) => worker.gate.check(envelope), run: (_, handle) => handle() },
   });
   return async () => {
     suspects.start([command.queue]);
-    limiter?.start();
-    return [{ stop: async () => limiter?.leave() }, { stop: () => early.stop() }, ...(await startConsumers())];
+    return [{ stop: () => early.stop() }, ...(await startConsumers())];
   };
 }
 
@@ -43,7 +38,7 @@ function createReceiver(
     answers: false,
     async prepare(envelope: Envelope & UndoAttributes) {
       // A compensation depends on its command's receipt, and so does a call that may be held back.
-      if (envelope.undoes !== undefined || worker.limited || worker.retry || !worker.gate.isOpen) return undefined;
+      if (envelope.undoes !== undefined || worker.retry) return undefined;
       const delayMs = context.tasks.delayOf?.(type.queue) ?? Infinity;
       return workers.early.prepare(envelope, delayMs, { isConfined: worker.isConfined(), by });
     },

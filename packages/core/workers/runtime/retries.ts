@@ -1,18 +1,18 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { readDuration } from '@tradewind/messages/duration.ts';
 import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
 import { DEFAULT_RETRY, type RetryPolicy } from '@tradewind/tasks/port.ts';
 import { retryDelay } from '@tradewind/tasks/routing.ts';
-import { isWorthTrying, waitByAge } from '../../commands/runtime/retry-by-age.ts';
-import { LONGEST_WAIT_MS, RetryAfter } from '../retries.ts';
+import { waitFor, type Retry } from '../../commands/runtime/backlog/turn.ts';
+import { isWorthTrying } from '../../commands/runtime/retry-by-age.ts';
+import { CallFailure, LONGEST_WAIT_MS, RetryAfter } from '../retries.ts';
 import { RetryAfterOutage } from './errors.ts';
 
 /** An outside that asks for no wait at all must not be called in a tight loop. */
 const SHORTEST_WAIT_MS = 100;
 /** A wait that seems to begin this far in the future was timed by a wrong clock. */
 const MOST_SKEW_MS = 60_000;
-/** Matches the reasons of failures in the runtime and its servers, which say nothing about a worker's provider. */
-const OWN_FAILURE = /^(worker-unavailable|(store|tasks|log)-[a-z-]+|stream-conflict):/;
 
 /** The wait before the next call for a command. It is part of the receipt, so it holds for every copy of the command. */
 export interface Backoff {
@@ -27,6 +27,8 @@ export interface Backoff {
   since?: number;
   /** When the copy was sent that has become a dead letter. If that copy comes again, it was redriven. */
   dead?: string;
+  /** Set if that copy's call has said that it can never succeed. */
+  isPermanent?: true | undefined;
 }
 
 /** A command, with the time at which its delivered copy was sent. */
@@ -57,13 +59,20 @@ export function backoffFor(backoff: Backoff | undefined, time: string): Backoff 
 export function afterFailure(cause: unknown, before: Partial<Backoff>, given: Circumstances): Next | undefined {
   const outcome = outcomeOfError(cause);
   if (outcome.type !== 'retry') return undefined;
-  const { now: at, random } = given;
+  const { now: at, random, copy } = given;
   const again = (waitMs: number, counts?: Partial<Backoff>, uncounted = true) => ({
     error: new OutcomeError({ ...outcome, delayMs: waitMs, uncounted }, { cause }),
-    backoff: { failed: 0, ...before, ...counts, at, waitMs },
+    backoff: { failed: 0, ...before, isPermanent: undefined, ...counts, at, waitMs },
   });
-  const askedMs = askedWaitOf(cause, at);
-  if (!Number.isNaN(askedMs)) return again(Math.min(Math.max(askedMs, SHORTEST_WAIT_MS), LONGEST_WAIT_MS));
+  const obeying = obeyProvider(cause, at);
+  if (obeying.error)
+    return {
+      error: obeying.error,
+      backoff: {
+        ...again(obeying.waitMs).backoff,
+        ...(obeying.isPermanent && { dead: before.dead ?? copy.time, isPermanent: true }),
+      },
+    };
   const { failed = 0, outages = 0, since = at } = before;
   if (outcome.uncounted)
     return again(Math.ceil(outcome.delayMs ?? retryDelay(DEFAULT_RETRY, outages + 1, random)), {
@@ -96,35 +105,44 @@ function afterAttempt(
   };
 }
 
-/** Whether the error of a call suggests that the provider is down. One that names a wait is there, and is obeyed. */
-export function blamesProvider(cause: unknown): boolean {
-  const outcome = outcomeOfError(cause);
-  if (outcome.type !== 'retry' || outcome.postponed) return false;
-  if (cause instanceof RetryAfterOutage) return true;
-  return !OWN_FAILURE.test(outcome.reason) && Number.isNaN(askedWaitOf(cause, 0));
+/** Returns the outcome that a call's error asks for, if it is a `RetryAfter` with a wait, or a permanent failure. */
+export function obeyProvider(
+  cause: unknown,
+  now: number,
+): { error?: OutcomeError; waitMs: number; isPermanent?: true } {
+  const reason = () => errorMessage(cause);
+  if (cause instanceof CallFailure && cause.permanent) {
+    const error = new OutcomeError({ type: 'dead', reason: `it can never succeed: ${reason()}` }, { cause });
+    return { error, waitMs: 0, isPermanent: true };
+  }
+  const askedMs = cause instanceof RetryAfter ? readWait(String(cause.wait).trim(), now) : NaN;
+  if (Number.isNaN(askedMs)) return { waitMs: 0 };
+  const waitMs = Math.min(Math.max(askedMs, SHORTEST_WAIT_MS), LONGEST_WAIT_MS);
+  const waitsFor = cause instanceof RetryAfterOutage ? 'retry' : 'provider';
+  const { holds } = cause as RetryAfter;
+  const outcome: Retry = { type: 'retry', reason: reason(), delayMs: waitMs, uncounted: true, waitsFor, holds };
+  return { error: new OutcomeError(outcome, { cause }), waitMs };
 }
 
-/** @throws OutcomeError that sends the command back to its queue, if its wait is not over */
-export function checkWaitIsOver({ at, waitMs }: Backoff, now: number): void {
-  if (now < at + waitMs && at - now < MOST_SKEW_MS) throw postponed('its next attempt', at + waitMs - now);
+export function hadNoEffect(cause: unknown): boolean {
+  return (cause instanceof RetryAfter || cause instanceof CallFailure) && cause.effect === 'none';
 }
 
-/**
- * Returns the error that sends a command back to its queue, to wait for something whose end is not known. The wait grows with
- * the command's age, so a long backlog comes by only a few times.
- */
-export function postponedFor(what: string, ageMs: number, random: Random): OutcomeError {
-  return postponed(what, waitByAge(ageMs / 2, 500, random));
+/** Whether the copies of a dead letter get no call. After a day one does, in case the dead letter was archived. */
+export function isHopeless({ isPermanent, at }: Backoff, now: number): boolean {
+  return isPermanent === true && Math.abs(now - at) < LONGEST_WAIT_MS;
 }
 
-/** Returns the milliseconds that an error asks to wait, or NaN. */
-function askedWaitOf(cause: unknown, now: number): number {
-  return cause instanceof RetryAfter ? readWait(String(cause.wait).trim(), now) : NaN;
+/** @throws OutcomeError that lets the command wait, if its wait is not over */
+export function checkWaitIsOver(backoff: Backoff, now: number): void {
+  const { at, waitMs } = backoff;
+  if (now < at + waitMs && at - now < MOST_SKEW_MS)
+    throw waitFor(hasFailed(backoff) ? 'retry' : 'provider', at + waitMs - now);
 }
 
-function postponed(what: string, delayMs: number): OutcomeError {
-  const reason = `the command waits for ${what}`;
-  return new OutcomeError({ type: 'retry', reason, delayMs, uncounted: true, postponed: true });
+/** A wait that the provider has asked for is no failure. */
+export function hasFailed({ failed, outages = 0 }: Backoff): boolean {
+  return failed + outages > 0;
 }
 
 /** Returns milliseconds, or NaN for a text that is no wait. */

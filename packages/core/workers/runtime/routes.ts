@@ -4,25 +4,22 @@ import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { shareRead } from '@tradewind/chassis/share-read.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
-import { unscopedId } from '@tradewind/messages/tenant.ts';
-import { Gauge } from 'prom-client';
 import { z } from 'zod';
 import { queuesOf } from '../../commands/queues.ts';
-import { failureLevels } from '../../commands/dead-letters/failures.ts';
+import type { ServiceBacklogs } from '../../commands/runtime/backlog/backlogs.ts';
 import type { CreatedPart } from '../../parts/part.ts';
 import type { DeclaredService } from '../../services/service.ts';
-import { changeState } from './known-states.ts';
+import { registerWorkerMetrics } from './metrics.ts';
+import { setPause, type Pause } from './pause.ts';
 import { workerListSchema, workerReportSchema, type WorkerReport } from './schemas.ts';
-import { probingOf, stateLevels, STATUSES, statusOf, type WorkerState } from './state.ts';
+import { readStandings, type WorkerPorts } from './standing.ts';
 
 /** A service's workers and hand-written handlers, by their queues. */
-interface Workers {
+interface Workers extends WorkerPorts {
   service: string;
   queues: string[];
-  store: EventStore;
   runtime: ServiceRuntime;
 }
 
@@ -34,16 +31,16 @@ const problems: ProblemKinds = {
   },
 };
 
-/** Creates the routes by which operators see, pause and resume a service's workers, and the gauge of their states. */
+/** Creates the routes by which operators see, pause and resume a service's workers, and their gauges. */
 export function createWorkerStates(
   declared: DeclaredService,
-  store: EventStore | undefined,
+  { store, backlogs }: { store: EventStore | undefined; backlogs: ServiceBacklogs | undefined },
   runtime: ServiceRuntime,
 ): CreatedPart {
   const [{ name: service, needs }, queues] = [declared, workerQueuesOf(declared)];
   if (!needs.store || !store || queues.length === 0) return {};
-  const workers = { service, queues, store, runtime };
-  registerGauge(workers);
+  const workers = { service, queues, store, backlogs, runtime };
+  registerWorkerMetrics(() => readStandings(workers, queues), runtime);
   return { routes: [listRoute(workers), pauseRoute(workers), resumeRoute(workers)], problems };
 }
 
@@ -68,22 +65,21 @@ function describe({ service }: Workers, verb: 'list' | 'pause' | 'resume', summa
 }
 
 function listRoute(workers: Workers): Route {
-  const { service, queues, store } = workers;
+  const { service, queues } = workers;
   return defineRoute({
-    ...describe(workers, 'list', `Whether each worker of ${service} is running, probing or paused.`),
+    ...describe(workers, 'list', `The state of each worker of ${service}, and the commands that wait for it.`),
     method: 'GET',
     responses: { 200: { description: 'Hand-written handlers are listed too.', schema: workerListSchema } },
     problems: [],
     async handle() {
-      const stored = await stateLevels.readAll(store, queues);
-      const reports = queues.map((queue, at) => reportOn(workers, queue, stored[at]?.data ?? {}));
-      return { status: 200, body: { workers: await Promise.all(reports) } };
+      const standings = await readStandings(workers, queues);
+      return { status: 200, body: { workers: standings.map(({ report }) => report) } };
     },
   });
 }
 
 function pauseRoute(workers: Workers): Route {
-  const { clock, logger } = workers.runtime;
+  const { logger } = workers.runtime;
   return defineRoute({
     ...describe(
       workers,
@@ -98,12 +94,10 @@ function pauseRoute(workers: Workers): Route {
     responses: { 200: { description: 'A worker that is paused already stays as it is.', schema: workerReportSchema } },
     problems: ['worker-unknown'],
     async handle({ body: { worker, reason }, caller, traceparent }) {
-      const paused = { by: formatCaller(caller), since: clock.now(), ...(reason !== undefined && { reason }) };
-      const { state, isChanged } = await change(workers, worker, (old) =>
-        old.paused ? undefined : { ...old, paused },
-      );
-      if (isChanged) logger.info({ worker, by: paused.by, reason, ...traceFields(traceparent) }, 'a worker was paused');
-      return { status: 200, body: await reportOn(workers, worker, state) };
+      const by = formatCaller(caller);
+      const { report, isChanged } = await changePause(workers, worker, { by, ...(reason && { reason }) });
+      if (isChanged) logger.info({ worker, by, reason, ...traceFields(traceparent) }, 'a worker was paused');
+      return { status: 200, body: report };
     },
   });
 }
@@ -111,53 +105,30 @@ function pauseRoute(workers: Workers): Route {
 function resumeRoute(workers: Workers): Route {
   const { logger } = workers.runtime;
   return defineRoute({
-    ...describe(workers, 'resume', `Resume a worker of ${workers.service}. Its commands go on within 30 s.`),
+    ...describe(workers, 'resume', `Resume a worker of ${workers.service}. Its commands go on within 5 s.`),
     method: 'POST',
     body: z.strictObject({ worker: textLine(255) }),
     responses: { 200: { description: 'A worker that is not paused stays as it is.', schema: workerReportSchema } },
     problems: ['worker-unknown'],
     async handle({ body: { worker }, caller, traceparent }) {
-      const { state, isChanged } = await change(workers, worker, (old) => old.paused && { ...old, paused: undefined });
+      const { report, isChanged } = await changePause(workers, worker, undefined);
       if (isChanged)
         logger.info({ worker, by: formatCaller(caller), ...traceFields(traceparent) }, 'a worker was resumed');
-      return { status: 200, body: await reportOn(workers, worker, state) };
+      return { status: 200, body: report };
     },
   });
 }
 
 /** @throws Problem `worker-unknown` */
-function change(workers: Workers, worker: string, decide: Parameters<typeof changeState>[2]) {
-  if (!workers.queues.includes(worker))
-    throw new Problem('worker-unknown', `${workers.service} has no worker ${worker}.`);
-  return changeState(workers, worker, decide);
-}
-
-async function reportOn({ store, runtime }: Workers, worker: string, state: WorkerState): Promise<WorkerReport> {
-  if (state.paused) {
-    const { by, since, reason } = state.paused;
-    return { worker, status: 'paused', since: new Date(since).toISOString(), by, ...(reason && { reason }) };
-  }
-  const probing = probingOf(state, runtime.clock.now());
-  if (!probing) return { worker, status: 'running' };
-  const { data: failure } = await failureLevels.read(store, unscopedId(probing.key));
-  const since = new Date(probing.since).toISOString();
-  return { worker, status: 'probing', since, ...(failure && { lastError: failure.error }) };
-}
-
-function registerGauge({ queues, store, runtime: { clock, metrics } }: Workers): void {
-  const read = shareRead(clock, () => stateLevels.readAll(store, queues));
-  new Gauge({
-    name: 'worker_state',
-    help: 'Is 1 for the state of a worker: running, probing a provider that is down, or paused. All processes report the same.',
-    labelNames: ['worker', 'state'],
-    registers: [metrics],
-    async collect() {
-      const stored = await read();
-      this.reset();
-      stored?.forEach(({ data }, at) => {
-        for (const state of STATUSES)
-          this.set({ worker: queues[at], state }, Number(statusOf(data, clock.now()) === state));
-      });
-    },
-  });
+async function changePause(
+  workers: Workers,
+  worker: string,
+  pause: Pause | undefined,
+): Promise<{ report: WorkerReport; isChanged: boolean }> {
+  const { service, queues, store, backlogs } = workers;
+  if (!queues.includes(worker)) throw new Problem('worker-unknown', `${service} has no worker ${worker}.`);
+  const isChanged = await setPause(store, worker, pause);
+  backlogs?.of(worker)?.refresh();
+  const [standing] = await readStandings(workers, [worker]);
+  return { report: standing?.report ?? { worker, status: 'running' }, isChanged };
 }

@@ -1,14 +1,26 @@
 import { z } from 'zod';
-import { STATUSES } from './state.ts';
+import { STATUSES } from '../../commands/runtime/backlog/state.ts';
+import { WAITS, type Wait } from '../waits.ts';
+
+const waiting = z.strictObject({
+  commands: z.int(),
+  since: z.iso.datetime().meta({ description: 'When the oldest of them began to wait.' }),
+  for: z.partialRecord(z.enum(Object.keys(WAITS) as Wait[]), z.int()).meta({ description: 'How many wait for what.' }),
+});
 
 export const workerReportSchema = z
   .strictObject({
     worker: z.string().meta({ description: "The worker's queue, such as `billing.charge`." }),
-    status: z.enum(STATUSES).meta({ description: 'A worker is `probing` while its provider seems to be down.' }),
-    since: z.iso.datetime().optional().meta({ description: 'When the pause or the probing began.' }),
-    lastError: z.string().optional().meta({ description: 'While probing: the error of a recent call.' }),
+    status: z.enum(STATUSES).meta({
+      description:
+        'A worker is `probing` while its provider seems to be down, and `held` while that has asked it to wait.',
+    }),
+    since: z.iso.datetime().optional().meta({ description: 'When the pause, the hold or the probing began.' }),
+    until: z.iso.datetime().optional().meta({ description: 'When the hold ends.' }),
     by: z.string().optional().meta({ description: 'Who has paused the worker.' }),
     reason: z.string().optional().meta({ description: 'Why the worker was paused.' }),
+    waiting: waiting.optional().meta({ description: 'The commands that have left the queue, and wait.' }),
+    lastError: z.string().optional().meta({ description: 'The last error of a command that waits.' }),
   })
   .meta({ id: 'WorkerState' });
 

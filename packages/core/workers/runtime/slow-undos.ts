@@ -1,8 +1,8 @@
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { RunnersContext } from '../../commands/runtime/runners.ts';
 
-/** This is well before a saga sends a compensation again by default. */
-const SLOW_FROM_MS = 5_000;
+/** A compensation that a broker delivers again waits longer than this. */
+const SLOW_FROM_MS = 2_000;
 
 /**
  * Names this process in the receipt once the call for a compensation is slow, so that its copies wait in other processes too.

@@ -2,6 +2,7 @@ import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { OutcomeError } from '@tradewind/tasks/command-handler.ts';
 import { Counter } from 'prom-client';
+import { waitFor } from '../../commands/runtime/backlog/turn.ts';
 import {
   afterRedrive,
   classifyCopy,
@@ -20,7 +21,9 @@ import type { Call, Watch } from './call.ts';
 import type { WorkerCalls } from './calls.ts';
 import { Trial } from './trial.ts';
 
-/** A command that cannot begin now goes back to its queue for a time between these two. */
+/** A suspect asks this often whether the trial of another has ended. */
+const NEXT_TRIAL_MS = 2_000;
+/** A command that cannot begin now waits for a time between these two. */
 const POSTPONED_MS = { shortest: 250, longest: 5_000 };
 /** A record that the database did not take is tried again at this interval, since it would count as a death. */
 const RECORD_AGAIN_MS = 2_000;
@@ -86,7 +89,7 @@ export class Suspects {
    */
   async admit(call: Call, stored: StoredReceipt): Promise<StoredReceipt> {
     const { watch, compensation, copy } = call;
-    const isAlone = watch.aloneForMs === undefined ? this.#count(watch) : await this.#isolate(call, watch.aloneForMs);
+    const isAlone = watch.alone ? await this.#isolate(call, watch.alone) : this.#count(watch);
     const { deaths } = stored.receipt;
     const isUndoInDoubt = compensation !== undefined && (copy.redelivered || deaths !== undefined);
     if (!isAlone && !isUndoInDoubt) return stored;
@@ -115,14 +118,13 @@ export class Suspects {
     const { runtime } = this.#context;
     const { deaths = {}, runners } = stored.receipt;
     const [begins = {}, { process }] = [call.compensation ? deaths.undoing : runners, this.#calls];
-    call.watch.aloneForMs = undefined;
+    call.watch.alone = undefined;
     if (this.#context.sharedProcess?.isDebugged || !mayBeSuspect(begins, deaths, process)) return;
     const busy = await this.#calls.listBusyProcesses();
     const [now, livedMs] = [runtime.clock.now(), runtime.clock.elapsed() - this.#startedAt];
     const verdict = judge(begins, deaths, { process, now, livedMs, busy });
-    if (verdict.type === 'wait')
-      throw this.#postponed('its next call, since processes died during earlier ones', verdict.ms);
-    if (verdict.type === 'run-alone') call.watch.aloneForMs = verdict.forMs;
+    if (verdict.type === 'wait') throw this.#postponed(verdict.ms);
+    if (verdict.type === 'run-alone') call.watch.alone = verdict;
     if (verdict.type !== 'set-aside') return;
     const { id, time } = call.copy;
     await this.#save(call, stored, { ...deaths, setAside: { id, time } });
@@ -138,27 +140,27 @@ export class Suspects {
   }
 
   /** @returns whether the suspect is still alone, which it may not be when its record is tried again after a conflict */
-  async #isolate(call: Call, forMs: number): Promise<boolean> {
+  async #isolate(call: Call, { forMs, stopsOthers }: NonNullable<Watch['alone']>): Promise<boolean> {
     const { watch } = call;
     watch.uncount?.();
-    const trial = (watch.trial ??= this.#openTrial(call));
+    const trial = (watch.trial ??= this.#openTrial(call, stopsOthers));
     await trial.begin(forMs);
-    if (this.#isStopping) throw this.#postponed('another process, since this one stops', 0);
+    if (this.#isStopping) throw this.#postponed(0);
     return !trial.isOver;
   }
 
-  #openTrial(call: Call): Trial {
+  #openTrial(call: Call, stopsOthers: boolean): Trial {
     const [{ clock }, { watch, lineage }, gate] = [this.#context.runtime, call, this.#gate];
-    const closure = this.#isStopping ? undefined : gate.close(clock.elapsed());
-    if (!closure) throw this.#postponedForGate();
-    const text = `processes have died during calls for ${lineage.causationid}, so its next call runs alone in this process`;
+    const closure = this.#isStopping ? undefined : gate.close(clock.elapsed(), stopsOthers);
+    if (!closure) throw this.#postponed(this.#isStopping ? 0 : NEXT_TRIAL_MS);
+    const text = `processes have died during calls for ${lineage.causationid}, so its next call runs ${stopsOthers ? 'alone' : 'beside no other suspect'} in this process`;
     this.#log('warn', 'command-suspected', call, text);
     const onEnd = () => {
       this.#trials.delete(trial);
       if (watch.isRecorded)
         void this.#amend(call, ({ deaths }) => deaths && without(deaths, 'alone', this.#calls.process));
     };
-    const trial = new Trial({ clock, gate, closure, onEnd });
+    const trial = new Trial({ clock, gate, closure, stopsOthers, onEnd });
     this.#trials.add(trial);
     return trial;
   }
@@ -206,19 +208,13 @@ export class Suspects {
   /** The wait grows with the time that the gate has been closed, so that a backlog does not spin. */
   #postponedForGate(): OutcomeError {
     const now = this.#context.runtime.clock.elapsed();
-    return this.#postponed('a call that runs alone in its process', (now - (this.#gate.closedAt ?? now)) / 2);
+    return this.#postponed((now - (this.#gate.closedAt ?? now)) / 2);
   }
 
-  #postponed(what: string, ms: number): OutcomeError {
+  #postponed(ms: number): OutcomeError {
     const jitterMs = POSTPONED_MS.shortest * this.#context.runtime.random.next();
     const delayMs = Math.ceil(Math.min(Math.max(ms, POSTPONED_MS.shortest), POSTPONED_MS.longest) + jitterMs);
-    return new OutcomeError({
-      type: 'retry',
-      reason: `the command waits for ${what}`,
-      delayMs,
-      uncounted: true,
-      postponed: true,
-    });
+    return waitFor('suspects', delayMs);
   }
 
   #log(level: 'warn' | 'error', code: string, { copy, lineage }: Call, text: string): void {

@@ -8,11 +8,13 @@ interface TrialParts {
   clock: Clock;
   gate: CallGate;
   closure: Closure;
+  /** Whether ordinary calls are kept out too, and not only other suspects. */
+  stopsOthers: boolean;
   /** Called once, when other calls may begin again. */
   onEnd(): void;
 }
 
-/** The time in which a suspect keeps the other calls of its process from beginning. */
+/** The time in which a suspect keeps the other suspects of its process from beginning, or all other calls. */
 export class Trial {
   readonly #parts: TrialParts;
   readonly #over = new AbortController();
@@ -27,7 +29,7 @@ export class Trial {
   }
 
   /**
-   * Waits until each other call has ended, or is `forMs` old and so seems to hang. The trial then lasts for `forMs` at most,
+   * If it stops the others, it waits until each other call has ended, or is `forMs` old and so seems to hang. The trial then lasts for `forMs` at most,
    * so that a suspect that hangs does not hold up its process either.
    */
   begin(forMs: number): Promise<void> {
@@ -42,15 +44,15 @@ export class Trial {
   }
 
   async #begin(forMs: number): Promise<void> {
-    const { clock, gate, closure } = this.#parts;
+    const { clock, gate, closure, stopsOthers } = this.#parts;
     const { signal } = this.#over;
     const leftMs = () => (gate.lastBeganAt ?? -Infinity) + forMs - clock.elapsed();
-    while (!this.isOver && leftMs() > 0) {
+    while (stopsOthers && !this.isOver && leftMs() > 0) {
       const woken = new AbortController();
       await Promise.race([closure.untilCallEnds(), clock.sleep(leftMs(), AbortSignal.any([signal, woken.signal]))]);
       woken.abort();
     }
-    const lastsMs = gate.lastBeganAt === undefined ? forMs : forMs * SHARE_BESIDE_HUNG_CALLS;
+    const lastsMs = stopsOthers && gate.lastBeganAt !== undefined ? forMs * SHARE_BESIDE_HUNG_CALLS : forMs;
     void clock.sleep(lastsMs, signal).then(() => this.end());
   }
 }

@@ -1,3 +1,4 @@
+import { findKeptCommand } from '@tradewind/core/commands/runtime/backlog/kept-commands.ts';
 import { isReaction, type Reaction } from '@tradewind/core/reactions/reaction.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
@@ -40,7 +41,7 @@ export class Reactions implements AuditRun {
     unpublished: () => void (this.#unpublished = true),
     event: ({ service, envelope, event }) => {
       for (const { reaction, group } of this.#all) {
-        if (envelope.causationid.startsWith(`${group}:`))
+        if (envelope.causationid.startsWith(`${group}:`) && !findKeptCommand(envelope))
           this.#note(envelope.causationid, group, envelope, { hasAnswer: true });
         if (event && isTrigger(reaction, service, event, envelope))
           this.#note(`${group}:${envelope.id}`, group, envelope, { hasEvent: true });

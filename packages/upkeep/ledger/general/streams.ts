@@ -1,4 +1,4 @@
-import { CommandAnswered } from '@tradewind/core/commands/engine-events.ts';
+import { CommandAnswered, CommandKept } from '@tradewind/core/commands/engine-events.ts';
 import { PartAdded } from '@tradewind/core/parts/part-added.ts';
 import { SubjectErased } from '@tradewind/core/privacy/erasure-journal.ts';
 import { expiryIn, HistoryExpired } from '@tradewind/core/retention/notice.ts';
@@ -137,6 +137,7 @@ export class Streams {
 
 const engineEvents = new Decoder<EventType>([
   CommandAnswered,
+  CommandKept,
   SubjectErased,
   TenantDeleted,
   EventDeleted,

@@ -18,6 +18,9 @@ export function memoryStore(kept: DurableState): StoreSource {
       const names = [...all].filter((stream) => stream.startsWith(prefix));
       yield* names.map((stream) => ({ stream, version: kept.version(stream) }));
     },
+    async *backlogs() {
+      yield* [...kept.backlogs].map(([queue, { rows }]) => ({ queue, commands: rows.size }));
+    },
     expiry: {
       readHorizon: async () => horizon(),
       readHistory: async (after, limit) =>

@@ -1,4 +1,5 @@
 import { impliedByGivingUp } from '@tradewind/core/commands/dead-letters/give-up.ts';
+import { findKeptCommand } from '@tradewind/core/commands/runtime/backlog/kept-commands.ts';
 import type { EventCause, Implied } from '@tradewind/core/parts/recovery.ts';
 import type { SagaDefinition } from '@tradewind/core/sagas/definition.ts';
 import { baseOf, suffixOf } from '@tradewind/core/sagas/domain/instance.ts';
@@ -23,6 +24,8 @@ export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelo
   }
 
   return (event) => {
+    const kept = findKeptCommand(event);
+    if (kept) return { tasks: [kept] };
     try {
       const cause = causeOf(event);
       return mergeImplied([...hooks.flatMap((hook) => hook.implied?.(event, cause) ?? []), impliedByGivingUp(event)]);

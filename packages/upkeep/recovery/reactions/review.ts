@@ -42,7 +42,7 @@ export class ReactionReview {
     // A dead letter is not lost, and nothing else is going to send its command.
     const judged = (await this.#judge(records)).filter(({ trace }) => trace === 'none');
     await this.#park(judged);
-    const lost = judged.filter(({ verdict }) => verdict.type === 'send').map(({ record }) => record.envelope);
+    const lost = judged.filter(({ verdict }) => verdict.type === 'send').map(({ record }) => record);
     return actAs(SYSTEM, () => this.#reaction.resend(lost));
   }
 

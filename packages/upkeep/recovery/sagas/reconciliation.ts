@@ -15,7 +15,7 @@ import { Investigation } from './investigation.ts';
 import { listKinds, RECOVERY, WIDTH, type LoadedSaga, type SagaKind } from './kind.ts';
 import { readPublished } from './published.ts';
 import { wasSent, type Evidence, type Trace } from './trace.ts';
-import { readDeadLetters, readQueue, readUnlessDrained } from './waiting-commands.ts';
+import { readBacklog, readDeadLetters, readQueue, readUnlessDrained } from './waiting-commands.ts';
 
 /** How far a saga's consumer is assumed to have lagged behind the log, at most, when its database was backed up. */
 const CONSUMER_LAG_MS = 60_000;
@@ -61,7 +61,7 @@ export class Reconciliation {
     if (this.#run.options.scope && this.#all.length === 0) return;
     const startedAt = this.#run.options.runtime.clock.now();
     for (const investigation of this.#all) await this.#findOpen(investigation);
-    // A command goes from the outbox to a queue, and then becomes an event. Reading in that order misses none.
+    // A command goes from the outbox to a queue, perhaps to a backlog, and then becomes an event. Reading in that order misses none.
     const waiting = await this.#readOutboxes();
     await this.#readQueues();
     await this.#readAnswers(waiting);
@@ -129,6 +129,9 @@ export class Reconciliation {
     await settleAll(reading);
     const envelopes = (await Promise.all(reading)).flat();
     for (const investigation of this.#all) await investigation.noteCommands(envelopes);
+    for (const { service, queue } of commands)
+      for await (const page of readBacklog(this.#run.storeOf(service)?.store, queue))
+        for (const investigation of this.#all) await investigation.noteCommands(page);
   }
 
   #noteUnread(service: string, queue: string, count: number): void {

@@ -1,10 +1,11 @@
 import type { Outline } from '@tradewind/core/parts/outline-types.ts';
 import { describeHeld } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
+import { describeWaits } from '@tradewind/core/workers/waits.ts';
 import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { href } from '../address.ts';
 import { call, messageOf } from '../api.ts';
-import { formatDuration, formatTime } from '../format.ts';
+import { formatCount, formatDuration, formatTime } from '../format.ts';
 import { Action } from '../parts/action.tsx';
 import { Badge, Failure, Panel } from '../parts/layout.tsx';
 import { Table } from '../parts/table.tsx';
@@ -12,7 +13,7 @@ import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 
 const PAUSE_PATH = /^(\/worker-states\/[^/]+)\/pause$/;
-const TONES = { running: 'good', probing: 'bad', paused: 'busy' } as const;
+const TONES = { running: 'good', probing: 'bad', held: 'busy', paused: 'busy' } as const;
 
 function pathsOf(system: Outline | undefined): string[] {
   return system?.routes.flatMap(({ path }) => PAUSE_PATH.exec(path)?.[1] ?? []) ?? [];
@@ -49,12 +50,12 @@ export function Workers() {
   const { workers, failure, refresh } = useWorkers(system);
   if (pathsOf(system).length === 0) return null;
   return (
-    <Panel title="Workers" aside="Commands wait while their worker is paused, or probes a provider that is down">
+    <Panel title="Workers" aside="A command that cannot run now leaves its queue, and waits here">
       <Failure error={failure && messageOf(failure.reason)} />
       <Table
         label="Workers"
-        columns={['worker', 'state', 'action', 'since', 'why']}
-        rows={workers?.map(({ path, worker, status, since, by, reason, lastError }) => {
+        columns={['worker', 'state', 'action', 'since', 'commands wait', 'longest', 'why']}
+        rows={workers?.map(({ path, worker, status, since, by, reason, waiting, lastError }) => {
           const verb = status === 'paused' ? 'resume' : 'pause';
           return {
             key: worker,
@@ -69,6 +70,8 @@ export function Workers() {
                 {verb === 'pause' ? 'Pause' : 'Resume'}
               </Action>,
               since && <time dateTime={since}>{formatTime(since)}</time>,
+              waiting && describeWaits(waiting.for, formatCount),
+              waiting && formatDuration(Math.max(0, Date.now() - Date.parse(waiting.since))),
               (by ? [`by ${describePrincipal(by)}`, reason] : [lastError]).filter(Boolean).join(': '),
             ],
           };

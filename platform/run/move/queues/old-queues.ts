@@ -1,5 +1,5 @@
 import { decodeTask } from '@tradewind/tasks/message.ts';
-import type { HeldTask } from '@tradewind/tasks/rabbitmq/intake.ts';
+import type { HeldTask } from '@tradewind/tasks/rabbitmq/held-task.ts';
 import type { Session } from '../session.ts';
 
 export interface QueueCount {

@@ -36,6 +36,8 @@ const LEVEL = 'select data from levels where name = $1';
 const KINDS_OF_TABLES: Record<string, string> = {
   levels: 'receipts and unique values',
   answers: 'answers under idempotency keys',
+  backlog: 'work queues',
+  backlog_lines: 'work queues',
   tombstones: 'tombstones',
   snapshots: 'snapshots',
 };

@@ -40,6 +40,7 @@ export function storeRules(owns: Ownership, service: DeclaredService, partitions
   return [
     { what: 'timers', table: 'timers', where: `data ->> 'saga' is not null and ${isOwnTimer}` },
     { what: 'commands', table: 'outbox_tasks', where: owns.message('envelope') },
+    { what: 'commands', table: 'backlog', where: owns.message('task', 'envelope'), change: discardWaiting },
     { what: 'responses', table: 'answers', where: isOwnResponse },
     { what: 'receipts', table: 'inbox', where: owns.commandId('message_id') },
     { what: 'snapshots', table: 'snapshots', where: owns.stream('t.stream', service) },
@@ -54,6 +55,15 @@ export function storeRules(owns: Ownership, service: DeclaredService, partitions
       change: (where) => removeEvents(where, partitions),
     },
   ];
+}
+
+/** A backlog keeps counts and lines beside its rows, so those are deleted by its own function. */
+function discardWaiting(where: string): string {
+  return `
+    with own as materialized (select queue, id from backlog t where ${where}),
+    stepped as materialized (
+      select queue, step_backlog(queue, '{"discard": true}', array_agg(id), '{}') from own group by queue order by queue)
+    select from own join stepped using (queue)`;
 }
 
 function levelRules(owns: Ownership, service: DeclaredService): Rule[] {
@@ -92,7 +102,7 @@ function levelRules(owns: Ownership, service: DeclaredService): Rule[] {
   ];
 }
 
-/** A process that has died leaves its last heartbeat, which names sagas and the keys of limits. */
+/** A process that has died leaves its last heartbeat, which names sagas. */
 function heartbeatRule({ stored }: Ownership): Rule {
   const { kinds, fields, mask } = HEARTBEATS;
   const rest = String.raw`/(?:[^"\\]|\\.)*`;

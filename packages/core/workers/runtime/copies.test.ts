@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { Slots } from './slots.ts';
+import { HandledCopies } from './copies.ts';
 
 test('two processes do not both drop the copy of a command that the other one holds', async () => {
   const [first, resent] = [
     { id: 'job', time: '2026-01-01T00:00:00.000Z' },
     { id: 'job', time: '2026-01-01T00:00:10.000Z' },
   ];
-  const [here, there] = [new Slots(20), new Slots(20)];
+  const [here, there] = [new HandledCopies(), new HandledCopies()];
   const { promise: call, resolve: end } = Promise.withResolvers<void>();
   const held = [here.take(first, () => call), there.take(resent, () => call)];
   // The broker has lost both connections, and delivers each copy to the other process.

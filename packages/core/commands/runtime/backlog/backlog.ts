@@ -1,0 +1,258 @@
+import { messageFields } from '@tradewind/chassis/log-fields.ts';
+import { startJob } from '@tradewind/chassis/scheduler/job.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { FREE_LANE, type Backlogs, type ClaimedRow, type NewRow } from '@tradewind/event-store/backlog.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { isStorableText } from '@tradewind/messages/storable-text.ts';
+import type { Consumer, Delivery, DeliveryOutcome, Task, Tasks } from '@tradewind/tasks/port.ts';
+import { attemptsOf, retryAfterError } from '@tradewind/tasks/settlement.ts';
+import type { AllBounds } from '../../../workers/limits.ts';
+import type { BacklogAttributes } from '../../engine-events.ts';
+import { isNotice } from '../../withdrawal.ts';
+import { isSentOnce } from '../senders.ts';
+import { CallWatch } from './call-watch.ts';
+import { Holder } from './holder.ts';
+import { decideFate, keyOf, notesOf, toNewRow, waitForTurn, type Fate, type Notes, type Wait } from './rows.ts';
+import { CallSlots } from './slots.ts';
+import { isClosed } from './state.ts';
+import type { Place, PlacedTask, Retry, Turn, TurnDelivery } from './turn.ts';
+
+// This file is the way of a command through its backlog, from top to bottom. The README beside it has the outline.
+
+/** A call that still runs at this age gets a row, since a broker takes back a delivery that seems to hang. */
+const LONG_CALL_MS = 60_000;
+/** Consumers compete for a queue, so a command waits this long for an earlier one that another process has taken. */
+const OVERTAKES_BY_MS = 250;
+const POLL_MS = 1_000;
+/** A longer id would not fit into an index. */
+const MAX_ID_LENGTH = 512;
+const RUNS_LATE = 'Later commands of its key go on, so a redrive runs it late.';
+const DONE = { type: 'done' } as const;
+
+type Handle = (delivery: TurnDelivery) => Promise<DeliveryOutcome>;
+
+/** What a worker declares about the commands that wait for it. */
+export interface Policy {
+  limits?: AllBounds | undefined;
+  /** Finds the place of a command. A worker that has this gets each command through a row. */
+  place?: ((data: unknown, envelope: Pick<Envelope, 'tenant'> & { undoes?: string }) => Place) | undefined;
+}
+
+export interface BacklogPorts {
+  store: Backlogs;
+  tasks: Pick<Tasks, 'consume' | 'addDeadLetter'>;
+  runtime: ServiceRuntime;
+  /** Whether the process leaves its failures to the other replicas. */
+  isCanary: boolean;
+  /** Is called before the message of a command that has got a row is acknowledged. */
+  onKept: ((task: Task) => Promise<void>) | undefined;
+}
+
+/** Keeps the commands of one queue that cannot run now, or run for long, and hands them to the queue's handler in their turn. */
+export class Backlog {
+  readonly policy: Policy;
+  readonly #queue: string;
+  readonly #ports: BacklogPorts;
+  readonly #holder: Holder;
+  readonly #calls: CallWatch;
+  readonly #running = new Set<Promise<unknown>>();
+  #slots: CallSlots | undefined;
+
+  constructor(queue: string, policy: Policy, ports: BacklogPorts) {
+    this.policy = policy;
+    this.#queue = queue;
+    this.#ports = ports;
+    this.#holder = new Holder({ queue, limits: policy.limits ?? {}, ...ports });
+    this.#calls = new CallWatch(queue, this.#holder, ports.runtime);
+  }
+
+  /** Whether a new command would be called at once, without a row. */
+  get isOpen(): boolean {
+    return this.#takesDirect && this.#slots?.isFree === true;
+  }
+
+  /** The number of rows, as of the last step. */
+  get size(): number {
+    return this.#holder.size;
+  }
+
+  /** Adds commands that have not come through the queue. @throws as `stepBacklog` */
+  add(tasks: PlacedTask[]): Promise<void> {
+    const wait = (place?: Place) => waitForTurn(notesOf({ attempt: 1 }, place));
+    return this.#holder.steps.add(tasks.map(({ place, ...task }) => toNewRow(task, place, wait(place))));
+  }
+
+  /** Has the row of a command handled at once, if it has one, since its receipt has changed. */
+  recheck(commandId: string): void {
+    this.#holder.steps.change({ recheck: [commandId] });
+  }
+
+  /** Reads the backlog again without waiting for the scheduler. */
+  refresh(): void {
+    void this.#holder.steps.wake();
+  }
+
+  async consume(options: { prefetch: number }, handle: Handle): Promise<Consumer> {
+    const [holder, { tasks, runtime }, name] = [this.#holder, this.#ports, this.#queue];
+    const slots = (this.#slots = new CallSlots(options.prefetch, holder, runtime.clock));
+    holder.taker = {
+      slots: options.prefetch,
+      get freeSlots() {
+        return slots.free;
+      },
+      start: (row) => this.#track(this.#runRow(row, slots, handle)),
+      stepped: () => (this.#calls.review(), slots.admitWaiting()),
+    };
+    // The scheduler wakes this job when another process has changed the backlog.
+    const run = () => (holder.hasJustStepped ? Promise.resolve() : holder.steps.wake());
+    const job = startJob(runtime.clock, { kind: 'backlog', name, everyMs: POLL_MS, run, onError: () => undefined });
+    const stop = async (consumer?: Consumer) => {
+      holder.taker = this.#slots = undefined;
+      job.cancel();
+      slots.close();
+      await consumer?.stop();
+      await Promise.all(this.#running);
+      await holder.leave();
+    };
+    const consumer = await tasks
+      .consume(name, options, (delivery) => this.#receive(delivery, slots, handle))
+      .catch((error: unknown) => stop().then(() => Promise.reject(error)));
+    return { stop: () => stop(consumer) };
+  }
+
+  get #takesDirect(): boolean {
+    const { state, now } = this.#holder;
+    return !this.policy.place && state !== undefined && !isClosed(state, now);
+  }
+
+  /** 1. A message comes. Its command is called at once if nothing holds it back, and no row is due before it. */
+  async #receive(delivery: Delivery, slots: CallSlots, handle: Handle): Promise<DeliveryOutcome> {
+    const { resent, series } = delivery.envelope as Envelope & BacklogAttributes;
+    if (isNotice(delivery.envelope)) return handle(delivery);
+    if (!this.#holder.state) await this.#holder.firstStep;
+    const mayPass = this.#takesDirect && !resent && series === undefined;
+    if (mayPass && (slots.takeIfFree() || (await slots.wait()))) return this.#runDirect(delivery, slots, handle);
+    const turn: Turn = { type: 'none', isFirst: false, begin: () => undefined };
+    return this.#keep(delivery, turn, await handle({ ...delivery, turn }).catch(retryAfterError));
+  }
+
+  /** 2. A direct call writes nothing here, unless it fails or takes long. */
+  #runDirect(delivery: Delivery, slots: CallSlots, handle: Handle): Promise<DeliveryOutcome> {
+    const { envelope, attempt, retriedUncounted } = delivery;
+    const call = {
+      id: envelope.id,
+      key: () => keyOf(envelope, undefined),
+      isFirst: attempt === 1 && !retriedUncounted,
+    };
+    const { turn, outcome } = this.#calls.run('direct', call, (given) => handle({ ...delivery, turn: given }));
+    const { promise, resolve } = Promise.withResolvers<DeliveryOutcome>();
+    let adopting: Promise<boolean> | undefined;
+    const cancel = this.#ports.runtime.clock.after(LONG_CALL_MS, () => {
+      adopting = this.#adopt(delivery, outcome).then((isAdopted) => (isAdopted && resolve(DONE), isAdopted));
+    });
+    const end = async (ended: DeliveryOutcome) => {
+      cancel();
+      slots.give();
+      if (adopting && (await adopting)) await this.#settle(delivery, ended, notesOf(delivery));
+      else resolve(ended.type === 'done' ? ended : this.#keep(delivery, turn, ended));
+    };
+    this.#track(outcome.then(end));
+    return promise;
+  }
+
+  /**
+   * 3. A command that must wait gets a row, and its message is acknowledged. Its queue keeps it while the database is
+   * away, and when the process stops, since the operator may be scaling the service to zero.
+   */
+  async #keep(delivery: Delivery, { place }: Turn, outcome: DeliveryOutcome): Promise<DeliveryOutcome> {
+    if (outcome.type !== 'retry' || outcome.reason.startsWith('store-')) return outcome;
+    const fate = decideFate(outcome, notesOf(delivery, place), this.#ports.runtime.random);
+    if (fate.type !== 'wait') return outcome;
+    const row = toNewRow(delivery, place, fate);
+    if (!isStorableText(row.id) || row.id.length > MAX_ID_LENGTH)
+      return { type: 'dead', reason: `its id cannot be stored: ${outcome.reason}` };
+    if (mayBeOvertaken(row)) row.waitMs = Math.max(row.waitMs, OVERTAKES_BY_MS);
+    const { delayMs, ...undelayed }: Retry = outcome;
+    return this.#slots && (await this.#store(row)) ? DONE : delayMs ? outcome : undelayed;
+  }
+
+  /** The row of a long call stands in for its message, and is held by this process from the start. @returns false if the call ends first */
+  async #adopt(delivery: Delivery, call: Promise<unknown>): Promise<boolean> {
+    const [row, ended] = [toNewRow(delivery, undefined, waitForTurn(notesOf(delivery))), new AbortController()];
+    void call.then(() => ended.abort());
+    this.#holder.take(row.id);
+    for (; !ended.signal.aborted; await this.#ports.runtime.clock.sleep(LONG_CALL_MS, ended.signal))
+      if (await this.#store({ ...row, isHeld: true })) return true;
+    this.#holder.settle(row.id, { remove: [row.id] });
+    return false;
+  }
+
+  async #store(row: NewRow): Promise<boolean> {
+    try {
+      await this.#holder.steps.add([row]);
+      await this.#ports.onKept?.(row.task);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** 4. The holder has claimed a row. It is delivered like a message, unless it only waits for the broker to take its dead letter. */
+  async #runRow(row: ClaimedRow, slots: CallSlots, handle: Handle): Promise<void> {
+    const [{ id, task, redelivered, lane, waitsFor }, notes] = [row, row.notes as Notes];
+    const delivery = { ...task, queue: this.#queue, redelivered, ...attemptsOf(notes) };
+    const type = lane !== FREE_LANE ? 'claimed' : waitsFor === 'replaced' ? waitsFor : 'recheck';
+    const call = {
+      id,
+      key: () => row.key,
+      isFirst: notes.retries === 0 && !(task.envelope as Envelope & BacklogAttributes).resent,
+    };
+    slots.take();
+    const outcome: DeliveryOutcome = notes.dead
+      ? { type: 'dead', ...notes.dead }
+      : await this.#calls.run(type, call, (turn) => handle({ ...delivery, turn })).outcome;
+    slots.give();
+    await this.#settle(delivery, outcome, notes, row);
+  }
+
+  /** 5. The row is deleted, waits again, or becomes a dead letter. */
+  async #settle(delivery: Delivery, outcome: DeliveryOutcome, notes: Notes, row?: ClaimedRow): Promise<void> {
+    const [{ runtime, isCanary }, { id }] = [this.#ports, delivery.envelope];
+    const given =
+      isCanary && outcome.type !== 'done' ? ({ ...outcome, type: 'retry', uncounted: true } as const) : outcome;
+    const fate = decideFate(given, notes, runtime.random, row);
+    const wait = fate.type === 'dead' ? await this.#bury(delivery, fate, notes, row?.inOrder) : fate;
+    if (wait.type === 'done') return this.#holder.settle(id, { remove: [id] });
+    const { lane, waitMs, waitsFor } = wait;
+    this.#holder.settle(id, { putBack: [{ id, lane, waitMs, waitsFor, notes: wait.notes }] });
+  }
+
+  async #bury(
+    { exchange, routingKey, envelope }: Delivery,
+    { reason, attempts }: Extract<Fate, { type: 'dead' }>,
+    notes: Notes,
+    inOrder = false,
+  ): Promise<Wait | typeof DONE> {
+    const late: BacklogAttributes = { late: true };
+    const told = inOrder
+      ? { envelope: { ...envelope, ...late }, reason: `${reason}\n${RUNS_LATE}` }
+      : { envelope, reason };
+    try {
+      await this.#ports.tasks.addDeadLetter(this.#queue, { exchange, routingKey, attempts, ...told });
+      return DONE;
+    } catch (err) {
+      this.#ports.runtime.logger.info({ err, ...messageFields(envelope) }, 'a dead letter waits for its queue');
+      const dead = { reason, attempts };
+      return { type: 'wait', lane: FREE_LANE, waitMs: POLL_MS, waitsFor: 'server', notes: { ...notes, dead } };
+    }
+  }
+
+  #track(work: Promise<unknown>): void {
+    const tracked = work.finally(() => this.#running.delete(tracked));
+    this.#running.add(tracked);
+  }
+}
+
+function mayBeOvertaken({ id, inOrder, series }: NewRow): boolean {
+  return (inOrder || series !== undefined) && isSentOnce(id);
+}

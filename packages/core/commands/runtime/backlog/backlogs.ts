@@ -1,0 +1,38 @@
+import type { Tasks } from '@tradewind/tasks/port.ts';
+import { Backlog, type BacklogPorts, type Policy } from './backlog.ts';
+import type { PlacedTask } from './turn.ts';
+
+/** The backlogs of one service, by their queues. */
+export class ServiceBacklogs {
+  readonly #ports: BacklogPorts;
+  readonly #all = new Map<string, Backlog>();
+
+  constructor(ports: BacklogPorts) {
+    this.#ports = ports;
+  }
+
+  /** Gives a queue a backlog. That must happen before the queue is consumed. */
+  open(queue: string, policy: Policy = {}): Backlog {
+    const backlog = new Backlog(queue, policy, this.#ports);
+    this.#all.set(queue, backlog);
+    return backlog;
+  }
+
+  of(queue: string): Backlog | undefined {
+    return this.#all.get(queue);
+  }
+
+  /** Wraps the work queue, so that its consumers get the rows of their backlogs too. It sees personal values only sealed. */
+  wrap(tasks: Tasks): Tasks {
+    return {
+      ...tasks,
+      consume: (queue, options, handle) =>
+        this.of(queue)?.consume(options, handle) ?? tasks.consume(queue, options, handle),
+      publish: (messages: PlacedTask[]) => {
+        const backlog = messages[0]?.place && this.of(messages[0].routingKey);
+        return backlog ? backlog.add(messages) : tasks.publish(messages);
+      },
+      delayOf: (queue) => (this.of(queue)?.isOpen === false ? Infinity : (tasks.delayOf?.(queue) ?? Infinity)),
+    };
+  }
+}

@@ -1,0 +1,47 @@
+/** Probes begin one second apart, and get rarer as the failures go on. While a probe hangs, the next comes after the longest gap. */
+const PROBE_GAP = { shortestMs: 1_000, longestMs: 5_000, ofAge: 1 / 60 };
+/** A worker that has made no probe for this long has no command that waits for one. */
+const PROBING_LASTS_MS = 120_000;
+
+/** What holds the calls of a worker back in all processes. Its times are epoch milliseconds by the store's clock. */
+export interface WorkerState {
+  paused?: { by: string; since: number; reason?: string };
+  /** Set after many failures in a row. Commands that have failed then get one call at a time. */
+  probing?: Probing;
+  /** The provider has asked the whole worker to wait. */
+  held?: { since: number; until: number };
+}
+
+export interface Probing {
+  since: number;
+  probedAt: number;
+  /** Whether new commands fail too. Otherwise the commands themselves may be at fault, and not their provider. */
+  isOutage: boolean;
+}
+
+/** A change of the state, in which `null` removes a field. */
+export type StateChange = { [Field in keyof WorkerState]?: WorkerState[Field] | null };
+
+export const STATUSES = ['running', 'probing', 'held', 'paused'] as const;
+
+export function statusOf(state: WorkerState, now: number): (typeof STATUSES)[number] {
+  if (state.paused) return 'paused';
+  if (state.held && state.held.until > now) return 'held';
+  return probingOf(state, now)?.isOutage ? 'probing' : 'running';
+}
+
+/** Whether no call may begin at all. */
+export function isClosed(state: WorkerState, now: number): boolean {
+  return Boolean(state.paused) || (state.held?.until ?? 0) > now;
+}
+
+export function probingOf({ probing }: WorkerState, now: number): Probing | undefined {
+  return probing && Math.abs(now - probing.probedAt) < PROBING_LASTS_MS ? probing : undefined;
+}
+
+export function nextProbeAt({ since, probedAt }: Probing, isProbeRunning: boolean): number {
+  const { shortestMs, longestMs, ofAge } = PROBE_GAP;
+  return (
+    probedAt + (isProbeRunning ? longestMs : Math.min(Math.max((probedAt - since) * ofAge, shortestMs), longestMs))
+  );
+}

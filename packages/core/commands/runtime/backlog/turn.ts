@@ -1,0 +1,68 @@
+import { OutcomeError } from '@tradewind/tasks/command-handler.ts';
+import type { Delivery, DeliveryOutcome, Task } from '@tradewind/tasks/port.ts';
+
+// This file has what a backlog and the code that handles its commands tell each other.
+
+/**
+ * What a command can wait for: its `turn` under the limits, a `retry` after a failed call, the time that its `provider` has
+ * asked for, a `server` of its own service, another `call` for it, the `command` that it undoes, or the trials of `suspects`.
+ */
+export type WaitsFor = 'turn' | 'retry' | 'provider' | 'server' | 'call' | 'command' | 'suspects';
+
+/** Where a command stands among those of its worker. Only its data can tell, which a backlog sees sealed. */
+export interface Place {
+  /** Keys take turns. The text is stored only as a digest, since it may be personal data. */
+  key: string;
+  /** From 1, which starts first, to 5. */
+  priority: number;
+  /** Whether the commands of the key start in the order of their events. */
+  inOrder: boolean;
+  /** Whether a later command of the key replaces this one while it waits. */
+  yields: boolean;
+}
+
+export const USUAL_PRIORITY = 3;
+export const LAST_PRIORITY = 5;
+
+/** Without keys of its own, a worker's tenants take turns. */
+export function toUsualPlace({ tenant }: { tenant?: string | undefined }): Place {
+  return { key: String(tenant ?? ''), priority: USUAL_PRIORITY, inOrder: false, yields: false };
+}
+
+/** What a backlog allows one delivery. */
+export interface Turn {
+  /**
+   * A command may be called if it comes `direct` from its queue, or if its row is `claimed`. With `none`, it must get a row.
+   * The others are rows that were sent ahead, since they may need no call: to `recheck` their receipt, or as `replaced`.
+   */
+  readonly type: 'direct' | 'claimed' | 'none' | 'recheck' | 'replaced';
+  /** Whether nothing shows that the command was tried before. */
+  readonly isFirst: boolean;
+  /** The handler sets this once it has read the command. */
+  place?: Place | undefined;
+  /** Says that the call begins now. */
+  begin(): void;
+}
+
+export function mayCall({ type }: Turn): boolean {
+  return type === 'direct' || type === 'claimed';
+}
+
+/** A delivery has a turn if its queue has a backlog. */
+export type TurnDelivery = Delivery & { turn?: Turn };
+
+/** A task with a place goes straight into the backlog of its queue, which must be one of the sender's own. */
+export type PlacedTask = Task & { place?: Place };
+
+export type Retry = Extract<DeliveryOutcome, { type: 'retry' }> & {
+  waitsFor?: WaitsFor;
+  /** Who waits for `delayMs` besides the command. */
+  holds?: 'key' | 'worker' | undefined;
+};
+
+/** Returns the error by which a command that was not tried waits. */
+export function waitFor(waitsFor: WaitsFor, delayMs = 0): OutcomeError {
+  const reason = `the command waits for: ${waitsFor}`;
+  const outcome: Retry = { type: 'retry', reason, delayMs, uncounted: true, postponed: true, waitsFor };
+  return new OutcomeError(outcome);
+}

@@ -1,0 +1,26 @@
+import { workerErrors } from '../../commands/runtime/errors.ts';
+
+/** Lets a process handle one copy of a command at a time. A delivery that would only wait for a call takes no slot. */
+export class HandledCopies {
+  /** For each command that a worker is handling here, the time of its envelope, which tells a resent copy from it. */
+  readonly #handled = new Map<string, string>();
+
+  /**
+   * Handles a worker's command, unless this process does so already.
+   * @returns `resent` for a later copy, which can be dropped. No process drops the oldest copy, so that one stays until it is
+   *   answered.
+   * @throws CodedError `worker-unavailable` for what may be the oldest copy, which a broker has delivered again
+   */
+  async take({ id, time }: { id: string; time: string }, handle: () => Promise<void>): Promise<'handled' | 'resent'> {
+    const first = this.#handled.get(id);
+    if (first !== undefined && first < time) return 'resent';
+    if (first !== undefined) throw workerErrors.error('worker-unavailable', `a worker still runs for ${id}`);
+    this.#handled.set(id, time);
+    try {
+      await handle();
+      return 'handled';
+    } finally {
+      this.#handled.delete(id);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+import type { Task } from '@tradewind/tasks/port.ts';
+
+// A backlog has one row for each command of a queue that waits. This port only stores and sorts the rows. Which of them may
+// start is decided in packages/core/commands/runtime/backlog. All times are epoch milliseconds by the store's clock.
+
+/** Each key has a line of rows in each lane. A row in this lane needs no call, so no hold and no order keeps it back. */
+export const FREE_LANE = 0;
+
+export interface Backlogs {
+  /**
+   * Makes a step's changes in the order of its fields, all or none, and reads the backlog as it is then. A step without changes
+   * writes nothing.
+   * @throws CodedError `store-unavailable`
+   */
+  stepBacklog(queue: string, step: BacklogStep): Promise<BacklogView>;
+  /** Counts the rows of these backlogs without reading them, in the order of `queues`. */
+  summarizeBacklogs(queues: string[]): Promise<BacklogSummary[]>;
+  /** Returns the number of a backlog's rows if this command has one, and otherwise 0. Concurrent calls share a statement. */
+  sizeOfBacklogWith(queue: string, commandId: string): Promise<number>;
+  /** Reads a page of a backlog's commands, oldest first. */
+  listBacklog(queue: string, after: ListedCommand | undefined, limit: number): Promise<ListedCommand[]>;
+}
+
+export interface BacklogStep {
+  /** How many rows the view should offer. Default 0. */
+  want?: number;
+  /** The process that makes the step. A step with changes renews its lease, and replaces what it tells the others. */
+  holder?: { id: string; leaseMs: number; share: unknown };
+  /** Deletes rows of the holder. One that was asked for again since its claim goes to the free lane instead. */
+  remove?: string[];
+  /** Lets rows of the holder wait again. */
+  putBack?: Waiting[];
+  /** Frees the rows of a holder that is gone or has lost them, as `redelivered`. */
+  release?: { id: string; holder: string }[];
+  /**
+   * Adds rows, each id once. If a command has a row already, that keeps its place, and takes the message that was sent first.
+   * Then each row of a series, except the one with the highest rank, goes to the free lane and waits for `replaced`.
+   */
+  add?: NewRow[];
+  /** Moves rows to the free lane, at once or when their holders settle them. */
+  recheck?: string[];
+  /** Keeps the lines of keys back. */
+  hold?: { key: string; forMs: number }[];
+  /** Is merged into the backlog's state, where `null` removes a field. That counts as a new revision. */
+  state?: object;
+  /** Gives due rows to the holder, and merges `state`, unless the backlog has another revision. The claimed keys have had their turn. */
+  claim?: { revision: number; ids: string[]; state?: object };
+}
+
+/** How a row waits. */
+export interface Waiting {
+  id: string;
+  /** From 0 to 99. */
+  lane: number;
+  waitMs: number;
+  /** The word under which the row is counted. */
+  waitsFor: string;
+  /** What its holders keep of the row's attempts. A summary shows `error`. */
+  notes: { error?: string | undefined };
+}
+
+export interface NewRow extends Waiting {
+  task: Task;
+  /** When the message was sent, by its sender's clock. */
+  sentAt: number;
+  redelivered: boolean;
+  key: string;
+  /** Whether the rows of the key start by rank, so that one which is not due holds back the others. Otherwise they start by due time. */
+  inOrder: boolean;
+  rank: number;
+  /** Decides between equal ranks. Default: the order of adding. */
+  tie?: number | undefined;
+  series?: string | undefined;
+  /** Set if the holder has begun with the command. It gets the row, unless another holder has it. */
+  isHeld?: boolean;
+}
+
+export interface BacklogView {
+  now: number;
+  revision: number;
+  state: object;
+  /** The number of all rows. */
+  size: number;
+  /** The processes that have made changes lately. */
+  holders: Record<string, { until: number; share: unknown }>;
+  held: { id: string; key: string; lane: number; holder: string }[];
+  /**
+   * The first due rows of each lane's first lines, by lane, turn and place. A line's `turn` is the latest of its first row's
+   * due time, its key's last claim and the end of its key's hold. Each held row adds one line to those that are wanted.
+   */
+  ready: { id: string; key: string; lane: number; dueAt: number; turn: number }[];
+  /** The next turn that has not come yet. */
+  nextAt: number | null;
+  /** The rows that this step has claimed, in any order. */
+  claimed: ClaimedRow[];
+}
+
+export interface ClaimedRow extends Pick<
+  NewRow,
+  'id' | 'key' | 'lane' | 'waitsFor' | 'notes' | 'task' | 'redelivered'
+> {
+  inOrder: boolean;
+}
+
+export interface BacklogSummary {
+  now: number;
+  state: object;
+  /** The number of rows that processes hold. */
+  held: number;
+  /** The rows that no process holds, by what they wait for. */
+  counts: Record<string, number>;
+  /** When the oldest of those was added. */
+  since: number | null;
+  /** The last error of one row that is held, or is the next of its lane. */
+  error: string | null;
+}
+
+export interface ListedCommand {
+  id: string;
+  since: number;
+  task: Task;
+}
+
+/** Whether a step changes anything. */
+export function hasChanges({ remove, putBack, release, add, recheck, hold, state, claim, holder }: BacklogStep) {
+  const lists = [remove, putBack, release, add, recheck, hold];
+  return lists.some((list) => list?.length) || (state ?? claim ?? holder) !== undefined;
+}
