@@ -18,7 +18,7 @@ export function isInHistory({ commit }: Release): boolean {
 }
 
 /** Writes the files of a release into a folder that exists. @throws Error if the history does not have its commit */
-async function exportRelease(release: Release, folder: string): Promise<void> {
+export async function exportRelease(release: Release, folder: string): Promise<void> {
   if (!isInHistory(release))
     throw new Error(`This copy does not have commit ${release.commit}: run \`git fetch --unshallow\` in a clone.`);
   const archive = path.join(folder, 'released.tar');

@@ -22,7 +22,17 @@ const TOPICS: Topic[] = [
   {
     file: 'storage',
     title: 'The event store and the brokers',
-    benchmarks: ['event-store', 'brokers', 'hotel/partitions', 'hotel/history', 'ledger', 'views', 'import', 'export'],
+    benchmarks: [
+      'event-store',
+      'brokers',
+      'hotel/partitions',
+      'hotel/history',
+      'ledger',
+      'views',
+      'import',
+      'export',
+      'backlog/',
+    ],
   },
   {
     file: 'gateway',
