@@ -4251,6 +4251,8 @@ declare module 'tradewind/internal/core/sagas/runtime/changes.ts' {
     subject: SagaSubject | undefined;
     /** Reports a transition and its events in metrics and traces, after their commit. */
     count(events: EngineEvent[], move: Move): void;
+    /** Is called after the commit of a nudge, so that its receivers need not wait for the next poll. */
+    onNudged(): void;
   }
   interface Occasion {
     id: string;
@@ -4485,7 +4487,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { type Kin } from 'tradewind/internal/core/sagas/runtime/family.ts';
   import { SagaInputs } from 'tradewind/internal/core/sagas/runtime/inputs.ts';
   import { type TimerSettings } from 'tradewind/internal/core/sagas/runtime/saga-timers.ts';
-  interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
+  interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count' | 'onNudged'> {
     context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits' | 'log' | 'lot' | 'storeOf' | 'sharedProcess'>;
     /**
      * Returns the plan for a new saga.
@@ -6928,7 +6930,8 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
 declare module 'tradewind/internal/host/replicas/port.ts' {
   /** Sends messages to the other processes. They may get lost. */
   export interface Channel {
-    send(messages: string[]): void;
+    /** @param mayWaitMs how long they may wait for other messages to travel with */
+    send(messages: string[], mayWaitMs?: number): void;
     close(): Promise<void>;
   }
   /** Port for the connection by which the processes on one database signal each other. The database sees it end with its process. */
@@ -10924,7 +10927,7 @@ declare module 'tradewind/log/port.ts' {
     gatherMs?: number;
     /**
      * Whether a record is worth a fetch. Where [stores hold their topics](postgres/holding.ts), the others come with the next
-     * such record, or with the next poll. Default: each record is.
+     * such record, with a fetch of another group in the process, or with the next poll. Default: each record is.
      */
     isUrgent?: ((envelope: Envelope) => boolean) | undefined;
     /** On Kafka: the topics hold no envelopes, so each record is put into one, by [wrapForeign](foreign.ts). */
