@@ -23,7 +23,7 @@ const PHASES: Phase[] = [
 ];
 /** The peers refuse nobody, and are left out. */
 const OVERLOAD: Phase = { window: 64, isOverload: true, warmUpMs: 10_000, measureMs };
-const RATE = { DBOS: { ratio: 2.6 }, Restate: { ratio: 1.6 } };
+const RATE = { DBOS: { ratio: 3 }, Restate: { ratio: 2.5 } };
 const NO_WORSE = { [releases.at(-1)?.version ?? '']: { ratio: 1 } };
 
 const HEADLINES = [
@@ -80,7 +80,7 @@ export const hotel: Benchmark = async ({ short, say }) => {
         unit: 'ms',
         better: 'lower',
         ours: turnsOf(overloaded).map(({ latency }) => latency.p50),
-        goal: { atMost: 1_000 },
+        goal: { atMost: 500 },
       }),
     ],
   };
@@ -99,9 +99,9 @@ const method = [
     'Our room stores an event for each refusal, while the peers only read its row. ' +
     'At “twice the capacity”, guests come for 20 s at twice the best rate of that turn, and one who is refused leaves. The last 10 s count.',
   'CPU and memory are those of a side’s two processes and its servers, without the guests. Statements are counted by pg_stat_statements, background work included. ' +
-    '`begin`, `commit` and the preface that our transactions have in the same round trip are left out. “Kept” is the growth of the tables and indexes whose rows stay, so it leaves out queues, timers and receipts. ' +
+    '`begin`, `commit` and the preface that our transactions have in the same round trip are left out. “Kept” is the growth of the tables and indexes whose rows stay, so it counts receipts, and leaves out queues, timers and stored answers. ' +
     'Statements, WAL and disk are PostgreSQL’s, so they leave out Restate’s own log and state.',
 ].join('\n\n');
 
 const limits =
-  'A booking alone waits for two commits in a row. They write 8 events, 2 receipts, a claim, a timer and the stored answer, and its view adds about 10 rows. No function takes much of Node’s time, or of PostgreSQL’s. At 10 a second nothing is batched: each booking also pays for a commit of the view, and for a hint and a fetch between the processes. About four of its ten statements are heartbeats and looks for work, which save little CPU if they come less often. The peers keep neither events nor a view. At twice the capacity, the same two cores also make the guests’ new connections and the refusals. Node accepts one connection in each turn of its loop, so guests also wait in the kernel, where the line of starts cannot refuse them. The images give V8 less room for young objects than the command does, and so take more CPU under load.';
+  'A booking alone waits for two commits in a row. They write 8 events, 2 receipts, a claim, a timer and the stored answer, and its view adds about 10 rows. No function takes much of Node’s time, or of PostgreSQL’s. At 10 a second nothing is batched: each booking also pays for a commit of the view, and for a hint and a fetch between the processes. About four of its ten statements are heartbeats and looks for work, which save little CPU if they come less often. The peers keep neither events nor a view. At twice the capacity, the same two cores also make the guests’ new connections and the refusals. The images give V8 less room for young objects than the command does, and so take more CPU under load.';
