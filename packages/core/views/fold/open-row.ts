@@ -44,10 +44,12 @@ export function createOpenRowCheck(schema: z.ZodObject): CheckOpenRow | undefine
   return (after, before) => {
     if (Object.getPrototypeOf(after) !== Object.prototype || 'toJSON' in (after as Row))
       throw new TypeError('no plain row');
-    const checked = new Map(
-      lists.map(([name, { element }]) => [name, checkList((after as Row)[name], element, before.lists.get(name))]),
-    );
-    const items = new Map([...checked].map(([name, list]) => [name, list.map(({ item }) => item)]));
+    const [checked, items] = [new Map<string, CheckedItem[]>(), new Map<string, unknown[]>()];
+    for (const [name, { element }] of lists) {
+      const list = checkList((after as Row)[name], element, before.lists.get(name));
+      checked.set(name, list.checked);
+      items.set(name, list.items);
+    }
     const parsed = compiledIfHot(outer).parse(copyWith(after as Row, items));
     return { value: copyWith(parsed as Row, items), lists: checked };
   };
@@ -59,22 +61,26 @@ function copyWith(row: Row, lists: Map<string, unknown[]>): Row {
   return Object.assign(copyJson({ ...row, ...places }) as Row, Object.fromEntries(lists));
 }
 
-function checkList(list: unknown, element: z.ZodType, earlier: CheckedItem[] = []): CheckedItem[] {
+/** This loop runs for each item at each event, so it fills copies of the list, which is much quicker than growing new ones. */
+function checkList(list: unknown, element: z.ZodType, earlier: CheckedItem[] = []) {
   if (!Array.isArray(list) || 'toJSON' in list) throw new TypeError('no plain list');
-  const checked: CheckedItem[] = [];
+  const items = Array.from(list as unknown[]);
+  const checked = items.slice() as CheckedItem[];
   let next = 0;
-  for (const item of list as unknown[]) {
+  for (let place = 0; place < items.length; place += 1) {
+    const item = items[place];
     const at = findItem(earlier, next, item);
     const known = at < 0 ? undefined : earlier[at];
     if (known) next = at + 1;
-    checked.push(known && matchTrace(item, known.trace, 0) === known.trace.length ? known : checkItem(item, element));
+    if (known && matchTrace(item, known.trace, 0) === known.trace.length) checked[place] = known;
+    else items[place] = (checked[place] = checkItem(item, element)).item;
   }
-  return checked;
+  return { checked, items };
 }
 
 function findItem(earlier: CheckedItem[], from: number, item: unknown): number {
-  for (let at = from; at < Math.min(earlier.length, from + LOOK_AHEAD); at += 1)
-    if (earlier[at]?.item === item) return at;
+  const end = Math.min(earlier.length, from + LOOK_AHEAD);
+  for (let at = from; at < end; at += 1) if (earlier[at]?.item === item) return at;
   return -1;
 }
 
