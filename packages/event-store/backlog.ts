@@ -41,6 +41,8 @@ export interface BacklogStep {
   recheck?: string[];
   /** Keeps the lines of keys back. */
   hold?: { key: string; forMs: number }[];
+  /** Ends the holds of all keys, and makes the rows due that wait for this word. */
+  lift?: string;
   /** Is merged into the backlog's state, where `null` removes a field. That counts as a new revision. */
   state?: object;
   /** Gives due rows to the holder, and merges `state`, unless the backlog has another revision. The claimed keys have had their turn. */
@@ -122,7 +124,7 @@ export interface ListedCommand {
 }
 
 /** Whether a step changes anything. */
-export function hasChanges({ remove, putBack, release, add, recheck, hold, state, claim, holder }: BacklogStep) {
+export function hasChanges({ remove, putBack, release, add, recheck, hold, lift, state, claim, holder }: BacklogStep) {
   const lists = [remove, putBack, release, add, recheck, hold];
-  return lists.some((list) => list?.length) || (state ?? claim ?? holder) !== undefined;
+  return lists.some((list) => list?.length) || (lift ?? state ?? claim ?? holder) !== undefined;
 }

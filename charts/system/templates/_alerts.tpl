@@ -72,7 +72,7 @@
 - alert: TradewindSagaOverdue
   expr: >-
     max by (step, queue) (sagas_overdue{ {{- $here }}}) > 0
-    unless on (queue) label_replace(worker_state{ {{- $here }}, state!="running"} > 0, "queue", "$1", "worker", "(.+)")
+    unless on (queue) label_replace(worker_state{ {{- $here }}, state=~"paused|probing"} > 0, "queue", "$1", "worker", "(.+)")
   for: 1m
   labels: { severity: warning }
   annotations:

@@ -103,6 +103,39 @@ describe('a key with atOnce: 1', () => {
     await expectLedgerToHold(bed, sender, receiver);
   });
 
+  test.each<[string, object]>([
+    ['finds its keys in another way', { limits: { each: { by: (price: Price) => `${price.productId}/`, atOnce: 1 } } }],
+    ['had no limits', {}],
+  ])('keeps that order after a release that %s', async (_, options) => {
+    const old = await bed.start(
+      service(catalog, [product, on(catalog.PriceSet).run(copy, options), post('/prices', catalog.SetPrice)]),
+    );
+    fails = (name) => (name.endsWith(' 1') || !('limits' in options) ? new RetryAfter('30s') : undefined);
+    for (const productId of 'ab') await setPrices(old, productId, 1, 2, 3);
+    await pass(3_000);
+    fails = () => undefined;
+    const [declared, before] = [shop(), calls.length];
+    const replica = await bed.start(declared);
+    await pass(2_000);
+    await old.stop();
+    await setPrices(replica, 'a', 4);
+    await pass(40_000);
+    expect([...['a', 'b'].map((id) => pricesOf(id).join('')), calls.length - before]).toEqual(['1234', '123', 7]);
+    await expectLedgerToHold(bed, declared);
+  });
+
+  test('keeps that order if a call goes on after its deadline', async () => {
+    const limits = { each: { by: 'productId', atOnce: 1 } } as const;
+    const copying = on(catalog.PriceSet).run(copy, { limits, deadline: '1s' });
+    const [replica] = await startTwo(service(catalog, [product, copying, post('/prices', catalog.SetPrice)]));
+    takesMs = 20_000;
+    await setPrices(replica, 'a', 1, 2);
+    await bed.clock.until(() => calls.length > 0);
+    takesMs = 0;
+    await pass(60_000);
+    expect(pricesOf('a')).toEqual(['1', '1', '2']);
+  });
+
   test('is freed by a dead letter, whose redrive says that it runs late', async () => {
     const [replica] = await startTwo(shop({ attempts: 2 }));
     fails = (name) => (name === 'a 1' ? new Error('too cheap') : undefined);
@@ -233,6 +266,34 @@ describe("the commands of a saga's worker", () => {
     await pass(2_000);
     expect(done.toSorted()).toEqual(['a0', 'a1', 'b0']);
     await expectLedgerToHold(bed, declared);
+  });
+
+  test.each(['worker', 'key', undefined] as const)(
+    "go on when an operator ends a provider's wait that holds: %s",
+    async (holds) => {
+      const [replica] = await startTwo(office({ limits: { each: { by: 'customerId', atOnce: 1 } } }));
+      fails = () => (calls.length === 0 ? new RetryAfter('1d', { holds }) : undefined);
+      await order(replica, 'a', 2);
+      await pass(5_000);
+      await pause(replica, 'desk.do');
+      await pause(replica, 'desk.do', 'resume');
+      await pass(5_000);
+      expect(done).toEqual([]);
+      await pause(replica, 'desk.do', 'resume');
+      await pass(5_000);
+      expect(done).toEqual(['a0', 'a1']);
+    },
+  );
+
+  test('share the probes, whatever their priority', async () => {
+    const priority = ({ customerId }: Job) => (customerId === 'dead' ? 1 : 3);
+    const replica = await bed.start(office({ priority, retries: { maxWait: '2s' } }));
+    fails = (name) => (name.startsWith('dead') || callsOf(name).length === 0 ? new Error('503') : undefined);
+    await order(replica, 'dead', 12);
+    await pass(3_000);
+    await order(replica, 'blip');
+    await pass(20_000);
+    expect(done).toEqual(['blip0']);
   });
 
   test.each<[string, (nth: number) => Error, string[]]>([

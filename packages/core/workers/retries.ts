@@ -6,7 +6,7 @@ export const LONGEST_WAIT_MS = 86_400_000;
 
 /** The retries of a worker as they are declared. */
 export interface Retries {
-  /** How many calls may fail until the command is a dead letter. Default 8. */
+  /** How many calls may fail until the command is a dead letter. By default a saga's command has no limit, and any other a day. */
   attempts?: number;
   /** The wait after the first failure. It doubles with each further one. Default `200ms`. */
   wait?: Duration;

@@ -119,6 +119,20 @@ export function backlog(open: OpenStore): void {
       expect(await ready({ recheck: ['a'] })).toEqual(['a', 'b']);
     });
 
+    test('lifts the holds of keys, and the waits for one word', async () => {
+      const waiting = (id: string, waitsFor: string) => row(id, { key: id, waitMs: HOUR, waitsFor });
+      const add = [row('a', { key: 'a' }), waiting('b', 'provider'), waiting('c', 'retry')];
+      expect(await ready({ add, hold: [{ key: 'a', forMs: HOUR }] })).toEqual([]);
+      expect((await ready({ lift: 'provider' })).sort()).toEqual(['a', 'b']);
+    });
+
+    test('gives a row another key by removing and adding it in one step', async () => {
+      await step({ add: [row('a', { key: 'old' })] });
+      await claim(['a']);
+      const view = await step({ holder: as('me'), remove: ['a'], add: [row('a', { key: 'new' })] });
+      expect(view).toMatchObject({ size: 1, held: [], ready: [{ id: 'a', key: 'new' }] });
+    });
+
     test('keeps the order of a key by rank, also behind a row that waits for its retry', async () => {
       const inOrder = (id: string, rank: number, tie?: number) => row(id, { key: 'k', inOrder: true, rank, tie });
       expect(await ready({ add: [inOrder('c', 2, 8), inOrder('b', 2, 7), inOrder('a', 1)] })).toEqual(['a', 'b', 'c']);

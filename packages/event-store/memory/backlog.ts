@@ -112,11 +112,11 @@ function replaceOlder({ rows }: DurableBacklog, now: number): void {
 
 /** Makes the rest of a step. @returns the rows that it has claimed */
 function finish(backlog: DurableBacklog, step: BacklogStep, now: number): BacklogView['claimed'] {
-  const { holder, recheck = [], hold = [], state } = step;
+  const { holder, recheck = [], state } = step;
   for (const row of recheck.flatMap((id) => backlog.rows.get(id) ?? []))
     if (row.holder !== undefined) row.isRepeated = true;
     else if (row.lane !== FREE_LANE) toFreeLane(row, 'recheck', now);
-  for (const { key, forMs } of hold) backlog.holds.set(key, Math.max(backlog.holds.get(key) ?? 0, now + forMs));
+  changeHolds(backlog, step, now);
   if (state) merge(backlog, state);
   const claimed = claim(backlog, step, now);
   const others = Object.entries(backlog.holders).filter(([, { until }]) => until > now - FORGOTTEN_AFTER_MS);
@@ -125,6 +125,13 @@ function finish(backlog: DurableBacklog, step: BacklogStep, now: number): Backlo
   backlog.changes += 1;
   forgetKeys(backlog, now);
   return claimed;
+}
+
+function changeHolds({ holds, rows }: DurableBacklog, { hold = [], lift }: BacklogStep, now: number): void {
+  for (const { key, forMs } of hold) holds.set(key, Math.max(holds.get(key) ?? 0, now + forMs));
+  if (lift === undefined) return;
+  holds.clear();
+  for (const row of rows.values()) if (row.waitsFor === lift) row.dueAt = Math.min(row.dueAt, now);
 }
 
 function claim(backlog: DurableBacklog, { claim: asked, holder }: BacklogStep, now: number): BacklogView['claimed'] {

@@ -48,6 +48,10 @@ const LIST = {
   text: 'select id, since, task from backlog where queue = $1 and since > 0 and (since, id) > ($2, $3) order by since, id limit $4',
 };
 
+/** Lists each `queue` of a store with the number of its backlog's `commands`, also if no worker takes them any more. */
+export const COUNT_BACKLOGS =
+  'select queue, sum(value::int)::int as commands from backlog_queues, jsonb_each_text(counts) group by queue';
+
 type Stepped = { view: Omit<BacklogView, 'claimed'>; claimed?: BacklogView['claimed'] | null };
 
 export function postgresBacklogs(database: Database): Backlogs {

@@ -1,4 +1,5 @@
 import type { System } from '@tradewind/core/systems/system.ts';
+import { addWaiting } from '@tradewind/tasks/add-waiting.ts';
 import type { LedgerSources } from './sources.ts';
 
 /**
@@ -11,12 +12,10 @@ export function countBacklogsIn({ services }: System, sources: LedgerSources): L
     ...(tasks.features && { features: tasks.features }),
     deadLetters: (...wanted) => tasks.deadLetters(...wanted),
     async depths() {
-      const [depths, waiting] = [await tasks.depths(), new Map<string, number>()];
+      const [depths, waiting] = [await tasks.depths(), new Array<{ queue: string; commands: number }>()];
       for (const { name } of services.filter(({ needs }) => needs.store))
-        for await (const { queue, commands } of sources.store(name).backlogs?.() ?? []) waiting.set(queue, commands);
-      return depths.map((depth) =>
-        depth.retrying === null ? depth : { ...depth, retrying: depth.retrying + (waiting.get(depth.queue) ?? 0) },
-      );
+        for await (const backlog of sources.store(name).backlogs?.() ?? []) waiting.push(backlog);
+      return addWaiting(depths, waiting);
     },
   };
 }

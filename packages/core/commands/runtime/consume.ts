@@ -78,9 +78,8 @@ export function startConsumers<Command extends CommandType>(
  * goes on, since its receipt may show that it needs no call.
  */
 function findPlace(turn: Turn, policy: Policy | undefined, { data }: Named, envelope: Envelope & UndoAttributes): void {
-  if (turn.type !== 'none') return;
   turn.place = policy?.place?.(data, envelope);
-  if (envelope.undoes === undefined) throw waitFor('turn');
+  if (turn.type === 'none' && envelope.undoes === undefined) throw waitFor('turn');
 }
 
 function contextOf({ queue, attempt, redelivered, retriedUncounted }: Delivery, envelope: Envelope): CommandContext {

@@ -27,18 +27,29 @@ export async function admitCall(service: WorkerContext, call: Call, receipt: Rec
   const [backoff, now] = [backoffFor(receipt.backoff, time), service.context.runtime.clock.now()];
   if (backoff && isHopeless(backoff, now))
     throw new OutcomeError({ type: 'dead', reason: 'an earlier call has failed for good' });
-  if (backoff) checkWaitIsOver(backoff, now);
+  if (backoff) checkWaitIsOver(backoff, now, turn.liftedAt);
   await checkNoOtherCall(service, call, receipt);
   // A command that has failed must not pass those that wait for their probes.
   if (!mayCall(turn) || (backoff && turn.type === 'direct'))
     throw waitFor(backoff && hasFailed(backoff) ? 'retry' : 'turn');
 }
 
-async function checkNoOtherCall({ context, workers: { calls } }: WorkerContext, call: Call, receipt: Receipt) {
-  const { compensation, copy, turn, time } = call;
+async function checkNoOtherCall(
+  { context, workers: { calls } }: WorkerContext,
+  call: Call,
+  { runners, backoff }: Receipt,
+) {
+  const { compensation, turn, time, receiptId } = call;
   const { clock, random } = context.runtime;
-  // A broker also delivers again what a living process has, if that has lost its connection.
-  if (compensation && copy.redelivered && turn.type === 'direct') throw waitFor('call', IN_HEARTBEAT_AFTER_MS);
-  const elsewhere = compensation ? undefined : await calls.findCallElsewhere(receipt.runners, receipt.backoff?.at);
-  if (elsewhere) throw waitFor('call', elsewhere.unsureMs ?? pollByAge(clock.now() - Date.parse(time), random));
+  const pollMs = () => pollByAge(clock.now() - Date.parse(time), random);
+  if (compensation) return checkUndoRunsOnce(call);
+  // If a retry ended first, the next command of the key would overtake a call that has passed its deadline.
+  if (turn.place?.inOrder && backoff && (await calls.mayBeRunning(receiptId, runners))) throw waitFor('call', pollMs());
+  const elsewhere = await calls.findCallElsewhere(runners, backoff?.at);
+  if (elsewhere) throw waitFor('call', elsewhere.unsureMs ?? pollMs());
+}
+
+/** A broker also delivers again what a living process has, if that has lost its connection. */
+function checkUndoRunsOnce({ copy, turn }: Call): void {
+  if (copy.redelivered && turn.type === 'direct') throw waitFor('call', IN_HEARTBEAT_AFTER_MS);
 }

@@ -16,7 +16,7 @@ import type { Uncommitted } from '../transactional.ts';
 import type { WorkContext, Worked, WorkerDefinition, DeclaredWorker } from '../worker.ts';
 import type { RunningWorker } from './call.ts';
 import { Confinement } from './confinement.ts';
-import { placeOf } from './place.ts';
+import { keyingOf, placeOf } from './place.ts';
 import type { WorkerPool } from './pool.ts';
 import { registerWorker } from './register.ts';
 import { decideReport, readReport } from './reports.ts';
@@ -31,7 +31,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
   const { calls } = commands.service.workers;
   const { limits } = definition;
   const place = placeOf({ definition, keyIn }, context);
-  context.backlogs?.open(command.queue, { limits, place });
+  context.backlogs?.open(command.queue, { limits, place, keying: keyingOf(limits) });
   const confinement = new Confinement(name, definition, context);
   const toExecution = (
     { result, transaction }: Uncommitted<Worked>,

@@ -1,5 +1,6 @@
 import type { Backlogs } from '@tradewind/event-store/backlog.ts';
-import type { WorkerState } from '../../commands/runtime/backlog/state.ts';
+import type { StateChange, WorkerState } from '../../commands/runtime/backlog/state.ts';
+import type { WaitsFor } from '../../commands/runtime/backlog/turn.ts';
 
 export type Pause = Omit<NonNullable<WorkerState['paused']>, 'since'>;
 
@@ -9,4 +10,11 @@ export async function setPause(store: Backlogs, worker: string, pause: Pause | u
   const isChange = Boolean((state as WorkerState).paused) !== Boolean(pause);
   if (isChange) await store.stepBacklog(worker, { state: { paused: pause ? { ...pause, since: now } : null } });
   return isChange;
+}
+
+/** Ends the waits that a provider has asked for: those of the worker, of its keys and of its commands. */
+export async function liftHolds(store: Backlogs, worker: string): Promise<void> {
+  const { now } = await store.stepBacklog(worker, {});
+  const state: StateChange = { held: null, liftedAt: now };
+  await store.stepBacklog(worker, { lift: 'provider' satisfies WaitsFor, state });
 }

@@ -1,8 +1,10 @@
 import type { CommandType, DataOf } from '@tradewind/messages/contract.ts';
 import { scopedText } from '@tradewind/messages/tenant.ts';
 import type { Policy } from '../../commands/runtime/backlog/backlog.ts';
+import { digest } from '../../commands/runtime/backlog/rows.ts';
 import { LAST_PRIORITY, toUsualPlace, USUAL_PRIORITY } from '../../commands/runtime/backlog/turn.ts';
 import type { PartContext } from '../../parts/part.ts';
+import type { Limits } from '../limits.ts';
 import type { DeclaredWorker } from '../worker.ts';
 
 /** Returns the function that finds a command's key and priority; undefined if the worker takes commands as they come. */
@@ -24,4 +26,9 @@ export function placeOf<Command extends CommandType, Db, StandIn>(
       yields: yields && message.undoes === undefined,
     };
   };
+}
+
+/** Returns a digest that changes if a release may give a command another key, or begins to keep the order of keys. */
+export function keyingOf<Data>({ each }: Limits<Data> = {}): string | undefined {
+  return each && digest(`${String(each.by)} ${each.atOnce === 1}`);
 }

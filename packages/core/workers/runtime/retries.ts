@@ -134,9 +134,9 @@ export function isHopeless({ isPermanent, at }: Backoff, now: number): boolean {
 }
 
 /** @throws OutcomeError that lets the command wait, if its wait is not over */
-export function checkWaitIsOver(backoff: Backoff, now: number): void {
+export function checkWaitIsOver(backoff: Backoff, now: number, liftedAt = -Infinity): void {
   const { at, waitMs } = backoff;
-  if (now < at + waitMs && at - now < MOST_SKEW_MS)
+  if (at > liftedAt && now < at + waitMs && at - now < MOST_SKEW_MS)
     throw waitFor(hasFailed(backoff) ? 'retry' : 'provider', at + waitMs - now);
 }
 

@@ -12,7 +12,7 @@ import type { ServiceBacklogs } from '../../commands/runtime/backlog/backlogs.ts
 import type { CreatedPart } from '../../parts/part.ts';
 import type { DeclaredService } from '../../services/service.ts';
 import { registerWorkerMetrics } from './metrics.ts';
-import { setPause, type Pause } from './pause.ts';
+import { liftHolds, setPause, type Pause } from './pause.ts';
 import { workerListSchema, workerReportSchema, type WorkerReport } from './schemas.ts';
 import { readStandings, type WorkerPorts } from './standing.ts';
 
@@ -108,7 +108,12 @@ function resumeRoute(workers: Workers): Route {
     ...describe(workers, 'resume', `Resume a worker of ${workers.service}. Its commands go on within 5 s.`),
     method: 'POST',
     body: z.strictObject({ worker: textLine(255) }),
-    responses: { 200: { description: 'A worker that is not paused stays as it is.', schema: workerReportSchema } },
+    responses: {
+      200: {
+        description: 'If the worker is not paused, the waits that its provider has asked for end.',
+        schema: workerReportSchema,
+      },
+    },
     problems: ['worker-unknown'],
     async handle({ body: { worker }, caller, traceparent }) {
       const { report, isChanged } = await changePause(workers, worker, undefined);
@@ -128,6 +133,7 @@ async function changePause(
   const { service, queues, store, backlogs } = workers;
   if (!queues.includes(worker)) throw new Problem('worker-unknown', `${service} has no worker ${worker}.`);
   const isChanged = await setPause(store, worker, pause);
+  if (!pause && !isChanged) await liftHolds(store, worker);
   backlogs?.of(worker)?.refresh();
   const [standing] = await readStandings(workers, [worker]);
   return { report: standing?.report ?? { worker, status: 'running' }, isChanged };

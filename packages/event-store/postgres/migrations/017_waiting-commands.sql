@@ -217,6 +217,11 @@ begin
     on conflict (key, lane, queue) do update set turn = greatest(l.turn, excluded.turn);
     keys := keys || array(select h ->> 'key' from jsonb_array_elements(step -> 'hold') h);
   end if;
+  if step ? 'lift' then
+    with lifted as (delete from backlog_lines where queue = q and lane = -1 and turn > 0 returning key),
+    due as (update backlog set due_at = at where queue = q and since > 0 and waits_for = step ->> 'lift' and due_at > at returning key)
+    select keys || array(select key from lifted union select key from due) into keys;
+  end if;
   if step ? 'state' then
     known.state := jsonb_strip_nulls(known.state || (step -> 'state'));
     known.revision := known.revision + 1;

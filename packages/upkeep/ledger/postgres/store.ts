@@ -1,6 +1,7 @@
 import { AFTER_HEADER } from '@tradewind/core/http/write-token.ts';
 import { horizonLevel, type Horizon } from '@tradewind/event-store/horizon.ts';
 import type { Level } from '@tradewind/event-store/port.ts';
+import { COUNT_BACKLOGS } from '@tradewind/event-store/postgres/backlog.ts';
 import { FIND_TOMBSTONES } from '@tradewind/event-store/postgres/removal.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { restoreEnvelope, selectAttribute, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
@@ -22,8 +23,6 @@ const TIMERS = 'select id from timers';
 const LEVELS = `
   select name, revision, free::float8 as free, held::float8 as held, spent::float8 as spent, data
   from levels where name ^@ any($1) order by name`;
-const BACKLOGS =
-  'select queue, sum(value::int)::int as commands from backlog_queues, jsonb_each_text(counts) group by queue';
 const UNSENT = 'select envelope from outbox_tasks order by id';
 const STREAMS = 'select stream, max(version) as version from events where stream ^@ $1 group by stream';
 const STREAMS_AFTER = `
@@ -65,7 +64,7 @@ export function postgresStore(url: string): StoreSource {
       standardSnapshot(url, (from) =>
         after ? from.rows(STREAMS_AFTER, [prefix, after.mark]) : from.rows(STREAMS, [prefix]),
       ),
-    backlogs: () => standardSnapshot(url, (from) => from.rows(BACKLOGS)),
+    backlogs: () => standardSnapshot(url, (from) => from.rows(COUNT_BACKLOGS)),
     expiry: expiryOf(url),
     async has({ position, id }) {
       for await (const row of standardSnapshot(url, (from) => from.rows<{ id: string }>(EVENT_ID, [position])))

@@ -12,6 +12,7 @@ import { isNotice } from '../../withdrawal.ts';
 import { isSentOnce } from '../senders.ts';
 import { CallWatch } from './call-watch.ts';
 import { Holder } from './holder.ts';
+import { rekey } from './rekey.ts';
 import { decideFate, keyOf, notesOf, toNewRow, waitForTurn, type Fate, type Notes, type Wait } from './rows.ts';
 import { CallSlots } from './slots.ts';
 import { isClosed } from './state.ts';
@@ -29,6 +30,7 @@ const MAX_ID_LENGTH = 512;
 const RUNS_LATE = 'Later commands of its key go on, so a redrive runs it late.';
 const DONE = { type: 'done' } as const;
 
+type Claim = { row?: ClaimedRow; newPlace?: Place | undefined };
 type Handle = (delivery: TurnDelivery) => Promise<DeliveryOutcome>;
 
 /** What a worker declares about the commands that wait for it. */
@@ -36,6 +38,8 @@ export interface Policy {
   limits?: AllBounds | undefined;
   /** Finds the place of a command. A worker that has this gets each command through a row. */
   place?: ((data: unknown, envelope: Pick<Envelope, 'tenant'> & { undoes?: string }) => Place) | undefined;
+  /** A digest of the way in which `place` finds keys. */
+  keying?: string | undefined;
 }
 
 export interface BacklogPorts {
@@ -57,12 +61,13 @@ export class Backlog {
   readonly #calls: CallWatch;
   readonly #running = new Set<Promise<unknown>>();
   #slots: CallSlots | undefined;
+  #hasCheckedKeys = false;
 
   constructor(queue: string, policy: Policy, ports: BacklogPorts) {
     this.policy = policy;
     this.#queue = queue;
     this.#ports = ports;
-    this.#holder = new Holder({ queue, limits: policy.limits ?? {}, ...ports });
+    this.#holder = new Holder({ queue, limits: policy.limits ?? {}, keying: policy.keying, ...ports });
     this.#calls = new CallWatch(queue, this.#holder, ports.runtime);
   }
 
@@ -95,13 +100,14 @@ export class Backlog {
   async consume(options: { prefetch: number }, handle: Handle): Promise<Consumer> {
     const [holder, { tasks, runtime }, name] = [this.#holder, this.#ports, this.#queue];
     const slots = (this.#slots = new CallSlots(options.prefetch, holder, runtime.clock));
+    const stopping = new AbortController();
     holder.taker = {
       slots: options.prefetch,
       get freeSlots() {
         return slots.free;
       },
       start: (row) => this.#track(this.#runRow(row, slots, handle)),
-      stepped: () => (this.#calls.review(), slots.admitWaiting()),
+      stepped: () => (this.#checkKeysOnce(stopping.signal), this.#calls.review(), slots.admitWaiting()),
     };
     // The scheduler wakes this job when another process has changed the backlog.
     const run = () => (holder.hasJustStepped ? Promise.resolve() : holder.steps.wake());
@@ -109,6 +115,7 @@ export class Backlog {
     const stop = async (consumer?: Consumer) => {
       holder.taker = this.#slots = undefined;
       job.cancel();
+      stopping.abort();
       slots.close();
       await consumer?.stop();
       await Promise.all(this.#running);
@@ -118,6 +125,15 @@ export class Backlog {
       .consume(name, options, (delivery) => this.#receive(delivery, slots, handle))
       .catch((error: unknown) => stop().then(() => Promise.reject(error)));
     return { stop: () => stop(consumer) };
+  }
+
+  /** The release that has started last decides the keys. A canary may be taken back, so it decides nothing. */
+  #checkKeysOnce(signal: AbortSignal): void {
+    const [holder, { keying }, { store, runtime, isCanary }] = [this.#holder, this.policy, this.#ports];
+    if (this.#hasCheckedKeys || !holder.state) return;
+    this.#hasCheckedKeys = true;
+    if (keying !== undefined && keying !== holder.state.keying && !isCanary)
+      this.#track(rekey({ queue: this.#queue, keying, holder, store, clock: runtime.clock, signal }));
   }
 
   get #takesDirect(): boolean {
@@ -208,21 +224,35 @@ export class Backlog {
       isFirst: notes.retries === 0 && !(task.envelope as Envelope & BacklogAttributes).resent,
     };
     slots.take();
-    const outcome: DeliveryOutcome = notes.dead
-      ? { type: 'dead', ...notes.dead }
-      : await this.#calls.run(type, call, (turn) => handle({ ...delivery, turn })).outcome;
+    const { dead } = notes;
+    const called = this.#calls.run(type, call, async (turn) =>
+      dead ? { type: 'dead', ...dead } : handle({ ...delivery, turn }),
+    );
+    const outcome = await called.outcome;
     slots.give();
-    await this.#settle(delivery, outcome, notes, row);
+    await this.#settle(delivery, outcome, notes, { row, newPlace: this.#findNewPlace(row, called.turn.place) });
+  }
+
+  /** Returns the place that the handler has found for a row, unless the row has it already. */
+  #findNewPlace({ task, key, inOrder }: ClaimedRow, place: Place | undefined): Place | undefined {
+    const decides = this.policy.keying === this.#holder.state?.keying;
+    return place && decides && (keyOf(task.envelope, place) !== key || place.inOrder !== inOrder) ? place : undefined;
   }
 
   /** 5. The row is deleted, waits again, or becomes a dead letter. */
-  async #settle(delivery: Delivery, outcome: DeliveryOutcome, notes: Notes, row?: ClaimedRow): Promise<void> {
+  async #settle(
+    delivery: Delivery,
+    outcome: DeliveryOutcome,
+    notes: Notes,
+    { row, newPlace }: Claim = {},
+  ): Promise<void> {
     const [{ runtime, isCanary }, { id }] = [this.#ports, delivery.envelope];
     const given =
       isCanary && outcome.type !== 'done' ? ({ ...outcome, type: 'retry', uncounted: true } as const) : outcome;
     const fate = decideFate(given, notes, runtime.random, row);
     const wait = fate.type === 'dead' ? await this.#bury(delivery, fate, notes, row?.inOrder) : fate;
     if (wait.type === 'done') return this.#holder.settle(id, { remove: [id] });
+    if (newPlace) return this.#holder.settle(id, { remove: [id], replace: [toNewRow(delivery, newPlace, wait)] });
     const { lane, waitMs, waitsFor } = wait;
     this.#holder.settle(id, { putBack: [{ id, lane, waitMs, waitsFor, notes: wait.notes }] });
   }

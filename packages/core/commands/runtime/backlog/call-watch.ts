@@ -35,7 +35,7 @@ export class CallWatch {
       hasBegun = true;
       if (type === 'claimed') this.#holder.noteBegin(call.id, call.key());
     };
-    const turn: Turn = { type, isFirst: call.isFirst, begin };
+    const turn: Turn = { type, isFirst: call.isFirst, liftedAt: this.#holder.state?.liftedAt, begin };
     const learn = (outcome: DeliveryOutcome) => {
       if (hasBegun && outcome.type === 'done') this.#noteSuccess();
       if (hasBegun && outcome.type === 'retry') this.#noteFailure(call, outcome);

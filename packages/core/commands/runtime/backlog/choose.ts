@@ -1,7 +1,8 @@
 import { FREE_LANE, type BacklogView } from '@tradewind/event-store/backlog.ts';
 import type { AllBounds, Bounds } from '../../../workers/limits.ts';
 import { isRetryLane, priorityOf } from './rows.ts';
-import { isClosed, nextProbeAt, probingOf, type WorkerState } from './state.ts';
+import { isClosed, isRekeying, nextProbeAt, probingOf, type WorkerState } from './state.ts';
+import { USUAL_PRIORITY } from './turn.ts';
 
 // This file answers the one question of a backlog: which rows may start now? A pause, a provider's word, the probes, the
 // limits, the priorities and the turns of keys all come in here.
@@ -34,8 +35,9 @@ export function choose(backlog: Backlog, limits: AllBounds, slots: number): Choi
   const ids = ready.flatMap(({ id, lane }) => (lane === FREE_LANE ? id : [])).slice(0, slots);
   const calls = ready.filter(({ lane }) => lane !== FREE_LANE);
   if (calls.length === 0 || state.paused) return { ids, isProbe: false, againAt: Infinity };
+  if (isRekeying(state, now)) return { ids, isProbe: false, againAt: state.rekeyingUntil ?? Infinity };
   if (isClosed(state, now)) return { ids, isProbe: false, againAt: state.held?.until ?? Infinity };
-  const choice = chooseCalls(backlog, inTurns(calls), limits, slots - ids.length);
+  const choice = chooseCalls(backlog, inTurns(calls, probingOf(state, now) !== undefined), limits, slots - ids.length);
   return { ...choice, ids: [...ids, ...choice.ids] };
 }
 
@@ -67,14 +69,18 @@ function findNextProbe({ state, now, held }: Backlog): number {
   return probing ? nextProbeAt(probing, isRunning) : -Infinity;
 }
 
-/** Sorts by priority. Within one, each key gets one row in a round, and the key that has waited longest begins. */
-function inTurns(rows: Ready[]): Ready[] {
-  const lines = [...Map.groupBy(rows, ({ key, lane }) => `${priorityOf(lane)} ${key}`).values()];
+/**
+ * Sorts by priority. Within one, each key gets one row in a round, and the key that has waited longest begins. Probes have no
+ * priority, since urgent commands that always fail would get them all.
+ */
+function inTurns(rows: Ready[], isProbing: boolean): Ready[] {
+  const rankOf = (lane: number) => (isProbing && isRetryLane(lane) ? USUAL_PRIORITY : priorityOf(lane));
+  const lines = [...Map.groupBy(rows, ({ key, lane }) => `${rankOf(lane)} ${key}`).values()];
   const placed = lines.flatMap((line) => {
     const turn = Math.min(...line.map((row) => row.turn));
     const hasOneLane = line.every(({ lane }) => lane === line[0]?.lane);
     const sorted = hasOneLane ? line : line.toSorted((a, b) => a.dueAt - b.dueAt);
-    return sorted.map((row, round) => ({ row, priority: priorityOf(row.lane), round, turn }));
+    return sorted.map((row, round) => ({ row, priority: rankOf(row.lane), round, turn }));
   });
   return placed.sort((a, b) => a.priority - b.priority || a.round - b.round || a.turn - b.turn).map(({ row }) => row);
 }

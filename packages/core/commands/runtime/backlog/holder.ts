@@ -8,7 +8,7 @@ import {
 } from '@tradewind/event-store/backlog.ts';
 import type { AllBounds } from '../../../workers/limits.ts';
 import { choose, countRecentKeys, hasRate, WINDOW_MS, type Backlog, type Choice, type Share } from './choose.ts';
-import { isClosed, type StateChange, type WorkerState } from './state.ts';
+import { isClosed, isRekeying, type StateChange, type WorkerState } from './state.ts';
 import { Steps, type Changes } from './steps.ts';
 
 /** A process that has made no step for this long counts as dead. */
@@ -39,6 +39,7 @@ export interface Taker {
 interface Options {
   queue: string;
   limits: AllBounds;
+  keying: string | undefined;
   store: Pick<Backlogs, 'stepBacklog'>;
   runtime: ServiceRuntime;
 }
@@ -201,7 +202,10 @@ export class Holder {
   }
 
   #choose(slots: number, removed: string[] = []): Choice {
-    return choose(this.#known(removed), this.#options.limits, slots);
+    const [known, { limits, keying }] = [this.#known(removed), this.#options];
+    // The processes of the release before would give the rows their old keys.
+    const standsBack = isRekeying(known.state, known.now) && known.state.keying !== keying;
+    return choose(known, limits, standsBack ? 0 : slots);
   }
 
   /** Returns the last view, with what this process has done since. */

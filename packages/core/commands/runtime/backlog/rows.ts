@@ -100,6 +100,6 @@ export function toNewRow(
 
 type Sent = { envelope: Envelope & BacklogAttributes; redelivered?: boolean };
 
-function digest(text: string): string {
+export function digest(text: string): string {
   return text && createHash('sha256').update(text).digest('base64url').slice(0, 16);
 }

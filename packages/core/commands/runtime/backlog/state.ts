@@ -10,6 +10,12 @@ export interface WorkerState {
   probing?: Probing;
   /** The provider has asked the whole worker to wait. */
   held?: { since: number; until: number };
+  /** When an operator last ended the waits that the provider had asked for. */
+  liftedAt?: number;
+  /** The way in which the keys of the rows were found, as in `Policy`. */
+  keying?: string;
+  /** Set while the processes of a new `keying` give the rows their keys. No call begins meanwhile. */
+  rekeyingUntil?: number;
 }
 
 export interface Probing {
@@ -33,6 +39,10 @@ export function statusOf(state: WorkerState, now: number): (typeof STATUSES)[num
 /** Whether no call may begin at all. */
 export function isClosed(state: WorkerState, now: number): boolean {
   return Boolean(state.paused) || (state.held?.until ?? 0) > now;
+}
+
+export function isRekeying({ rekeyingUntil = 0 }: WorkerState, now: number): boolean {
+  return rekeyingUntil > now;
 }
 
 export function probingOf({ probing }: WorkerState, now: number): Probing | undefined {

@@ -1,7 +1,11 @@
 import type { BacklogStep, NewRow } from '@tradewind/event-store/backlog.ts';
 import type { StateChange } from './state.ts';
 
-export type Changes = Pick<BacklogStep, 'remove' | 'putBack' | 'recheck' | 'hold' | 'add'> & { state?: StateChange };
+export type Changes = Pick<BacklogStep, 'remove' | 'putBack' | 'recheck' | 'hold' | 'add'> & {
+  state?: StateChange;
+  /** Rows that take the places of those in `remove`. */
+  replace?: NewRow[];
+};
 
 /**
  * Makes the steps of one backlog one at a time, each with all that has changed meanwhile. So the busier a worker is, the fewer
@@ -63,7 +67,7 @@ export class Steps {
       const [changes, add, stored] = [this.#changes, [...this.#rows.values()], this.#stored];
       [this.#changes, this.#rows, this.#stored, this.#isWanted] = [{}, new Map(), undefined, false];
       try {
-        await this.#step({ ...changes, ...(stored && { add }) });
+        await this.#step(withRows(changes, add));
         stored?.resolve();
       } catch (error) {
         this.#changes = join(changes, this.#changes);
@@ -74,9 +78,15 @@ export class Steps {
   }
 }
 
+/** A step adds each id once. */
+function withRows({ replace = [], ...changes }: Changes, rows: NewRow[]): Changes {
+  const add = [...new Map([...rows, ...replace].map((row) => [row.id, row])).values()];
+  return add.length > 0 ? { ...changes, add } : changes;
+}
+
 function join(earlier: Changes, later: Changes): Changes {
   const joined = { ...earlier, ...later };
-  for (const list of ['remove', 'putBack', 'recheck', 'hold'] as const)
+  for (const list of ['remove', 'putBack', 'recheck', 'hold', 'replace'] as const)
     if (earlier[list] && later[list]) Object.assign(joined, { [list]: [...earlier[list], ...later[list]] });
   return earlier.state ? { ...joined, state: { ...earlier.state, ...later.state } } : joined;
 }

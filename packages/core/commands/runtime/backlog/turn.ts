@@ -38,6 +38,8 @@ export interface Turn {
   readonly type: 'direct' | 'claimed' | 'none' | 'recheck' | 'replaced';
   /** Whether nothing shows that the command was tried before. */
   readonly isFirst: boolean;
+  /** The waits that began before this time are over. */
+  readonly liftedAt?: number | undefined;
   /** The handler sets this once it has read the command. */
   place?: Place | undefined;
   /** Says that the call begins now. */

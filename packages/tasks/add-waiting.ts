@@ -1,0 +1,9 @@
+import type { QueueDepth } from './port.ts';
+
+/** Counts the commands that have left their queues to wait in a database as `retrying`. */
+export function addWaiting(depths: QueueDepth[], waiting: { queue: string; commands: number }[]): QueueDepth[] {
+  const counts = new Map(waiting.map(({ queue, commands }) => [queue, commands]));
+  return depths.map((depth) =>
+    depth.retrying === null ? depth : { ...depth, retrying: depth.retrying + (counts.get(depth.queue) ?? 0) },
+  );
+}
