@@ -1,5 +1,5 @@
 import type { System } from '@tradewind/core/systems/system.ts';
-import { addWaiting } from '@tradewind/tasks/add-waiting.ts';
+import { addWaiting, type Waiting } from '@tradewind/tasks/add-waiting.ts';
 import type { LedgerSources } from './sources.ts';
 
 /**
@@ -12,7 +12,7 @@ export function countBacklogsIn({ services }: System, sources: LedgerSources): L
     ...(tasks.features && { features: tasks.features }),
     deadLetters: (...wanted) => tasks.deadLetters(...wanted),
     async depths() {
-      const [depths, waiting] = [await tasks.depths(), new Array<{ queue: string; commands: number }>()];
+      const [depths, waiting] = [await tasks.depths(), new Array<Waiting>()];
       for (const { name } of services.filter(({ needs }) => needs.store))
         for await (const backlog of sources.store(name).backlogs?.() ?? []) waiting.push(backlog);
       return addWaiting(depths, waiting);

@@ -16,6 +16,16 @@ export function readStatusOf(system: System, { services, brokers }: Assembly, ga
           return { name, log: toLog.rows, tasks: toTasks.rows };
         }),
       ),
+    async backlogs(queues) {
+      const counting = stores.map(async ({ name, store }) => {
+        const own = queues.filter((queue) => queue.startsWith(`${name}.`));
+        return (await store.summarizeBacklogs(own)).map(({ held, counts }, at) => ({
+          queue: own[at] ?? '',
+          commands: Object.values(counts).reduce((sum, count) => sum + count, held),
+        }));
+      });
+      return (await Promise.all(counting)).flat();
+    },
     async slowCalls(service) {
       const { store } = stores.find(({ name }) => name === service) ?? {};
       return store ? (await slowCallsLevel.read(store)).data : {};

@@ -6,6 +6,7 @@ import type { System } from '@tradewind/core/systems/system.ts';
 import { overdueIn, type SlowCalls } from '@tradewind/core/workers/runtime/slow-calls.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import { isRetiredGroup } from '@tradewind/log/view-groups.ts';
+import { addWaiting, type Waiting } from '@tradewind/tasks/add-waiting.ts';
 import type { BrokerConnections } from './brokers.ts';
 
 /** The sources from which the console's status is read. */
@@ -13,6 +14,8 @@ export interface StatusSources extends Pick<BrokerConnections, 'log' | 'tasks'> 
   /** Returns the gateway's origin and an operator's token, for fetching the system's counts. */
   gateway(): Promise<{ origin: string; token: string }>;
   outboxes(): Promise<PlatformStatus['outboxes']>;
+  /** Counts the commands that have left these queues for their backlogs. */
+  backlogs(queues: string[]): Promise<Waiting[]>;
   /** Reads what the processes of a service have told of their slow calls. */
   slowCalls(service: string): Promise<SlowCalls>;
   /** Counts a consumer group's parked records; undefined for a group that does not park. */
@@ -21,7 +24,7 @@ export interface StatusSources extends Pick<BrokerConnections, 'log' | 'tasks'> 
 
 export async function readStatus(
   system: System,
-  { log, tasks, gateway, outboxes: readOutboxes, parkedRecords, slowCalls }: StatusSources,
+  { log, tasks, gateway, outboxes: readOutboxes, backlogs, parkedRecords, slowCalls }: StatusSources,
 ): Promise<PlatformStatus> {
   const groupOf = async (group: string): Promise<PlatformStatus['groups'][number]> => {
     const { topics } = system.services.flatMap(({ needs }) => needs.groups).find(({ name }) => name === group) ?? {};
@@ -42,7 +45,7 @@ export async function readStatus(
   const withWorkers = system.services.filter(({ parts }) => parts.some(({ kind }) => kind === 'worker'));
   const [counts, queues, groups, outboxes, heartbeats] = await Promise.all([
     system.counts === undefined ? {} : fetchJson<PlatformStatus['counts']>(system.counts, gateway),
-    tasks.depths(),
+    tasks.depths().then(async (depths) => addWaiting(depths, await backlogs(depths.map(({ queue }) => queue)))),
     log
       .groups()
       .then((names) =>

@@ -4,7 +4,7 @@ import { databaseName } from '@tradewind/core/services/access.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { slowCallsLevel, type SlowCalls } from '@tradewind/core/workers/runtime/slow-calls.ts';
 import { COUNT_BACKLOGS } from '@tradewind/event-store/postgres/backlog.ts';
-import { addWaiting } from '@tradewind/tasks/add-waiting.ts';
+import type { Waiting } from '@tradewind/tasks/add-waiting.ts';
 import type { BrokerConnections } from './brokers.ts';
 import { parks, readStatus, type StatusSources } from './read-status.ts';
 
@@ -39,15 +39,9 @@ export function openStatusReader(
         .filter(({ needs }) => needs.store)
         .map(async ({ name, pool }) => ({ name, ...(await countOutbox(pool)) })),
     );
-  const depths = async () => {
-    const queues = await tasks.depths();
-    const counting = services
-      .filter(({ needs }) => needs.store)
-      .map(({ pool }) => pool.query<{ queue: string; commands: number }>({ text: COUNT_BACKLOGS }));
-    return addWaiting(
-      queues,
-      (await Promise.all(counting)).flatMap(({ rows }) => rows),
-    );
+  const backlogs = async () => {
+    const counting = services.filter(({ needs }) => needs.store).map(({ pool }) => pool.query<Waiting>({ text: COUNT_BACKLOGS }));
+    return (await Promise.all(counting)).flatMap(({ rows }) => rows);
   };
   const parkedRecords = async (group: string) => {
     const owner = services.find(({ needs }) => parks(needs, group));
@@ -61,7 +55,7 @@ export function openStatusReader(
     );
   };
   return {
-    status: () => readStatus(system, { log, tasks: { ...tasks, depths }, gateway, outboxes, parkedRecords, slowCalls }),
+    status: () => readStatus(system, { log, tasks, backlogs, gateway, outboxes, parkedRecords, slowCalls }),
     async close() {
       await Promise.all(services.map(({ pool }) => pool.close()));
     },
