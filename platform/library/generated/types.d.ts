@@ -1633,6 +1633,8 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/backlog.ts' {
     place?: ((data: unknown, envelope: Pick<Envelope, 'tenant'> & {
       undoes?: string;
     }) => Place) | undefined;
+    /** A digest of the way in which `place` finds keys. */
+    keying?: string | undefined;
   }
   export interface BacklogPorts {
     store: Backlogs;
@@ -1702,6 +1704,8 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/turn.ts' {
     readonly type: 'direct' | 'claimed' | 'none' | 'recheck' | 'replaced';
     /** Whether nothing shows that the command was tried before. */
     readonly isFirst: boolean;
+    /** The waits that began before this time are over. */
+    readonly liftedAt?: number | undefined;
     /** The handler sets this once it has read the command. */
     place?: Place | undefined;
     /** Says that the call begins now. */
@@ -6334,7 +6338,7 @@ declare module 'tradewind/internal/core/workers/retries.ts' {
   import { type Duration } from 'tradewind/internal/messages/duration.ts';
   /** The retries of a worker as they are declared. */
   export interface Retries {
-    /** How many calls may fail until the command is a dead letter. Default 8. */
+    /** How many calls may fail until the command is a dead letter. By default a saga's command has no limit, and any other a day. */
     attempts?: number;
     /** The wait after the first failure. It doubles with each further one. Default `200ms`. */
     wait?: Duration;
@@ -6518,6 +6522,8 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
       key: string;
       forMs: number;
     }[];
+    /** Ends the holds of all keys, and makes the rows due that wait for this word. */
+    lift?: string;
     /** Is merged into the backlog's state, where `null` removes a field. That counts as a new revision. */
     state?: object;
     /** Gives due rows to the holder, and merges `state`, unless the backlog has another revision. The claimed keys have had their turn. */

@@ -40,7 +40,9 @@ export function openStatusReader(
         .map(async ({ name, pool }) => ({ name, ...(await countOutbox(pool)) })),
     );
   const backlogs = async () => {
-    const counting = services.filter(({ needs }) => needs.store).map(({ pool }) => pool.query<Waiting>({ text: COUNT_BACKLOGS }));
+    const counting = services
+      .filter(({ needs }) => needs.store)
+      .map(({ pool }) => pool.query<Waiting>({ text: COUNT_BACKLOGS }));
     return (await Promise.all(counting)).flatMap(({ rows }) => rows);
   };
   const parkedRecords = async (group: string) => {
