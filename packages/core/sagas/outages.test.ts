@@ -183,8 +183,9 @@ describe('a worker that declares no attempts', () => {
       expect([1, 2]).toContain(bed.warnings.filter((each) => each.includes('in a row')).length);
       bed.comeBack();
       await pass(6_000);
-      expect(await stateOf(replica)).toEqual({ worker: 'carrier.ship', status: 'running' });
+      expect(await stateOf(replica)).toMatchObject({ status: 'running' });
       await expectEnd(declared, { confirmed: 100 });
+      expect(await stateOf(replica)).toEqual({ worker: 'carrier.ship', status: 'running' });
     },
   );
 
@@ -265,16 +266,20 @@ describe('a reaction whose provider is down', () => {
   const depth = () => bed.depthOf('mails.on-placed');
 
   test('is tried for a day, and is then a dead letter', async () => {
-    await start(bed.reactingService({ wait: '1m', maxWait: '1h' }));
-    await pass(HOUR);
+    const declared = bed.reactingService({ wait: '1m', maxWait: '1h' });
     // The services are stopped for most of the day, since their heartbeats would only make the test slow.
-    await bed.stop();
-    await pass(22 * HOUR);
-    await bed.open();
-    await bed.start(bed.reactingService({ wait: '1m', maxWait: '1h' }));
-    await pass(50 * MINUTE);
+    const runAfter = async (ms: number) => {
+      await bed.stop();
+      await pass(ms);
+      await bed.open();
+      await bed.start(declared);
+      await pass(2 * MINUTE);
+    };
+    await start(declared);
+    await pass(5 * MINUTE);
+    await runAfter(24 * HOUR - 15 * MINUTE);
     expect(await depth()).toEqual({ waiting: 1, dead: 0 });
-    await pass(75 * MINUTE);
+    await runAfter(HOUR);
     expect(await depth()).toEqual({ waiting: 0, dead: 1 });
   });
 
