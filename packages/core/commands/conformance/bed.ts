@@ -1,3 +1,4 @@
+import type { Backlogs } from '@tradewind/event-store/backlog.ts';
 import type { Task, Tasks } from '@tradewind/tasks/port.ts';
 import { check } from '@tradewind/upkeep/ledger/check.ts';
 import { memorySources } from '@tradewind/upkeep/ledger/memory/sources.ts';
@@ -127,7 +128,7 @@ export class MovesBed extends SystemTestBed {
     return this.request(this.#sales!, `POST ${path}`, { body });
   }
 
-  #portsOf({ declared, calls = 'provider' }: Release, { tasks }: ServicePorts): Partial<ServicePorts> {
+  #portsOf({ declared, calls = 'provider' }: Release, { tasks, store }: ServicePorts): Partial<ServicePorts> {
     const book = this.#books.get(calls) ?? new Book();
     this.#books.set(calls, book);
     const call: Book['call'] = async (data, key, undoes) => {
@@ -143,7 +144,11 @@ export class MovesBed extends SystemTestBed {
         this.#sent.set(envelope.id, { exchange, routingKey, envelope });
         return this.#withheld.has(envelope.id) ? { type: 'done' } : handle(delivery);
       });
+    // A command that is withheld is not retried from a row either.
+    const stepBacklog: Backlogs['stepBacklog'] = (queue, step) =>
+      store!.stepBacklog(queue, { ...step, add: step.add?.filter(({ id }) => !this.#withheld.has(id)) ?? [] });
     return {
+      ...(store && { store: { ...store, stepBacklog } }),
       tasks: { ...tasks!, consume },
       adapters: new Map(declared.ports.map((each) => [each, { call, perform }])),
     };
