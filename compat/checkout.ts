@@ -17,7 +17,11 @@ export function isInHistory({ commit }: Release): boolean {
   return spawnSync('git', ['-C', ROOT, 'cat-file', '-e', `${commit}^{commit}`]).status === 0;
 }
 
-/** Writes the files of a release into a folder that exists. @throws Error if the history does not have its commit */
+/**
+ * Writes the files of a release into a folder that exists.
+ * @throws Error if the history does not have its commit
+ * @public The benchmarks use it.
+ */
 export async function exportRelease(release: Release, folder: string): Promise<void> {
   if (!isInHistory(release))
     throw new Error(`This copy does not have commit ${release.commit}: run \`git fetch --unshallow\` in a clone.`);

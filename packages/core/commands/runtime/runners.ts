@@ -1,7 +1,6 @@
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { DispatchContext, Workers } from './delivered.ts';
 import { withoutRunner, type Receipt } from './receipt.ts';
-import { wakeCompensation } from './waiting-undos.ts';
 
 // A receipt names the processes that may still run a call for its command: its `runners`.
 
@@ -32,4 +31,9 @@ export function withoutEndedCalls(
   receipt: Receipt,
 ): Receipt {
   return receipt.runners && !calls.isRunning(receiptId) ? withoutRunner(receipt, calls.process) : receipt;
+}
+
+/** Wakes the compensation that a receipt had named before its command ended. */
+export function wakeCompensation({ context }: Pick<DispatchContext, 'context'>, { awaitedBy }: Receipt): void {
+  if (awaitedBy) context.backlogs?.of(awaitedBy.queue)?.recheck(awaitedBy.id);
 }

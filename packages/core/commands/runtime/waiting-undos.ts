@@ -2,7 +2,6 @@ import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { waitFor } from './backlog/turn.ts';
 import { begunCommandOf, type Delivered, type DispatchContext } from './delivered.ts';
 import type { Ending } from './receipt-protocol.ts';
-import type { Receipt } from './receipt.ts';
 import { pollByAge } from './retry-by-age.ts';
 
 // A compensation cannot undo a command whose outcome is unknown. So it waits, and the end of that command wakes it.
@@ -26,11 +25,6 @@ export async function afterItsCommand(
     const { clock, random } = service.context.runtime;
     throw waitFor('command', pollByAge(clock.now() - Date.parse(delivered.time), random));
   }
-}
-
-/** Wakes the compensation that a receipt had named before its command ended. */
-export function wakeCompensation({ context }: Pick<DispatchContext, 'context'>, { awaitedBy }: Receipt): void {
-  if (awaitedBy) context.backlogs?.of(awaitedBy.queue)?.recheck(awaitedBy.id);
 }
 
 /** Names a compensation in the receipt of its command. @returns false if an older copy of it is named there */

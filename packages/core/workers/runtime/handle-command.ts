@@ -13,9 +13,9 @@ import {
   type Ending,
 } from '../../commands/runtime/receipt-protocol.ts';
 import { NO_RECEIPT, type StoredReceipt } from '../../commands/runtime/receipt-store.ts';
-import { recordEnd } from '../../commands/runtime/runners.ts';
+import { recordEnd, wakeCompensation } from '../../commands/runtime/runners.ts';
 import { isInInbox } from '../../commands/runtime/takeover.ts';
-import { afterItsCommand, wakeCompensation } from '../../commands/runtime/waiting-undos.ts';
+import { afterItsCommand } from '../../commands/runtime/waiting-undos.ts';
 import { admitCall, isReplaced, REPLACED } from './admit-call.ts';
 import type { Call, RunningWorker } from './call.ts';
 import { callWorker, rollBackUnanswered } from './outside-calls.ts';
