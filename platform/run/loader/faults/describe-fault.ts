@@ -1,5 +1,4 @@
 import { stripVTControlCharacters } from 'node:util';
-import { configErrors } from '@tradewind/chassis/config.ts';
 import { errorMessage, isErrorLike } from '@tradewind/chassis/error-message.ts';
 import { Refusals } from '@tradewind/messages/refusals.ts';
 import { cureOf } from './cure.ts';
@@ -24,7 +23,7 @@ export function describeFault(error: unknown): string {
 
 /** Sorts refusals by file and line. A part may be checked several times, and services share variables, so repeats are left out. */
 function describeRefusals({ all }: Refusals): string {
-  const isOfVariables = (each: Error) => configErrors.is(each, 'config-invalid') && !locate(each);
+  const isOfVariables = (each: Error) => isConfigInvalid(each) && !locate(each);
   const ofCode = all.filter((each) => !isOfVariables(each)).map(describeFault);
   const ofVariables = all.filter(isOfVariables).flatMap(({ message }) => message.split('\n'));
   const lines = [...new Set([...ofCode.sort(new Intl.Collator('en', { numeric: true }).compare), ...ofVariables])];
@@ -55,7 +54,7 @@ function summarise(error: unknown): string {
   const message = errorMessage(error).trim();
   if (!isErrorLike(error)) return `throws ${message.split('\n')[0]}`;
   // All wrong variables are named at once, since each attempt may cost a deployment.
-  if (configErrors.is(error, 'config-invalid')) return message.replaceAll('\n', '; ');
+  if (isConfigInvalid(error)) return message.replaceAll('\n', '; ');
   // The message of a ZodError is indented JSON, whose first line says nothing.
   if (/^[[{]\n/.test(message)) return message.replaceAll(/\s+/g, ' ').slice(0, MAX_JSON_LENGTH);
   return message.split('\n')[0] || error.name;
@@ -66,4 +65,9 @@ function explainMissingPlace(error: unknown): string | undefined {
   if (!places) return undefined;
   const perhaps = places.length > 0 ? `; perhaps it comes from ${places.slice(0, MAX_PLACES).join(' or ')}` : '';
   return `that is not an Error, and so has no stack${perhaps}`;
+}
+
+/** The module that defines this error loads zod, which `--help` must do without. */
+function isConfigInvalid(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === 'config-invalid';
 }
