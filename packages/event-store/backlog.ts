@@ -6,6 +6,8 @@ import type { Task } from '@tradewind/tasks/port.ts';
 /** Each key has a line of rows in each lane. A row in this lane needs no call, so no hold and no order keeps it back. */
 export const FREE_LANE = 0;
 
+const PAGE_SIZE = 200;
+
 export interface Backlogs {
   /**
    * Makes a step's changes in the order of its fields, all or none, and reads the backlog as it is then. A step without changes
@@ -57,8 +59,8 @@ export interface Waiting {
   waitMs: number;
   /** The word under which the row is counted. */
   waitsFor: string;
-  /** What its holders keep of the row's attempts. A summary shows `error`. */
-  notes: { error?: string | undefined };
+  /** What its holders keep of the row's attempts. A summary shows the `error` with the latest `failedAt`. */
+  notes: { error?: string | undefined; failedAt?: number | undefined };
 }
 
 export interface NewRow extends Waiting {
@@ -113,7 +115,7 @@ export interface BacklogSummary {
   counts: Record<string, number>;
   /** When the oldest of those was added. */
   since: number | null;
-  /** The last error of one row that is held, or is the next of its lane. */
+  /** The error of the row that has failed last. */
   error: string | null;
 }
 
@@ -127,4 +129,14 @@ export interface ListedCommand {
 export function hasChanges({ remove, putBack, release, add, recheck, hold, lift, state, claim, holder }: BacklogStep) {
   const lists = [remove, putBack, release, add, recheck, hold];
   return lists.some((list) => list?.length) || (lift ?? state ?? claim ?? holder) !== undefined;
+}
+
+/** Reads all commands of a backlog, a page at a time and oldest first. */
+export async function* readBacklog(store: Backlogs, queue: string): AsyncIterable<ListedCommand[]> {
+  for (let last: ListedCommand | undefined; ;) {
+    const page = await store.listBacklog(queue, last, PAGE_SIZE);
+    if (page.length > 0) yield page;
+    if (page.length < PAGE_SIZE) return;
+    last = page.at(-1);
+  }
 }

@@ -28,6 +28,13 @@ const catalog = contract('catalog', { commands: { SetPrice: price }, events: { P
 const market = contract('market', { commands: { Offer: price } });
 const desk = contract('desk', { commands: { Do: job, Undo: job }, events: { Done: job, Undone: job } });
 
+const product = aggregate(catalog, 'product', {
+  id: 'productId',
+  initial: {},
+  evolve: { PriceSet: (state) => state },
+  decide: { SetPrice: catalog.PriceSet },
+});
+
 let bed: SystemTestBed;
 /** The calls that have begun, and those that have succeeded. */
 let calls: { name: string; at: number; isLate?: boolean | undefined }[];
@@ -55,12 +62,6 @@ const pause = (replica: Replica, queue: string, verb = 'pause') =>
   bed.request(replica, `POST /worker-states/${queue.replace(/\..*/, '')}/${verb}`, { body: { worker: queue } });
 
 describe('a key with atOnce: 1', () => {
-  const product = aggregate(catalog, 'product', {
-    id: 'productId',
-    initial: {},
-    evolve: { PriceSet: (state) => state },
-    decide: { SetPrice: catalog.PriceSet },
-  });
   const copy = ({ productId, cents }: Price, { isLate }: { isLate?: boolean }) => act(`${productId} ${cents}`, isLate);
   const shop = ({ keep, attempts }: { keep?: 'latest'; attempts?: number } = {}) => {
     const limits = { each: { by: 'productId', atOnce: 1, keep } } as const;
@@ -124,6 +125,25 @@ describe('a key with atOnce: 1', () => {
     await expectLedgerToHold(bed, declared);
   });
 
+  test('keeps that order if the process that changes the keys stops midway', async () => {
+    const old = await bed.start(
+      service(catalog, [product, on(catalog.PriceSet).run(copy), post('/prices', catalog.SetPrice)]),
+    );
+    fails = (name) => new RetryAfter(name === 'a 1' ? '60s' : '30s');
+    await setPrices(old, 'a', 1, 2, 3);
+    await pass(3_000);
+    await old.stop();
+    fails = () => undefined;
+    const declared = shop();
+    const first = await bed.start(declared);
+    await pass(100);
+    await first.stop();
+    await bed.start(declared);
+    await pass(70_000);
+    expect(pricesOf('a')).toEqual(['1', '2', '3']);
+    await expectLedgerToHold(bed, declared);
+  });
+
   test('keeps that order if a call goes on after its deadline', async () => {
     const limits = { each: { by: 'productId', atOnce: 1 } } as const;
     const copying = on(catalog.PriceSet).run(copy, { limits, deadline: '1s' });
@@ -184,6 +204,13 @@ describe('a key with atOnce: 1', () => {
       lastError: 'no such currency',
     });
     expect(await replica.metrics.metrics()).toContain('worker_commands{worker="catalog.on-price-set",state="retry"} 1');
+  });
+
+  test('shows the error of the call that has failed last', async () => {
+    const replica = await bed.start(shop());
+    fails = (name) => new RetryAfter(name === 'b 1' ? '7200' : '1h');
+    for (const productId of 'ab') await setPrices(replica, productId, 1).then(() => pass(1_000));
+    expect((await reportOf(replica, 'catalog'))?.lastError).toBe('the worker asks to be tried again after 7200 s');
   });
 });
 
@@ -266,6 +293,21 @@ describe("the commands of a saga's worker", () => {
     await pass(2_000);
     expect(done.toSorted()).toEqual(['a0', 'a1', 'b0']);
     await expectLedgerToHold(bed, declared);
+  });
+
+  test.each<[string, () => Error]>([
+    ['holds its key, in a worker that declares no keys', () => new RetryAfter('40s', { holds: 'key' })],
+    ['holds their worker, and names no time', () => new RetryAfter(null, { holds: 'worker' })],
+  ])("wait for a provider's word that %s", async (_, errorOf) => {
+    const [first, second] = await startTwo(office({ retries: { wait: '40s' } }));
+    fails = () => (calls.length === 0 ? errorOf() : undefined);
+    await order(first, 'a');
+    await pass(3_000);
+    await order(second, 'b');
+    await pass(15_000);
+    expect(calls).toHaveLength(1);
+    await pass(25_000);
+    expect(done.toSorted()).toEqual(['a0', 'b0']);
   });
 
   test.each(['worker', 'key', undefined] as const)(
@@ -357,6 +399,36 @@ describe("the commands of a saga's worker", () => {
     expect([calls.length, outcomes()]).toEqual([1, ['confirmed']]);
     await expectLedgerToHold(bed, declared);
   });
+});
+
+test('an aggregate takes the commands that wait for the paused worker which it replaces', async () => {
+  const offers = contract('offers', { commands: { Offer: price }, events: { Offered: price } });
+  const sender = service(catalog, [
+    product,
+    on(catalog.PriceSet).send(offers.Offer),
+    post('/prices', catalog.SetPrice),
+  ]);
+  const offer = aggregate(offers, 'offer', {
+    id: 'productId',
+    initial: {},
+    evolve: { Offered: (state) => state },
+    decide: { Offer: offers.Offered },
+  });
+  const old = await bed.start(service(offers, [worker(offers.Offer, { run: offers.Offered })]));
+  const prices = await bed.start(sender);
+  await pause(old, 'offers.offer');
+  const declared = service(offers, [offer]);
+  await bed.start(declared);
+  // The worker gives rows to some of these after the aggregate has found none.
+  await pass(20_000);
+  for (const productId of 'abcdef') await bed.request(prices, 'POST /prices', { body: { productId, cents: 1 } });
+  await pass(1_000);
+  expect((await reportOf(old, 'offers'))?.waiting?.commands).toBeGreaterThan(0);
+  await old.stop();
+  await pass(10_000);
+  const offered = bed.stored('offers').filter(({ type }) => type.includes('offered'));
+  expect(offered.map(({ subject }) => subject).sort()).toEqual([...'abcdef'].map((id) => `offer-${id}`));
+  await expectLedgerToHold(bed, sender, declared);
 });
 
 test.each([

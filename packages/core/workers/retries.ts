@@ -35,11 +35,15 @@ export class RetryAfter extends Error {
    * @param options with `holds`, the other commands of its key in `limits.each` wait too, or all of its worker.
    */
   constructor(wait: string | null | undefined, options?: FailureOptions & { holds?: 'key' | 'worker' | undefined }) {
-    super(`the worker asks to be tried again after ${wait}`, options);
+    super(`the worker asks to be tried again ${describeWait(wait)}`, options);
     this.wait = wait;
     this.effect = options?.effect;
     this.holds = options?.holds;
   }
+}
+
+function describeWait(wait: RetryAfter['wait']): string {
+  return wait ? `after ${wait}${/^\d{1,9}$/.test(wait) ? ' s' : ''}` : 'later';
 }
 
 /** A worker throws this in the place of an ordinary error, to say what it knows about the failure. */

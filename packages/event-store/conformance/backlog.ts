@@ -34,7 +34,7 @@ export function backlog(open: OpenStore): void {
       lane: 2,
       waitMs,
       waitsFor: 'retry',
-      notes: { error: `${id}!` },
+      notes: { error: `${id}!`, failedAt: 1 },
     });
     const summary = async () => (await fixture.store.summarizeBacklogs(['other', 'q']))[1];
 
@@ -74,6 +74,15 @@ export function backlog(open: OpenStore): void {
       expect(await summary()).toMatchObject({ counts: { retry: 1, turn: 1 }, error: 'b!', since: expect.any(Number) });
       expect((await claim(['c'])).claimed).toMatchObject([{ id: 'c', redelivered: true }]);
       expect([(await summary())?.counts, (await summary())?.held]).toEqual([{ retry: 1 }, 1]);
+    });
+
+    test('shows the error of the row that has failed last', async () => {
+      const failed = (id: string, failedAt: number) => row(id, { key: id, notes: { error: `${id}!`, failedAt } });
+      await step({ add: [failed('a', 9), failed('b', 10), failed('c', 8), row('d')] });
+      expect((await summary())?.error).toBe('b!');
+      await claim(['b']);
+      await step({ holder: as('me'), remove: ['b'] });
+      expect((await summary())?.error).toBe('a!');
     });
 
     test('has one row for a command, with the message that was sent first', async () => {

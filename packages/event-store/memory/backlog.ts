@@ -193,6 +193,9 @@ function listLines({ rows, claimedAt, holds }: DurableBacklog) {
 
 function summarize({ rows, state }: DurableBacklog, now: number): BacklogSummary {
   const waiting = unheld(rows);
+  const failures = [...rows.values()].flatMap(({ notes: { error, failedAt } }) =>
+    failedAt ? { error, failedAt } : [],
+  );
   const groups = [...Map.groupBy(waiting, ({ waitsFor }) => waitsFor)];
   return {
     now,
@@ -200,6 +203,6 @@ function summarize({ rows, state }: DurableBacklog, now: number): BacklogSummary
     held: rows.size - waiting.length,
     counts: Object.fromEntries(groups.map(([waitsFor, { length }]) => [waitsFor, length])),
     since: waiting.length > 0 ? waiting.reduce((first, { since }) => Math.min(first, since), Infinity) : null,
-    error: [...rows.values()].find(({ notes }) => notes.error !== undefined)?.notes.error ?? null,
+    error: failures.sort((a, b) => b.failedAt - a.failedAt)[0]?.error ?? null,
   };
 }

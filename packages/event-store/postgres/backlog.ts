@@ -23,14 +23,8 @@ const SUMMARIZE = {
           select waits_for, -1 from backlog where queue = asked.queue and length(holder) > 0
         ) parts group by waits_for having sum(n) > 0) totals) as counts,
       (select since from backlog where queue = asked.queue and since > 0 and coalesce(holder, '') = '' order by since limit 1) as since,
-      (select error from (
-        select notes ->> 'error' as error from backlog where queue = asked.queue and length(holder) > 0
-        union all
-        select head.notes ->> 'error' from unnest(backlog_lanes(known.counts)) used(lane),
-          lateral (select key from backlog_lines where queue = asked.queue and lane = used.lane and turn > 0 order by turn limit 1) line,
-          lateral (select notes from backlog where queue = asked.queue and key = line.key and lane = used.lane and holder is null
-            order by place, tie limit 1) head
-        ) some_rows where error is not null limit 1) as error
+      (select notes ->> 'error' from backlog where queue = asked.queue and notes ->> 'failedAt' is not null
+        order by (notes ->> 'failedAt')::float8 desc limit 1) as error
     from unnest($1::text[]) with ordinality asked(queue, k) left join backlog_queues known on known.queue = asked.queue collate "C"
     order by asked.k`,
 };

@@ -30,6 +30,7 @@ export function createAggregate<State>(
 function register(context: PartContext, commands: CommandType[], decider: AggregateDecider) {
   const commandDispatcher = context.use(dispatcher) as CommandDispatcher;
   const { service } = commandDispatcher;
+  for (const { queue } of commands) context.backlogs?.inherit(queue);
   return commandDispatcher.register(commands, {
     executor: createExecutor(service, decider),
     receiverOf: (command) => createReceiver(service, decider, command),

@@ -8,7 +8,7 @@ import { retryByAge } from '../../commands/runtime/retry-by-age.ts';
 import { Withdrawals } from '../../commands/runtime/withdrawals.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { HandlerReceipts } from './handler-receipts.ts';
-import { obeyProvider } from './retries.ts';
+import { obeyProvider, withHold } from './retries.ts';
 
 /** Starts the consumers of a hand-written handler. Its commands wait, and are paused and probed, like those of a worker. */
 export function consumeCommands<Command extends CommandType>(
@@ -25,7 +25,7 @@ export function consumeCommands<Command extends CommandType>(
     if (turn?.type === 'replaced') return;
     if (turn && !mayCall(turn)) throw waitFor('turn');
     turn?.begin();
-    const obey = (error: unknown) => Promise.reject(obeyProvider(error, runtime.clock.now()).error ?? error);
+    const obey = (error: unknown) => Promise.reject(obeyProvider(error, runtime.clock.now()).error ?? withHold(error));
     const call = async () => handle(command, facts, envelope);
     return retryByAge(runtime, envelope, () => call().catch(obey));
   };

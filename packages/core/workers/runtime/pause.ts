@@ -15,6 +15,6 @@ export async function setPause(store: Backlogs, worker: string, pause: Pause | u
 /** Ends the waits that a provider has asked for: those of the worker, of its keys and of its commands. */
 export async function liftHolds(store: Backlogs, worker: string): Promise<void> {
   const { now } = await store.stepBacklog(worker, {});
-  const state: StateChange = { held: null, liftedAt: now };
+  const state: StateChange = { held: null, keyHeldUntil: null, liftedAt: now };
   await store.stepBacklog(worker, { lift: 'provider' satisfies WaitsFor, state });
 }

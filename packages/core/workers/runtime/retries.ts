@@ -57,7 +57,7 @@ export function backoffFor(backoff: Backoff | undefined, time: string): Backoff 
  * @returns the error to throw, and the receipt's next backoff; undefined if the error allows no retry.
  */
 export function afterFailure(cause: unknown, before: Partial<Backoff>, given: Circumstances): Next | undefined {
-  const outcome = outcomeOfError(cause);
+  const outcome = outcomeOfError(withHold(cause));
   if (outcome.type !== 'retry') return undefined;
   const { now: at, random, copy } = given;
   const again = (waitMs: number, counts?: Partial<Backoff>, uncounted = true) => ({
@@ -122,6 +122,13 @@ export function obeyProvider(
   const { holds } = cause as RetryAfter;
   const outcome: Retry = { type: 'retry', reason: reason(), delayMs: waitMs, uncounted: true, waitsFor, holds };
   return { error: new OutcomeError(outcome, { cause }), waitMs };
+}
+
+/** A `RetryAfter` without a readable wait is an ordinary failure. What it holds back waits for as long as its command does. */
+export function withHold(cause: unknown): unknown {
+  if (!(cause instanceof RetryAfter) || !cause.holds) return cause;
+  const outcome: Retry = { type: 'retry', reason: errorMessage(cause), holds: cause.holds };
+  return new OutcomeError(outcome, { cause });
 }
 
 export function hadNoEffect(cause: unknown): boolean {

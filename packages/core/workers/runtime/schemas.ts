@@ -20,7 +20,7 @@ export const workerReportSchema = z
     by: z.string().optional().meta({ description: 'Who has paused the worker.' }),
     reason: z.string().optional().meta({ description: 'Why the worker was paused.' }),
     waiting: waiting.optional().meta({ description: 'The commands that have left the queue, and wait.' }),
-    lastError: z.string().optional().meta({ description: 'The last error of a command that waits.' }),
+    lastError: z.string().optional().meta({ description: 'The latest error among the commands that wait.' }),
   })
   .meta({ id: 'WorkerState' });
 

@@ -55,12 +55,24 @@ function judgeCommands({ declared, last, current, events }: Evidence): Orphan[] 
   const kept = [...commandsIn(current), ...webhooks, ...(declared.abandoned ?? [])].map(kebabCase);
   const hasReceipts = declared.parts.some(({ kind }) => kind === dispatcher.kind);
   const gone = new Map([...(hasReceipts ? ofWorkers : []), ...commandsIn(last)].map((name) => [kebabCase(name), name]));
-  return [...gone]
-    .filter(([stored]) => !kept.includes(stored))
-    .map(([stored, name]) => ({
-      harms: false,
-      text: `the command${commandsIn(last).includes(name) ? '' : ' or webhook'} ${name} is gone, and nothing takes messages or dead letters from the queue ${declared.name}.${stored}: if it was renamed, give it { schema, formerly: '${name}' }; if nobody needs them, ${abandonPart(name)}`,
-    }));
+  return [...gone].flatMap(([stored, name]) => {
+    const reaction = findReactionOf(stored, last);
+    if (kept.includes(stored) || (reaction && declared.abandoned?.includes(reaction))) return [];
+    const [what, cure] = reaction
+      ? [`reaction ${reaction}`, `give on the option name: '${reaction}'`]
+      : [
+          `command${commandsIn(last).includes(name) ? '' : ' or webhook'} ${name}`,
+          `give it { schema, formerly: '${name}' }`,
+        ];
+    const text = `the ${what} is gone, and nothing takes the commands or dead letters of the queue ${declared.name}.${stored}: if it was renamed, ${cure}; if nobody needs them, ${abandonPart(reaction ?? name)}`;
+    return { harms: false, text };
+  });
+}
+
+/** The command of a reaction that runs a function has the reaction's name, and is in no contract. */
+function findReactionOf(command: string, last: ServiceRecord | undefined): string | undefined {
+  const isInContract = Object.keys(last?.handling ?? {}).some((type) => type.endsWith(`.${command}`));
+  return isInContract ? undefined : /^on-(.+)/.exec(command)?.[1];
 }
 
 /** Finds the commands that have gone from a handler to a part which would look only for receipts. */

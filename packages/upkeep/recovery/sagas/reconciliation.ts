@@ -2,6 +2,7 @@ import { settleAll } from '@tradewind/chassis/settle-all.ts';
 import { outcomeOf } from '@tradewind/core/sagas/domain/state.ts';
 import { eventsReadBy, qualifiedName } from '@tradewind/core/sagas/needs.ts';
 import type { TimerData } from '@tradewind/core/sagas/timer.ts';
+import { readBacklog } from '@tradewind/event-store/backlog.ts';
 import type { Timer } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { findCompleteFrom } from '../events/topic.ts';
@@ -15,7 +16,7 @@ import { Investigation } from './investigation.ts';
 import { listKinds, RECOVERY, WIDTH, type LoadedSaga, type SagaKind } from './kind.ts';
 import { readPublished } from './published.ts';
 import { wasSent, type Evidence, type Trace } from './trace.ts';
-import { readBacklog, readDeadLetters, readQueue, readUnlessDrained } from './waiting-commands.ts';
+import { readDeadLetters, readQueue, readUnlessDrained } from './waiting-commands.ts';
 
 /** How far a saga's consumer is assumed to have lagged behind the log, at most, when its database was backed up. */
 const CONSUMER_LAG_MS = 60_000;
@@ -129,9 +130,15 @@ export class Reconciliation {
     await settleAll(reading);
     const envelopes = (await Promise.all(reading)).flat();
     for (const investigation of this.#all) await investigation.noteCommands(envelopes);
-    for (const { service, queue } of commands)
-      for await (const page of readBacklog(this.#run.storeOf(service)?.store, queue))
-        for (const investigation of this.#all) await investigation.noteCommands(page);
+    for (const { service, queue } of commands) await this.#noteBacklog(service, queue);
+  }
+
+  async #noteBacklog(service: string, queue: string): Promise<void> {
+    const store = this.#run.storeOf(service)?.store;
+    for await (const page of store ? readBacklog(store, queue) : []) {
+      const envelopes = page.map(({ task }) => task.envelope);
+      for (const investigation of this.#all) await investigation.noteCommands(envelopes);
+    }
   }
 
   #noteUnread(service: string, queue: string, count: number): void {

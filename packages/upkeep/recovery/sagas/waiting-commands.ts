@@ -1,10 +1,8 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { Backlogs, ListedCommand } from '@tradewind/event-store/backlog.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { DEFAULT_RETRY, tasksErrors, type Tasks } from '@tradewind/tasks/port.ts';
 
 const DEAD_LETTERS = 10_000;
-const BACKLOG_PAGE = 200;
 const POLL_INTERVAL_MS = 250;
 const GIVE_BACK_AFTER_MS = 1_000;
 const COPIES_WITHIN_MS = 0.9 * GIVE_BACK_AFTER_MS;
@@ -34,16 +32,6 @@ export async function waitUntilDrained(
     await clock.sleep(POLL_INTERVAL_MS, signal);
   }
   return true;
-}
-
-/** Reads the commands that have left a queue for its backlog, a page at a time. A service without a store has none. */
-export async function* readBacklog(store: Backlogs | undefined, queue: string): AsyncIterable<Envelope[]> {
-  for (let last: ListedCommand | undefined; store;) {
-    const page = await store.listBacklog(queue, last, BACKLOG_PAGE);
-    if (page.length > 0) yield page.map(({ task }) => task.envelope);
-    if (page.length < BACKLOG_PAGE) return;
-    last = page.at(-1);
-  }
 }
 
 /** Reads a queue's dead letters. A queue that is lost has none. */

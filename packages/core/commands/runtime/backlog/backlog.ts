@@ -27,7 +27,7 @@ const OVERTAKES_BY_MS = 250;
 const POLL_MS = 1_000;
 /** A longer id would not fit into an index. */
 const MAX_ID_LENGTH = 512;
-const RUNS_LATE = 'Later commands of its key go on, so a redrive runs it late.';
+const RUNS_LATE = 'later commands of its key go on, so a redrive runs it late';
 const DONE = { type: 'done' } as const;
 
 type Claim = { row?: ClaimedRow; newPlace?: Place | undefined };
@@ -132,13 +132,14 @@ export class Backlog {
     const [holder, { keying }, { store, runtime, isCanary }] = [this.#holder, this.policy, this.#ports];
     if (this.#hasCheckedKeys || !holder.state) return;
     this.#hasCheckedKeys = true;
-    if (keying !== undefined && keying !== holder.state.keying && !isCanary)
+    const isUnfinished = keying !== holder.state.keying || holder.state.rekeyingUntil !== undefined;
+    if (keying !== undefined && isUnfinished && !isCanary)
       this.#track(rekey({ queue: this.#queue, keying, holder, store, clock: runtime.clock, signal }));
   }
 
   get #takesDirect(): boolean {
     const { state, now } = this.#holder;
-    return !this.policy.place && state !== undefined && !isClosed(state, now);
+    return !this.policy.place && state !== undefined && !isClosed(state, now) && (state.keyHeldUntil ?? 0) <= now;
   }
 
   /** 1. A message comes. Its command is called at once if nothing holds it back, and no row is due before it. */
@@ -182,7 +183,7 @@ export class Backlog {
    */
   async #keep(delivery: Delivery, { place }: Turn, outcome: DeliveryOutcome): Promise<DeliveryOutcome> {
     if (outcome.type !== 'retry' || outcome.reason.startsWith('store-')) return outcome;
-    const fate = decideFate(outcome, notesOf(delivery, place), this.#ports.runtime.random);
+    const fate = decideFate(outcome, notesOf(delivery, place), this.#ports.runtime);
     if (fate.type !== 'wait') return outcome;
     const row = toNewRow(delivery, place, fate);
     if (!isStorableText(row.id) || row.id.length > MAX_ID_LENGTH)
@@ -249,7 +250,7 @@ export class Backlog {
     const [{ runtime, isCanary }, { id }] = [this.#ports, delivery.envelope];
     const given =
       isCanary && outcome.type !== 'done' ? ({ ...outcome, type: 'retry', uncounted: true } as const) : outcome;
-    const fate = decideFate(given, notes, runtime.random, row);
+    const fate = decideFate(given, notes, runtime, row);
     const wait = fate.type === 'dead' ? await this.#bury(delivery, fate, notes, row?.inOrder) : fate;
     if (wait.type === 'done') return this.#holder.settle(id, { remove: [id] });
     if (newPlace) return this.#holder.settle(id, { remove: [id], replace: [toNewRow(delivery, newPlace, wait)] });
@@ -265,7 +266,7 @@ export class Backlog {
   ): Promise<Wait | typeof DONE> {
     const late: BacklogAttributes = { late: true };
     const told = inOrder
-      ? { envelope: { ...envelope, ...late }, reason: `${reason}\n${RUNS_LATE}` }
+      ? { envelope: { ...envelope, ...late }, reason: `${reason}\n(${RUNS_LATE})` }
       : { envelope, reason };
     try {
       await this.#ports.tasks.addDeadLetter(this.#queue, { exchange, routingKey, attempts, ...told });

@@ -1,11 +1,13 @@
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { Backlog, type BacklogPorts, type Policy } from './backlog.ts';
+import { consumeWithLeftRows } from './left-rows.ts';
 import type { PlacedTask } from './turn.ts';
 
 /** The backlogs of one service, by their queues. */
 export class ServiceBacklogs {
   readonly #ports: BacklogPorts;
   readonly #all = new Map<string, Backlog>();
+  readonly #inheriting = new Set<string>();
 
   constructor(ports: BacklogPorts) {
     this.#ports = ports;
@@ -18,6 +20,11 @@ export class ServiceBacklogs {
     return backlog;
   }
 
+  /** Lets the consumer of a queue without a backlog take the rows of a former one. That must happen before the queue is consumed. */
+  inherit(queue: string): void {
+    this.#inheriting.add(queue);
+  }
+
   of(queue: string): Backlog | undefined {
     return this.#all.get(queue);
   }
@@ -26,8 +33,10 @@ export class ServiceBacklogs {
   wrap(tasks: Tasks): Tasks {
     return {
       ...tasks,
-      consume: (queue, options, handle) =>
-        this.of(queue)?.consume(options, handle) ?? tasks.consume(queue, options, handle),
+      consume: (queue, options, handle) => {
+        if (this.#inheriting.has(queue)) return consumeWithLeftRows(this.#ports, queue, options, handle);
+        return this.of(queue)?.consume(options, handle) ?? tasks.consume(queue, options, handle);
+      },
       publish: (messages: PlacedTask[]) => {
         const backlog = messages[0]?.place && this.of(messages[0].routingKey);
         return backlog ? backlog.add(messages) : tasks.publish(messages);

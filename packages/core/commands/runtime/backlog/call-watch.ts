@@ -4,7 +4,7 @@ import { retryAfterError } from '@tradewind/tasks/settlement.ts';
 import { FAILURES_IN_ROW, FailureStreak } from './failure-streak.ts';
 import type { Holder } from './holder.ts';
 import { waitsForOf } from './rows.ts';
-import { probingOf } from './state.ts';
+import { probingOf, type WorkerState } from './state.ts';
 import type { Retry, Turn } from './turn.ts';
 
 interface Call {
@@ -73,10 +73,15 @@ export class CallWatch {
 
   /** Lets the call's key or the whole worker wait, if the provider has asked for that. */
   #holdBack(call: Call, { holds, delayMs: forMs = 0 }: Retry): void {
-    const { state, now } = this.#holder;
-    if (holds === 'key') this.#holder.steps.change({ hold: [{ key: call.key(), forMs }] });
+    const { state = {}, now } = this.#holder;
+    if (holds === 'key') this.#holdKey(call.key(), forMs, state);
     if (holds !== 'worker') return;
-    const { since, until } = state?.held && state.held.until > now ? state.held : { since: now, until: now };
+    const { since, until } = state.held && state.held.until > now ? state.held : { since: now, until: now };
     this.#holder.changeState({ held: { since, until: Math.max(until, now + forMs) } });
+  }
+
+  #holdKey(key: string, forMs: number, { keyHeldUntil = 0 }: WorkerState): void {
+    this.#holder.steps.keep({ hold: [{ key, forMs }] });
+    this.#holder.changeState({ keyHeldUntil: Math.max(keyHeldUntil, this.#holder.now + forMs) });
   }
 }

@@ -1,13 +1,13 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { FREE_LANE, type Backlogs, type ListedCommand } from '@tradewind/event-store/backlog.ts';
+import { FREE_LANE, readBacklog, type Backlogs } from '@tradewind/event-store/backlog.ts';
 import type { Holder } from './holder.ts';
+import { isRekeying } from './state.ts';
 
 // A release can change how a worker finds its keys. A row that kept its old key could be overtaken by a later command, and only
 // the handler can read a command's data. So all rows are sent through the handler, without a call, and wait again under new keys.
 
-const PAGE = 500;
 const POLL_MS = 250;
-/** Calls go on after this time if the process dies meanwhile. Each further row then gets its key when it next waits. */
+/** Calls go on after this time, even if one under an old key still runs. Each further row then gets its key when it next waits. */
 const LONGEST_MS = 300_000;
 
 interface Rekeying {
@@ -19,25 +19,29 @@ interface Rekeying {
   signal: AbortSignal;
 }
 
-/** Makes this process's keying that of the backlog. The holder must have a view, and claims no call from now until the end. */
+/**
+ * Makes this process's keying that of the backlog. The holder must have a view, and claims no call from now until the end. If the
+ * process stops midway, calls stay held back, and each process of its release that finds them so does the work too.
+ */
 export async function rekey(given: Rekeying): Promise<void> {
-  const { keying, holder } = given;
-  if (holder.size === 0) return holder.changeState({ keying });
-  const rekeyingUntil = holder.now + LONGEST_MS;
-  holder.changeState({ keying, rekeyingUntil });
+  const { keying, holder, signal } = given;
+  if (holder.size === 0) return holder.changeState({ keying, rekeyingUntil: null });
+  holder.changeState({ keying, rekeyingUntil: holder.now + LONGEST_MS });
   await holder.steps.untilIdle();
-  const goesOn = () => !given.signal.aborted && holder.now < rekeyingUntil;
+  const isInCharge = () => !signal.aborted && holder.state?.keying === keying;
+  const goesOn = () => isInCharge() && isRekeying(holder.state ?? {}, holder.now);
   for (let isDone = false; !isDone && goesOn();) isDone = await passAll(given, goesOn).catch(() => false);
-  holder.changeState({ rekeyingUntil: null });
+  if (isInCharge()) holder.changeState({ rekeyingUntil: null });
 }
 
 async function passAll({ queue, store, clock, signal }: Rekeying, goesOn: () => boolean): Promise<true> {
   await clock.sleep(POLL_MS, signal);
   const { now: begunAt } = await store.stepBacklog(queue, {});
-  for (let page: ListedCommand[] | undefined; page?.length !== 0 && goesOn();) {
+  for await (const page of readBacklog(store, queue)) {
     // A row that has got its key is a new one, and would be listed again.
-    page = (await store.listBacklog(queue, page?.at(-1), PAGE)).filter(({ since }) => since <= begunAt);
-    await store.stepBacklog(queue, { recheck: page.map(({ id }) => id) });
+    const recheck = page.flatMap(({ id, since }) => (since <= begunAt ? id : []));
+    if (recheck.length === 0 || !goesOn()) break;
+    await store.stepBacklog(queue, { recheck });
   }
   for (; goesOn(); await clock.sleep(POLL_MS, signal)) {
     const { ready, held } = await store.stepBacklog(queue, { want: 1 });

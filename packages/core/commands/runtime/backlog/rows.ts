@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Random } from '@tradewind/chassis/random.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { FREE_LANE, type ClaimedRow, type NewRow, type Waiting } from '@tradewind/event-store/backlog.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { DEFAULT_RETRY, type Delivery, type DeliveryOutcome } from '@tradewind/tasks/port.ts';
@@ -12,10 +12,13 @@ import { toUsualPlace, USUAL_PRIORITY, type Place, type Retry, type WaitsFor } f
 /** Matches the reasons of failures in the runtime and its servers, which say nothing about a worker's provider. */
 const OWN_FAILURE = /^(worker-unavailable|(store|tasks|log)-[a-z-]+|stream-conflict):/;
 
+type Runtime = Pick<ServiceRuntime, 'clock' | 'random'>;
+
 /** What a row keeps of its command's attempts. */
 export interface Notes extends AttemptCounts {
   priority: number;
   error?: string | undefined;
+  failedAt?: number | undefined;
   /** Set for a command that has failed for good, and whose dead letter the broker has not taken yet. */
   dead?: { reason: string; attempts: number };
 }
@@ -57,12 +60,18 @@ export function waitForTurn(notes: Notes, waitMs = 0): Wait {
  * Applies the rules of a queue to an outcome, so that a row has as many attempts as a message would.
  * @param row is undefined for a command that has come from its queue
  */
-export function decideFate(outcome: DeliveryOutcome, before: Notes, random: Random, row?: ClaimedRow): Fate {
+export function decideFate(
+  outcome: DeliveryOutcome,
+  before: Notes,
+  { clock, random }: Runtime,
+  row?: ClaimedRow,
+): Fate {
   const settlement = decideSettlement(outcome, before, DEFAULT_RETRY, random);
   if (settlement.type !== 'again') return settlement;
   const { delayMs: waitMs, attempt, retries, reason } = settlement;
   const [{ postponed }, waitsFor] = [outcome as Retry, waitsForOf(outcome as Retry)];
-  const notes = postponed ? before : { priority: before.priority, attempt, retries, error: toDetail(reason) };
+  const failure = { attempt, retries, error: toDetail(reason), failedAt: clock.now() };
+  const notes = postponed ? before : { priority: before.priority, ...failure };
   // Nothing was learned about a row that was sent ahead, so it is sent ahead again.
   if (row?.lane === FREE_LANE && !postponed)
     return { type: 'wait', lane: FREE_LANE, waitMs, waitsFor: row.waitsFor, notes };

@@ -10,6 +10,8 @@ export interface WorkerState {
   probing?: Probing;
   /** The provider has asked the whole worker to wait. */
   held?: { since: number; until: number };
+  /** Until when the provider has asked some key to wait. New commands get rows meanwhile, since only those have keys. */
+  keyHeldUntil?: number;
   /** When an operator last ended the waits that the provider had asked for. */
   liftedAt?: number;
   /** The way in which the keys of the rows were found, as in `Policy`. */
