@@ -126,7 +126,14 @@ export class Holder {
   settle(id: string, changes: Omit<Changes, 'add'>): void {
     this.#inHand.delete(id);
     this.steps.keep(changes);
-    this.#stepSoon();
+    this.stepSoon();
+  }
+
+  /** Asks for a step, which may wait briefly for further calls to end. */
+  stepSoon(): void {
+    const wake = () => void this.steps.wake();
+    if (!this.taker || this.#inHand.size <= this.taker.slots / 2) wake();
+    else this.#cancelGathering ??= this.#options.runtime.clock.after(GATHER_MS, wake);
   }
 
   /** Makes a last attempt at the changes that wait. What is left expires with the lease. */
@@ -241,17 +248,11 @@ export class Holder {
       .map(({ id, holder }) => ({ id, holder }));
   }
 
-  #stepSoon(): void {
-    const wake = () => void this.steps.wake();
-    if (!this.taker || this.#inHand.size <= this.taker.slots / 2) wake();
-    else this.#cancelGathering ??= this.#options.runtime.clock.after(GATHER_MS, wake);
-  }
-
   /** Sets the timer for the next step. */
   #sleep(): void {
     this.#cancelTimer?.();
     const waitMs = this.#last?.isSure ? this.#findWait(this.#last.view) : AFTER_FAILURE_MS;
-    if (waitMs <= 0) return this.#stepSoon();
+    if (waitMs <= 0) return this.stepSoon();
     if (waitMs < Infinity && (this.taker || this.#inHand.size > 0))
       this.#cancelTimer = this.#options.runtime.clock.after(waitMs, () => void this.steps.wake());
   }

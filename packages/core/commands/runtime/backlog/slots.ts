@@ -4,7 +4,7 @@ import type { Holder } from './holder.ts';
 /** A message waits this long for a slot. If it got a row at once, one retry would turn a busy queue into rows. */
 const WAITS_FOR_SLOT_MS = 250;
 
-type Rows = Pick<Holder, 'claiming' | 'hasDue' | 'steps'>;
+type Rows = Pick<Holder, 'claiming' | 'hasDue' | 'stepSoon'>;
 
 /** Shares the slots of one consumer between its queue's messages and its backlog's rows. A row that is due goes first. */
 export class CallSlots {
@@ -53,7 +53,7 @@ export class CallSlots {
 
   give(): void {
     this.#used -= 1;
-    if (this.#rows.hasDue) void this.#rows.steps.wake();
+    if (this.#rows.hasDue) this.#rows.stepSoon();
     else this.admitWaiting();
   }
 
