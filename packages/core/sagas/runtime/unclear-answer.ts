@@ -5,7 +5,7 @@ import type { SagaDefinition } from '../definition.ts';
 import { findStep } from '../find-step.ts';
 import type { Addressed } from './inputs.ts';
 
-/** Warns of an answer that its step does not list. It fails the step as a rejection does, but is a mistake in the code. */
+/** Warns of an answer that its step does not list. That is a mistake in the code, whether or not it fails the step. */
 export function warnIfUnclear(
   logger: Logger,
   { title, steps }: SagaDefinition,
@@ -16,5 +16,5 @@ export function warnIfUnclear(
   const step = findStep(steps, addressed.input.step);
   if (step?.kind !== 'command') return;
   const err = new Error(addressed.input.detail, { cause: step.declaredAt });
-  logger.warn({ err, ...messageFields(answer) }, `the step ${step.name} of the saga ${title} has failed`);
+  logger.warn({ err, ...messageFields(answer) }, `the step ${step.name} of the saga ${title} has got an answer that it does not list`);
 }
