@@ -3,7 +3,7 @@ import type { Version } from '../port.ts';
 import type { Database, Statement } from './database.ts';
 import { isTransientConflict } from './errors.ts';
 import { createGroupParameters } from './group-parameters.ts';
-import { APPENDED, PARAMETERS, toGroupText } from './group-sql.ts';
+import { PARAMETERS, toGroupText } from './group-sql.ts';
 import type { EventPlaces } from './placed-events.ts';
 import type { PreparedAppend } from './prepare.ts';
 
@@ -64,9 +64,10 @@ export class GroupStatement {
     const known = this.#statements.get(kind);
     if (known) return known;
     const stores = this.#stores;
-    const claims = queues ? `to_json(${this.#queues?.toSql(APPENDED, PARAMETERS.length * stores.length + 1)})` : 'null';
+    const toClaims = (failures: string) =>
+      queues ? `to_json(${this.#queues?.toSql(failures, PARAMETERS.length * stores.length + 1)})` : 'null';
     const name = stores.length === 1 ? kind : `${kind} in ${stores.map(({ entry }) => entry?.id).join()}`;
-    const made = { name, text: toGroupText(stores, claims) };
+    const made = { name, text: toGroupText(stores, toClaims) };
     this.#statements.set(kind, made);
     return made;
   }

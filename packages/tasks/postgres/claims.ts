@@ -1,11 +1,11 @@
-import { sqlstate, toAssertion } from '@tradewind/chassis/postgres/errors.ts';
-import { renameSchemas } from '@tradewind/chassis/postgres/schema.ts';
+import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
+import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { decodeTask } from '../message.ts';
 import type { Task } from '../port.ts';
 import { requireQueue, routeToQueues } from '../topology.ts';
 import type { ClaimedDelivery } from './consumed-queue.ts';
-import { isSessionOver } from './failure.ts';
+import { isSessionOver, isTopologyChanged } from './failure.ts';
 import type { FetchLoop } from './fetch-loop.ts';
 import type { Claimant } from './held-claims.ts';
 import type { StoredQueue, StoredTopology, TopologyCache } from './topology-cache.ts';
@@ -17,7 +17,7 @@ export type EncodedTask = Pick<Task, 'exchange' | 'routingKey'> & { line: string
 export interface QueuesInCommit {
   /**
    * Returns the SQL expression that queues the messages of an entry. Its value is the ids of those that are claimed.
-   * @param failures the name of a relation with one row, whose array `failures` is not null for an append that has failed
+   * @param failures an expression for an array that is not null for an append that has failed
    * @param first the number of the first of the parameters that `QueueEntry.values` fills
    */
   toSql(failures: string, first: number): string;
@@ -53,7 +53,6 @@ interface Options {
   onPublished(queues: Iterable<string>): void;
 }
 
-const TOPOLOGY_CHANGED = 'the topology of the queues has changed';
 /** Nobody waits on this channel. Any wakeup ends a process's rest, and a claim lasts only while its heartbeats go on. */
 const CLAIMED_CHANNEL = 'claimed';
 
@@ -69,19 +68,8 @@ export class Claims implements QueuesInCommit {
   }
 
   toSql(failures: string, first: number): string {
-    const [session, epoch, version, copies] = [0, 1, 2, 3].map((at) => `$${first + at}`);
-    const published = toAssertion(`tasks.publish(${version}, queues, list)`, `'${TOPOLOGY_CHANGED}'`);
-    return renameSchemas(this.#options.url, ['tasks'])(`(
-      with sent as materialized (
-        select copy.* from ${failures} f,
-          rows from (json_to_recordset(${copies}::json) as (owner int, queue int, claimed boolean, task json))
-            with ordinality as copy(owner, queue, claimed, task, k)
-        where f.failures[copy.owner] is null),
-      claimed as materialized (
-        select case when queues is null then '{}' else array(select tasks.adopt(${session}, ${epoch}, queues, list)) end as ids
-        from (select array_agg(queue order by k) as queues, json_agg(task order by k) as list from sent where claimed) as own)
-      select case when ${published} = 0 then ids end
-      from claimed, (select array_agg(queue order by k) as queues, json_agg(task order by k) as list from sent where not claimed) as rest)`);
+    const values = [0, 1, 2, 3].map((at) => `$${first + at}`);
+    return `${schemaNamed(this.#options.url, 'tasks')}.enter(${values.join(', ')}, ${failures})`;
   }
 
   enter(appends: EncodedTask[][]): QueueEntry | undefined {
@@ -95,8 +83,9 @@ export class Claims implements QueuesInCommit {
       ({ append, queue, isClaimed, line }) =>
         `{"owner":${append + 1},"queue":${queue.id},"claimed":${isClaimed},"task":${line}}`,
     );
+    const session = copies.some(({ isClaimed }) => isClaimed) ? claimant?.session : undefined;
     return {
-      values: [claimant?.session, claimant?.epoch, topology.version, `[${rows.join()}]`],
+      values: [session, claimant?.epoch, topology.version, `[${rows.join()}]`],
       has: (append) => routed[append] !== undefined,
       committed: (ids, hasFailed) =>
         this.#begin(
@@ -141,7 +130,7 @@ export class Claims implements QueuesInCommit {
   async #noteFailure(error: unknown): Promise<boolean> {
     const { topologies, fetchLoop } = this.#options;
     const message = error instanceof Error ? error.message : '';
-    if (message.includes(TOPOLOGY_CHANGED))
+    if (isTopologyChanged(error))
       return topologies.refresh().then(
         () => true,
         () => false,
