@@ -41,24 +41,21 @@ export function storableMessageJson(value: unknown, what: string): string {
  */
 export function checkNames(writes: StreamWrite[], effects: AppendEffects): void {
   for (const { stream } of writes) checkName(stream, 'stream name');
-  if (new Set(writes.map((write) => write.stream)).size < writes.length)
+  if (writes.length > 1 && new Set(writes.map((write) => write.stream)).size < writes.length)
     throw invalid('a stream is written twice in one append');
-  for (const name of namesOf(effects)) checkName(name, 'name');
+  forEachName(effects, (name) => checkName(name, 'name'));
   const { levels = [] } = effects;
-  if (new Set(levels.map(({ name }) => name)).size < levels.length)
+  if (levels.length > 1 && new Set(levels.map(({ name }) => name)).size < levels.length)
     throw invalid('a level is changed twice in one append');
 }
 
-function namesOf({ inbox, response, tasks = [], timers = {}, levels = [] }: AppendEffects): string[] {
-  const { set = [], clear = [] } = timers;
-  return [
-    ...(inbox ? [inbox.consumer, inbox.messageId] : []),
-    ...(response ? [response.scope, response.key, response.fingerprint] : []),
-    ...tasks.flatMap(({ exchange, routingKey }) => [exchange, routingKey]),
-    ...set.map((timer) => timer.id),
-    ...clear,
-    ...levels.map(({ name }) => name),
-  ];
+function forEachName({ inbox, response, tasks, timers, levels }: AppendEffects, visit: (name: string) => void): void {
+  if (inbox) [inbox.consumer, inbox.messageId].forEach(visit);
+  if (response) [response.scope, response.key, response.fingerprint].forEach(visit);
+  tasks?.forEach(({ exchange, routingKey }) => [exchange, routingKey].forEach(visit));
+  timers?.set?.forEach(({ id }) => visit(id));
+  timers?.clear?.forEach(visit);
+  levels?.forEach(({ name }) => visit(name));
 }
 
 function checkName(name: string, what: string): void {

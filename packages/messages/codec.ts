@@ -177,14 +177,16 @@ function findDifference(left: unknown, right: unknown): string | undefined {
  * @throws as `toWritten`
  */
 export function encode(definition: MessageDefinition, data: unknown, attributes: EnvelopeAttributes): NewEvent {
-  const { now, ...rest } = attributes;
-  const written = toWritten(definition, data);
-  return {
-    specversion: '1.0',
-    type: written.type,
-    time: new Date(now).toISOString(),
-    datacontenttype: 'application/json',
-    ...rest,
-    data: written.data,
-  };
+  const { now, id, ...rest } = attributes;
+  return toEvent(toWritten(definition, data), id, new Date(now).toISOString(), rest);
+}
+
+/** Puts a written message into an envelope, with attributes that several messages may share. */
+export function toEvent(
+  { type, data }: WireMessage,
+  id: string,
+  time: string,
+  shared: Omit<EnvelopeAttributes, 'id' | 'now'>,
+): NewEvent {
+  return { specversion: '1.0', type, time, datacontenttype: 'application/json', ...shared, id, data };
 }

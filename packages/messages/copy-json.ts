@@ -16,6 +16,11 @@ export function copyJson(value: unknown, replacer?: (field: string, value: unkno
   return json === undefined ? undefined : JSON.parse(json);
 }
 
+/** Copies a message, whose attributes are plain values. That is quicker than `copyJson`, which builds an object key by key. */
+export function copyMessage<Message extends { data: unknown }>(message: Message): Message {
+  return { ...message, data: copyJson(message.data) };
+}
+
 function copyPlain(value: unknown, depth: number): unknown {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
   // Adding zero turns -0 into 0, as JSON does.

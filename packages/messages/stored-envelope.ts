@@ -116,7 +116,21 @@ export function restoreEnvelope(stored: StoredEnvelope, stream: string, version:
 }
 
 function unpack(stored: StoredEnvelope, packed: string): Envelope {
-  const event: Partial<Record<keyof Envelope, unknown>> = { specversion: '1.0', datacontenttype: 'application/json' };
+  // V8 turns an object that gets a dozen computed keys into a slow dictionary, so those that each event has are here already.
+  const event: Partial<Record<keyof Envelope, unknown>> = {
+    specversion: '1.0',
+    datacontenttype: 'application/json',
+    id: undefined,
+    time: undefined,
+    source: undefined,
+    correlationid: undefined,
+    causationid: undefined,
+    type: undefined,
+    partitionkey: undefined,
+    data: undefined,
+    subject: undefined,
+    streamversion: undefined,
+  };
   const words = packed.split(' ');
   for (const [place, [name, packing]] of WORDS.entries()) {
     const word = words[place];

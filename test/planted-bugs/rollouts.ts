@@ -39,8 +39,8 @@ export const rolloutBugs: Mutant[] = [
     'done-step-still-needed',
     'a step that is done keeps the release before it from starting',
     'core/sagas/domain/needed-steps.ts',
-    'new Set([...open, ...undoable.flat()])',
-    'new Set([...open, ...reached, ...undoable.flat()])',
+    'open.has(step) || undoable.some(',
+    'open.has(step) || reached.has(step) || undoable.some(',
   ),
   inRollback(
     'version-written-early',

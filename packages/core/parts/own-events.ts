@@ -1,6 +1,12 @@
 import { types } from 'node:util';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { encode, parseMadeData, type EnvelopeAttributes, type KnownMessage } from '@tradewind/messages/codec.ts';
+import {
+  parseMadeData,
+  toEvent,
+  toWritten,
+  type EnvelopeAttributes,
+  type KnownMessage,
+} from '@tradewind/messages/codec.ts';
 import type { Contract, EventType, Named } from '@tradewind/messages/contract.ts';
 import { copyJson } from '@tradewind/messages/copy-json.ts';
 import type { Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
@@ -66,7 +72,8 @@ export function eventTypeOf({ service, events }: Contract, event: Named): EventT
 
 /** Builds the envelopes for the events of one decision, which all have the same partition key and cause. */
 export class EventWriter {
-  readonly #stamp: Omit<EnvelopeAttributes, 'id'>;
+  readonly #stamp: Omit<EnvelopeAttributes, 'id' | 'now'>;
+  readonly #time: string;
   readonly #contract: Contract;
   readonly #runtime: Pick<ServiceRuntime, 'clock' | 'random'>;
 
@@ -77,7 +84,8 @@ export class EventWriter {
   ) {
     this.#contract = contract;
     this.#runtime = runtime;
-    this.#stamp = { ...lineage, source: sourceOf(contract.service), partitionkey, now: runtime.clock.now() };
+    this.#stamp = { ...lineage, source: sourceOf(contract.service), partitionkey };
+    this.#time = new Date(runtime.clock.now()).toISOString();
   }
 
   /** Wraps events of the service's own contract in envelopes. */
@@ -86,6 +94,6 @@ export class EventWriter {
   }
 
   message({ definition }: Pick<EventType, 'definition'>, data: unknown, id = this.#runtime.random.id()): NewEvent {
-    return encode(definition, data, { ...this.#stamp, id });
+    return toEvent(toWritten(definition, data), id, this.#time, this.#stamp);
   }
 }

@@ -8,28 +8,56 @@ const MAX_OVERLAPPING_EVENTS = 256;
 
 /** Returns the values of one store's parameters, in their order. */
 export function createGroupParameters(group: PreparedAppend[], now: number): unknown[] {
-  const writes = group.flatMap((append) => append.writes);
-  const events = writes.flatMap((write) => write.events);
-  const locks = lockKeys(group.flatMap((append) => append.locked));
+  const { streams, expected, owners, locked, envelopes, eventWrites, eventPlaces, keyHashes } = toColumns(group);
+  const locks = lockKeys(locked);
   const values: Record<Parameter, unknown> = {
     // A null among the locks lets the group overlap others in a store that holds its topic.
-    locks: numbers(events.length <= MAX_OVERLAPPING_EVENTS ? ['null', ...locks] : locks),
+    locks: numbers(envelopes.length <= MAX_OVERLAPPING_EVENTS ? ['null', ...locks] : locks),
     appends: group.length,
-    streams: writes.map(({ stream }) => stream),
-    expected: numbers(writes.map(({ expected }) => expected ?? 'null')),
-    owners: numbers(group.flatMap((append, at) => append.writes.map(() => at + 1))),
+    streams,
+    expected: numbers(expected),
+    owners: numbers(owners),
     messages: listWithOwners(group, ({ inbox }) => (inbox === undefined ? [] : [inbox])),
     replies: listWithOwners(group, ({ response }) => (response === undefined ? [] : [response])),
     changes: listWithOwners(group, ({ levels }) => levels),
-    envelopes: events.length > 0 ? events.map(({ json }) => json).join('\n') : null,
-    eventWrites: numbers(writes.flatMap((write, at) => write.events.map(() => at + 1))),
-    eventPlaces: numbers(writes.flatMap((write) => write.events.map((_, place) => place + 1))),
-    keyHashes: numbers(events.map(({ event }) => hashOfKey(event.partitionkey))),
+    envelopes: envelopes.length > 0 ? envelopes.join('\n') : null,
+    eventWrites: numbers(eventWrites),
+    eventPlaces: numbers(eventPlaces),
+    keyHashes: numbers(keyHashes),
     timings: listWithOwners(group, ({ timers }) => timers),
     outgoing: listWithOwners(group, ({ isQueued, tasks }) => (isQueued ? [] : tasks.map(({ line }) => line))),
     now,
   };
   return PARAMETERS.map((name) => values[name]);
+}
+
+/** Lists the writes and the events of a group, with an array for each of their fields. */
+function toColumns(group: PreparedAppend[]) {
+  const columns = {
+    locked: [] as string[],
+    streams: [] as string[],
+    expected: [] as (number | 'null')[],
+    owners: [] as number[],
+    envelopes: [] as string[],
+    eventWrites: [] as number[],
+    eventPlaces: [] as number[],
+    keyHashes: [] as number[],
+  };
+  group.forEach(({ locked, writes }, at) => {
+    for (const name of locked) columns.locked.push(name);
+    for (const { stream, expected, events } of writes) {
+      const write = columns.streams.push(stream);
+      columns.expected.push(expected ?? 'null');
+      columns.owners.push(at + 1);
+      events.forEach(({ json, event }, place) => {
+        columns.envelopes.push(json);
+        columns.eventWrites.push(write);
+        columns.eventPlaces.push(place + 1);
+        columns.keyHashes.push(hashOfKey(event.partitionkey));
+      });
+    }
+  });
+  return columns;
 }
 
 /** Formats an array for PostgreSQL directly, since the driver would inspect and quote each element. */
@@ -42,6 +70,9 @@ function numbers(list: (number | 'null')[]): string {
  * the index of its append in the group, counted from 1.
  */
 function listWithOwners(group: PreparedAppend[], part: (append: PreparedAppend) => string[]): string | null {
-  const items = group.flatMap((append, at) => part(append).map((json) => `{"owner":${at + 1},${json.slice(1)}`));
+  const items: string[] = [];
+  group.forEach((append, at) => {
+    for (const json of part(append)) items.push(`{"owner":${at + 1},${json.slice(1)}`);
+  });
   return items.length > 0 ? `[${items.join(',')}]` : null;
 }

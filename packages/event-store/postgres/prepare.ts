@@ -1,8 +1,8 @@
-import { copyJson } from '@tradewind/messages/copy-json.ts';
+import { copyMessage } from '@tradewind/messages/copy-json.ts';
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import { shortenEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { EncodedTask } from '@tradewind/tasks/postgres/claims.ts';
-import type { AppendEffects, LevelChange, StreamWrite } from '../port.ts';
+import type { AppendEffects, LevelChange, StreamWrite, Timer } from '../port.ts';
 import { checkNames, rowOf, storableJson, storableMessageJson } from '../storable.ts';
 
 /** An append with its parts as JSON, ready for a group. */
@@ -41,10 +41,15 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects, sho
   checkNames(writes, effects);
   const { inbox, response, tasks = [], timers, levels = [] } = effects;
   const { set = [], clear = [] } = timers ?? {};
-  const [streams, once] = [writes.map(({ stream }) => stream), listWrittenOnce(effects)];
-  const locked = [...streams, ...levels.map(({ name }) => name), ...once];
+  const once = listWrittenOnce(effects);
+  const locked = writes
+    .map(({ stream }) => stream)
+    .concat(
+      levels.map(({ name }) => name),
+      once,
+    );
   return {
-    keys: [...streams.map((stream) => `stream ${stream}`), ...once, ...listChanged(effects)],
+    keys: writes.map(({ stream }) => `stream ${stream}`).concat(once, listChanged(effects)),
     locked,
     locks: locked.length,
     heads: new Map(),
@@ -57,11 +62,7 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects, sho
     response: response && storableJson(rowOf(response), 'answer'),
     tasks: tasks.map((task) => ({ ...task, line: storableMessageJson(task, task.envelope.type) })),
     isQueued: false,
-    timers: [
-      ...clear.map((id) => JSON.stringify({ id })),
-      // Of two timers with one id, the later one counts.
-      ...new Map(set.map((timer) => [timer.id, storableJson(timer, 'timer')])).values(),
-    ],
+    timers: clear.map((id) => JSON.stringify({ id })).concat(prepareTimers(set)),
     firstDueAt: set.reduce((first, { dueAt }) => Math.min(first, dueAt), Infinity),
     levels: levels.map(prepareLevelChange),
   };
@@ -69,7 +70,13 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects, sho
 
 function prepareEvent(event: NewEvent, shortens: boolean): PreparedEvent {
   const json = storableMessageJson(shortens ? shortenEnvelope(event) : event, event.type);
-  return { json, event: copyJson(event) as NewEvent };
+  return { json, event: copyMessage(event) };
+}
+
+/** Of two timers with one id, the later one counts. */
+function prepareTimers(set: Timer[]): string[] {
+  const latest = set.length > 1 ? [...new Map(set.map((timer) => [timer.id, timer])).values()] : set;
+  return latest.map((timer) => storableJson(timer, 'timer'));
 }
 
 function prepareLevelChange(change: LevelChange): string {
@@ -78,16 +85,15 @@ function prepareLevelChange(change: LevelChange): string {
 
 /** Names the rows that a second append must not write. */
 function listWrittenOnce({ inbox, response }: AppendEffects): string[] {
-  return [
-    ...(inbox ? [`inbox ${inbox.consumer}\0${inbox.messageId}`] : []),
-    ...(response ? [`answer ${response.scope}\0${response.key}`] : []),
-  ];
+  const names = inbox ? [`inbox ${inbox.consumer}\0${inbox.messageId}`] : [];
+  if (response) names.push(`answer ${response.scope}\0${response.key}`);
+  return names;
 }
 
 /** Names the timers that an append changes, and the levels whose revision it checks. */
 function listChanged({ timers: { set = [], clear = [] } = {}, levels = [] }: AppendEffects): string[] {
-  return [
-    ...[...set.map(({ id }) => id), ...clear].map((id) => `timer ${id}`),
-    ...levels.filter(({ expected }) => expected !== 'any').map(({ name }) => `level ${name}`),
-  ];
+  const names = clear.map((id) => `timer ${id}`);
+  for (const { id } of set) names.push(`timer ${id}`);
+  for (const { name, expected } of levels) if (expected !== 'any') names.push(`level ${name}`);
+  return names;
 }

@@ -100,7 +100,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
   );
   const reader = new PostgresReader(quick, topics, stores);
   const { ends, lag, groups, seek, truncate, noteEnds } = postgresPositions(durable, topics, leaseMs, stores);
-  const publisher = new PostgresPublisher(durable, (records) => recent.add(records));
+  const publisher = new PostgresPublisher(durable, (topic, records) => recent.add(topic, records));
   const members = new Map<GroupMember, string[]>();
   const runtime: GroupRuntime = {
     store: postgresGroupStore({
@@ -171,7 +171,7 @@ function describeMembers(members: Map<GroupMember, string[]>) {
 /** A record that has overtaken an open commit is announced twice, since its readers may not find it the first time. */
 function createAnnouncer(recent: RecentRecords, hints: LogHints, clock: Clock): PostgresLog['announce'] {
   const tell = (topic: string, records: PlacedRecord[], hasClaimed = false) => {
-    recent.add(records.map((each) => ({ ...each, topic })));
+    recent.add(topic, records);
     hints.announce(topic, records, hasClaimed);
     if (hasClaimed) clock.after(FOLLOWED_MS, () => hints.flush());
   };

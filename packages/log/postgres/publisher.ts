@@ -1,10 +1,9 @@
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import { copyJson } from '@tradewind/messages/copy-json.ts';
-import { encodeMessage } from '../message.ts';
+import { encodeMessage, type PlacedRecord } from '../message.ts';
 import { partitionForKey } from '../partition.ts';
 import type { Message, Position } from '../port.ts';
 import type { LogDatabase } from './database.ts';
-import type { PublishedRecord } from './recent-records.ts';
 import { TemplateCache } from './templates.ts';
 import type { StoredTopic } from './topics.ts';
 
@@ -30,11 +29,11 @@ interface PublishBatch {
 export class PostgresPublisher {
   readonly #database: LogDatabase;
   readonly #templates: TemplateCache;
-  readonly #onPublished: (records: PublishedRecord[]) => void;
+  readonly #onPublished: (topic: string, records: PlacedRecord[]) => void;
   readonly #lots: Batcher<PublishBatch, Position[]>;
 
   /** @param onPublished is called after each commit, before the calls that it has served resolve. */
-  constructor(database: LogDatabase, onPublished: (records: PublishedRecord[]) => void) {
+  constructor(database: LogDatabase, onPublished: (topic: string, records: PlacedRecord[]) => void) {
     this.#database = database;
     this.#templates = new TemplateCache(database);
     this.#onPublished = onPublished;
@@ -71,14 +70,14 @@ export class PostgresPublisher {
     const firsts = (row[0] as string[]).map(Number);
     const at = Number(row[1]);
     let n = 0;
-    const published = lots.map(({ topic, partitions, messages }) =>
-      messages.map(({ message: { key, envelope }, line }, index): PublishedRecord => {
+    const published = lots.map(({ partitions, messages }) =>
+      messages.map(({ message: { key, envelope }, line }, index): PlacedRecord => {
         const offset = (firsts[(slots[n] ?? 0) - 1] ?? 0) + (places[n] ?? 0);
         n += 1;
-        return { topic: topic.name, partition: partitions[index] ?? 0, offset, at, key, envelope, size: line.length };
+        return { partition: partitions[index] ?? 0, offset, at, key, envelope, size: line.length };
       }),
     );
-    this.#onPublished(published.flat());
+    lots.forEach(({ topic }, place) => this.#onPublished(topic.name, published[place] ?? []));
     return published.map((records) => records.map(({ partition, offset }) => ({ partition, offset })));
   }
 }

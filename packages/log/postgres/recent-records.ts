@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { partitionChannel } from '../group/member.ts';
-import type { FetchResult, PartitionRead, TopicPartition } from '../group/store.ts';
+import type { FetchResult, PartitionRead } from '../group/store.ts';
 import { UNCERTAIN_OFFSET, type PlacedRecord } from '../message.ts';
 import type { LogRecord } from '../port.ts';
 
@@ -8,9 +8,6 @@ import type { LogRecord } from '../port.ts';
 const KEEP_MS = 1_000;
 /** Limit on the size of the kept records of all partitions, in UTF-16 units. */
 const MAX_LENGTH = 8_000_000;
-
-/** A record that this process has published. */
-export type PublishedRecord = PlacedRecord & TopicPartition;
 
 interface KeptRecord {
   /** Groups share the record, as they do when they share a fetch. */
@@ -40,13 +37,20 @@ export class RecentRecords {
     for (const topic of topics) this.#topics.add(topic);
   }
 
-  add(records: PublishedRecord[]): void {
+  add(topic: string, records: PlacedRecord[]): void {
     const now = this.#clock.elapsed();
     for (const kept of this.#partitions.values()) {
       const young = kept.findIndex(({ keptUntil }) => keptUntil > now);
       if (young !== 0) this.#drop(kept, young === -1 ? kept.length : young);
     }
-    for (const published of records) if (this.#topics.has(published.topic)) this.#keep(published, now + KEEP_MS);
+    if (!this.#topics.has(topic)) return;
+    for (const [partition, own] of Map.groupBy(records, (each) => each.partition)) {
+      const channel = partitionChannel({ topic, partition });
+      const kept = this.#partitions.get(channel) ?? [];
+      this.#partitions.set(channel, kept);
+      for (const { offset, at, key, envelope, size } of own)
+        this.#keep(kept, { topic, partition, offset, at, key, envelope }, size, now + KEEP_MS);
+    }
   }
 
   /**
@@ -67,10 +71,7 @@ export class RecentRecords {
     return { records, more: start + limit < kept.length };
   }
 
-  #keep({ size, ...record }: PublishedRecord, keptUntil: number): void {
-    const channel = partitionChannel(record);
-    const kept = this.#partitions.get(channel) ?? [];
-    this.#partitions.set(channel, kept);
+  #keep(kept: KeptRecord[], record: LogRecord, size: number, keptUntil: number): void {
     // The answers of two connections may overtake each other. A reader of the earlier record must not stop after it.
     if ((kept.at(-1)?.record.offset ?? -1) > record.offset) return this.#drop(kept, kept.length);
     const fits = record.offset !== UNCERTAIN_OFFSET && this.#length + size <= MAX_LENGTH;

@@ -92,6 +92,7 @@ export function runningOf(plan: Plan, open: string[]): string[] {
  * altogether, and is known only as `charge:each`.
  */
 export function signaturesOf(step: string, traits: readonly Trait[]): string[] {
+  if (traits.length === 0) return [step];
   const isPlain = traits.every((trait) => trait === 'when' || trait === 'tolerated');
   return [...(isPlain ? [step] : []), ...traits.map((trait) => `${step}:${trait}`)];
 }

@@ -9,16 +9,17 @@ import type { Underway } from './state.ts';
  */
 export function neededSteps({ status, plan, stages, done }: Underway): string[] {
   const doneSteps = new Set(done.map(({ step }) => step));
-  const [open, reached] = [new Set<string>(), new Set<string>()];
-  for (const instance of stages.flat()) (doneSteps.has(instance) ? reached : open).add(baseOf(instance));
+  const open = new Set<string>();
+  const reached = new Set<string>();
+  for (const stage of stages)
+    for (const instance of stage) (doneSteps.has(instance) ? reached : open).add(baseOf(instance));
   const all = stepsOf(plan);
   for (const step of all) if (open.has(flowOf(plan, step).within ?? '')) open.add(step);
   const undoable = Object.entries(plan.undo).filter(([step, undo]) =>
     status === 'running' ? open.has(step) || reached.has(step) : open.has(undo),
   );
-  const needed = new Set([...open, ...undoable.flat()]);
   // A saga tells its children of its outcome, whether or not they are done.
-  return all
-    .filter((step) => needed.has(step) || hasTrait(plan, step, 'child'))
-    .flatMap((step) => signaturesOf(step, flowOf(plan, step).traits));
+  const isNeeded = (step: string) =>
+    open.has(step) || undoable.some((pair) => pair.includes(step)) || hasTrait(plan, step, 'child');
+  return ([] as string[]).concat(...all.filter(isNeeded).map((step) => signaturesOf(step, flowOf(plan, step).traits)));
 }

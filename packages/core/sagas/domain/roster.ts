@@ -43,7 +43,7 @@ export function isStepKnown(roster: Roster, saga: string, step: string): boolean
 
 /** Returns the steps of a plan, and their compensations. */
 export function stepsOf({ steps, afterwards, undo }: Plan): string[] {
-  return [...steps.flat(), ...afterwards.flat(), ...Object.values(undo)];
+  return ([] as string[]).concat(...steps, ...afterwards, Object.values(undo));
 }
 
 /** If no plan suits all processes, finds a step that is in another process's plan and unknown to this process. */

@@ -1,6 +1,6 @@
 import type { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { PlannedAppend } from '@tradewind/event-store/joint-append.ts';
-import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
+import type { AppendEffects, LevelChange, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import type { TakenAttribute } from '../../engine-events.ts';
 
@@ -17,6 +17,11 @@ export interface Step extends PlannedAppend {
 /** A draft's exclusive use of one saga or aggregate in this process. `latest` is its state after the draft's steps. */
 export interface Turn<State> {
   latest?: State;
+}
+
+/** The append of one store, while its steps are being joined. */
+interface JoinedAppend extends PlannedAppend {
+  effects: AppendEffects & { tasks: OutgoingTask[]; levels: LevelChange[] };
 }
 
 /** The steps that are to share a commit, while they are being decided. It does no I/O. */
@@ -72,29 +77,34 @@ export class Draft {
 
   /** Returns one append for each store, without the commands that are answered already. */
   toAppends(): PlannedAppend[] {
-    return [...Map.groupBy(this.steps, ({ store }) => store)].map(([store, steps]) => {
-      const all = steps.map(({ effects }) => effects);
-      const writes = joinWrites(steps.flatMap((step) => step.writes));
-      return {
-        store,
-        writes: writes.map((write) => ({ ...write, events: write.events.map((event) => this.#marked(event)) })),
-        effects: {
-          // Only the draft's first step can have an inbox row or a response.
-          ...all[0],
-          tasks: all
-            .flatMap(({ tasks = [] }) => tasks)
-            .filter((task) => !this.#handled.has(task))
-            .map((task) => (this.kept.has(task) ? { ...task, isKept: true } : task)),
-          levels: all.flatMap(({ levels = [] }) => levels),
-          timers: all.map(({ timers }) => timers).reduce(joinTimers),
-        },
-      };
-    });
+    const appends = new Map<Step['store'], JoinedAppend>();
+    for (const { store, writes, effects } of this.steps) {
+      // Only the draft's first step can have an inbox row or a response.
+      const append = appends.get(store) ?? { store, writes: [], effects: { ...effects, tasks: [], levels: [] } };
+      if (appends.has(store)) append.effects.timers = joinTimers(append.effects.timers, effects.timers);
+      appends.set(store, append);
+      for (const write of writes) this.#joinWrite(append, write);
+      this.#joinEffects(append, effects);
+    }
+    return [...appends.values()];
   }
 
   release(): void {
     this.stop();
     for (const release of this.#releases.splice(0)) release();
+  }
+
+  #joinWrite({ writes }: JoinedAppend, write: StreamWrite): void {
+    const events = write.events.map((event) => this.#marked(event));
+    const first = writes.find(({ stream }) => stream === write.stream);
+    if (first) first.events = first.events.concat(events);
+    else writes.push({ ...write, events });
+  }
+
+  #joinEffects({ effects }: JoinedAppend, { tasks = [], levels = [] }: AppendEffects): void {
+    for (const task of tasks)
+      if (!this.#handled.has(task)) effects.tasks.push(this.kept.has(task) ? { ...task, isKept: true } : task);
+    for (const level of levels) effects.levels.push(level);
   }
 
   #marked(event: NewEvent): NewEvent & TakenAttribute {
@@ -109,27 +119,20 @@ export class Draft {
 
   /** Whether a write was decided on the version that the draft leaves its stream in. */
   #follows(store: Step['store'], { stream, expected }: StreamWrite): boolean {
+    const isSame = (write: StreamWrite) => write.stream === stream;
     const last = this.steps
-      .flatMap((step) => (step.store === store ? step.writes : []))
-      .findLast((write) => write.stream === stream);
+      .findLast((step) => step.store === store && step.writes.some(isSame))
+      ?.writes.findLast(isSame);
     return !last || expected === (last.expected === 'any' ? 'any' : last.expected + last.events.length);
   }
-}
-
-function joinWrites(writes: StreamWrite[]): StreamWrite[] {
-  const joined = new Map<string, StreamWrite>();
-  for (const write of writes) {
-    const first = joined.get(write.stream);
-    joined.set(write.stream, first ? { ...first, events: [...first.events, ...write.events] } : write);
-  }
-  return [...joined.values()];
 }
 
 /** Joins the changes that two steps make to timers. The later change of a timer counts. */
 export function joinTimers(first: AppendEffects['timers'], next: AppendEffects['timers']): AppendEffects['timers'] {
   if (!first || !next) return next ?? first;
   const { set = [], clear = [] } = next;
-  const changed = new Set([...clear, ...set.map(({ id }) => id)]);
+  const changed = new Set(clear);
+  for (const { id } of set) changed.add(id);
   return {
     set: [...(first.set ?? []).filter(({ id }) => !changed.has(id)), ...set],
     clear: [...(first.clear ?? []).filter((id) => !changed.has(id)), ...clear],

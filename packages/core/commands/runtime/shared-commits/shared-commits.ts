@@ -2,11 +2,11 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { appendTogether } from '@tradewind/event-store/joint-append.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import { copyJson } from '@tradewind/messages/copy-json.ts';
+import { copyMessage } from '@tradewind/messages/copy-json.ts';
 import type { Envelope, NewEvent } from '@tradewind/messages/envelope.ts';
 import { Draft, type Step } from './draft.ts';
 
-/** The aggregate or worker of a queue. */
+/** The aggregate or worker of a queue. Like a `Sender`, it gets a copy of a message, as it does from a queue or the log. */
 export interface Receiver {
   /** Whether the receiver's step answers the command. A worker's step only records that its call begins. */
   answers: boolean;
@@ -111,7 +111,7 @@ export class SharedCommits {
     let mayTake = true;
     for (const step of draft.steps) {
       mayTake &&= await this.#takeAnswers(step, draft);
-      await this.#passCommands(step, draft);
+      if (step.effects.tasks?.length) await this.#passCommands(step, draft);
       await this.#startSagas(step, draft);
     }
   }
@@ -121,7 +121,11 @@ export class SharedCommits {
     for (const { stream, expected, events } of writes)
       for (const sender of expected === 0 ? this.#senders.values() : []) {
         if (!events[0] || !sender.startsOn?.(events[0])) continue;
-        const step = await sender.prepare(copy({ ...events[0], subject: stream, streamversion: 1 }), draft, 'start');
+        const step = await sender.prepare(
+          copyMessage({ ...events[0], subject: stream, streamversion: 1 }),
+          draft,
+          'start',
+        );
         if (step) this.#add(draft, step);
       }
   }
@@ -130,9 +134,11 @@ export class SharedCommits {
   async #takeAnswers({ writes }: Step, draft: Draft): Promise<boolean> {
     for (const { stream, events } of writes)
       for (const event of events) {
-        const [sender, answer] = [this.#senderOf(event.causationid), { ...event, subject: stream }];
-        if (!sender?.concerns(answer)) continue;
-        const step = await sender.prepare(copy(answer), draft);
+        const sender = this.#senderOf(event.causationid);
+        if (!sender) continue;
+        const answer = copyMessage({ ...event, subject: stream });
+        if (!sender.concerns(answer)) continue;
+        const step = await sender.prepare(answer, draft);
         if (!step || !this.#add(draft, step, event)) return false;
       }
     return true;
@@ -156,7 +162,7 @@ export class SharedCommits {
   ): Promise<boolean> {
     const keeps = this.scope === 'service' && !receiver.answers;
     if (keeps && !resendsSoon?.(task.envelope.id)) return false;
-    const step = await receiver.prepare(copy(task.envelope), draft);
+    const step = await receiver.prepare(copyMessage(task.envelope), draft);
     if (!step || !this.#add(draft, step, receiver.answers ? task : undefined)) return false;
     if (keeps) draft.kept.add(task);
     return true;
@@ -200,9 +206,4 @@ export function commitStep(
 export async function commitAlone({ store, writes, effects, committed }: Step): Promise<void> {
   await store.append(writes, effects);
   committed?.();
-}
-
-/** The user's code gets a copy of a message, as it does from a queue or the log. */
-function copy(message: Envelope): Envelope {
-  return copyJson(message) as Envelope;
 }
