@@ -92,7 +92,7 @@ export class Parking {
     handle: Handle,
   ): Promise<void> {
     await this.runBatch(batch, async () => {
-      if (batch.some((record) => this.#needsLookUp(record))) await this.refresh();
+      await this.refreshFor(batch);
       await handleByKey(
         batch.filter((record) => isUnreadable(record) || cares(record) || this.#isForOthers(record)),
         { key: this.#key, width },
@@ -114,6 +114,11 @@ export class Parking {
       this.#cache.failed(batch);
       throw error;
     }
+  }
+
+  /** Reads the lot's state if the cached one is too old to judge one of these records. */
+  async refreshFor(records: LogRecord[]): Promise<void> {
+    if (records.some((record) => this.#needsLookUp(record))) await this.refresh();
   }
 
   /** Whether none of these records is parked, dropped, unreadable or possibly for another release, by the cached state. */

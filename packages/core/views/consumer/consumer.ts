@@ -64,6 +64,8 @@ export class LiveConsumer {
 
   /** Folds consecutive records of one partition. It rejects only on an outage: a bad record is parked instead. */
   async handle(batch: LogRecord[]): Promise<void> {
+    // Otherwise a record of a type that the view does not read would split the batch into three commits.
+    await this.#running.parking.refreshFor(batch);
     if (this.#continues(batch) && (await this.#share(batch))) return;
     try {
       await this.#take(batch);
