@@ -4,7 +4,7 @@ import type { Channel, ReplicaSession } from './port.ts';
 /** A job stays awake for longer than this, so it need not be woken more often. */
 const WAKE_EVERY_MS = 500;
 /** The hints of a write's commits usually follow within this time, and one notification then carries all. */
-const WAKE_WITHIN_MS = 30;
+export const WAKE_WITHIN_MS = 30;
 /** A process that is starting does not answer, so it is asked only this often. */
 const ASK_EVERY_MS = 1_000;
 

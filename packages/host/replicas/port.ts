@@ -12,8 +12,8 @@ export interface ReplicaSession {
   channel(name: string, onMessage: (message: string) => void): Channel;
   /** Calls `task` when another process is `awake`, or when the connection is `lost`. The result unsubscribes. */
   on(event: 'awake' | 'lost', task: () => void): () => void;
-  /** Sends a notice with the next batch of messages. */
-  mention(notice: 'awake'): void;
+  /** Sends a notice with the next batch of messages. @param mayWaitMs as for a channel */
+  mention(notice: 'awake', mayWaitMs?: number): void;
   /** Sends a notice now, to every process that listens. */
   announce(notice: 'awake'): Promise<void>;
 }

@@ -3,7 +3,7 @@ import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';
 import { startJob, type RunningJob } from '@tradewind/chassis/scheduler/job.ts';
 import { Scheduler } from '@tradewind/chassis/scheduler/scheduler.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
-import { JobSignals } from './job-signals.ts';
+import { JobSignals, WAKE_WITHIN_MS } from './job-signals.ts';
 import type { ReplicaSession } from './port.ts';
 
 /** The time between two polls for the processes that are present. */
@@ -90,11 +90,13 @@ export class Replicas {
    * @param service wakes the jobs of that service in the other processes too
    */
   wake(service?: string): void {
+    // The processes rest together, so only the end of a rest is urgent.
+    const mayWaitMs = this.scheduler.isResting ? 0 : WAKE_WITHIN_MS;
     this.scheduler.wakeProcess();
     if (service !== undefined) this.#jobs.wake(service);
     if (this.#clock.elapsed() - this.#mentionedAt < MENTION_EVERY_MS) return;
     this.#mentionedAt = this.#clock.elapsed();
-    this.#session.mention('awake');
+    this.#session.mention('awake', mayWaitMs);
   }
 
   /** Wakes the other processes for a start. @returns a function that waits until they have renewed their leases */

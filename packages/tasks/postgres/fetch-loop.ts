@@ -7,8 +7,8 @@ import { isSessionOver, isTopologyChanged } from './failure.ts';
 import { ConsumedQueue, type ClaimedDelivery } from './consumed-queue.ts';
 import { HeldClaims, type Claimant } from './held-claims.ts';
 import { queuesOf, type Publication } from './publication.ts';
-import type { SessionKeeper, ConsumerSession } from './session.ts';
-import { PendingSettlements, type PendingSettlement } from './settlements.ts';
+import type { SessionKeeper, ConsumerSession, SendDone } from './session.ts';
+import { PendingSettlements, settlementParameters, type PendingSettlement } from './settlements.ts';
 import { runStep, type QueueFetch } from './step.ts';
 import type { TopologyCache } from './topology-cache.ts';
 
@@ -44,6 +44,8 @@ interface Options {
    * that.
    */
   settleMs: number;
+  /** How long claims that are done wait for a heartbeat, before a step of their own writes them. */
+  doneClaimsMs: number;
   /** Called with the queues to which claims have gone back. */
   onReleased(queues: Iterable<string>): void;
 }
@@ -118,6 +120,22 @@ export class FetchLoop {
     this.stepSoon();
   }
 
+  /** Lets a heartbeat write the claims that are done, if nothing else waits. It then takes the place of a step. */
+  withDoneClaims<Result>(session: ConsumerSession, send: SendDone<Result>): Promise<Result> {
+    const done = this.#stepping || !this.#settlements.areDoneClaims ? [] : this.#settlements.peek(MAX_SETTLEMENTS);
+    if (done.length === 0 || done.some(({ claimed }) => claimed.session !== session.id)) return send([], []);
+    const [queues, ids] = settlementParameters(done);
+    const sending = send(queues, ids);
+    // If the heartbeat fails, the claims stay for the next one, or for a step.
+    this.#occupy(
+      sending.then(
+        () => this.#settlements.drop(done.length),
+        () => undefined,
+      ),
+    );
+    return sending;
+  }
+
   /** Whether a consumer of this process could begin with one of these messages at once. */
   canHandOver({ copies }: Publication): boolean {
     if (this.#closed || this.#failing || this.#handover) return false;
@@ -178,10 +196,10 @@ export class FetchLoop {
    * more while messages arrive one by one.
    */
   #pause(fetching: boolean): number {
-    const { clock, lingerMs, settleMs, pollMs } = this.#options;
+    const { clock, lingerMs, settleMs, doneClaimsMs } = this.#options;
     if (this.#settlements.hasWaiters || this.#settlements.size >= MAX_SETTLEMENTS) return 0;
     if (fetching) return this.#load < LIGHT_STEP ? this.#endedAt + lingerMs - clock.elapsed() : 0;
-    return this.#settlements.canWaitForPoll ? pollMs : settleMs;
+    return this.#settlements.areDoneClaims ? doneClaimsMs : settleMs;
   }
 
   /** Resolves when the settlements so far are written, or after `ms`. */
@@ -198,18 +216,17 @@ export class FetchLoop {
   }
 
   #stepNow(): void {
+    const stepping = new Promise<void>((resolve) => setImmediate(() => resolve(this.#step())));
+    this.#occupy(stepping.then(() => void (this.#endedAt = this.#options.clock.elapsed())));
+  }
+
+  /** Begins no step until a statement has ended, whose promise does not reject. */
+  #occupy(statement: Promise<void>): void {
     this.#cancelLinger();
     this.#dueAt = Infinity;
-    this.#stepping = new Promise((resolve) => {
-      setImmediate(
-        () =>
-          void this.#step().finally(() => {
-            this.#stepping = undefined;
-            this.#endedAt = this.#options.clock.elapsed();
-            resolve();
-            this.stepSoon();
-          }),
-      );
+    this.#stepping = statement.then(() => {
+      this.#stepping = undefined;
+      this.stepSoon();
     });
   }
 

@@ -1,16 +1,13 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { ClaimedDelivery, ConsumedQueue } from './consumed-queue.ts';
 import type { Queryable } from './database.ts';
+import { isOneOfMessages } from './message-lookup.ts';
 import type { ConsumerSession } from './session.ts';
 
 /** Makes claimed messages ready, each in its place in its queue. */
 const RELEASE = {
   name: 'tasks-release',
-  text: `
-    update tasks.messages m set session = null
-    where m.session = $1 and m.ctid = any(array(
-      select held.ctid from unnest($2::int[], $3::bigint[]) as r(queue, id)
-      cross join lateral (select h.ctid from tasks.messages h where h.queue = r.queue and h.id = r.id offset 0) as held))`,
+  text: `update tasks.messages m set session = null where m.session = $1 and ${isOneOfMessages('$2', '$3')}`,
 };
 
 /** The session in whose name a commit may claim messages. It is replaced whenever the session recovers. */

@@ -4,6 +4,7 @@ import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { openTasksDatabase, type TasksDatabase } from './database.ts';
 import { migrateTasks } from './migrate.ts';
+import { BEAT } from './session.ts';
 
 const BACKLOG = 20_000;
 /** The number of rounds. PostgreSQL caches a function's plans from the sixth call on. */
@@ -27,7 +28,7 @@ afterEach(async () => {
   await database.drop();
 });
 
-test('a step finds its rows by index, though its plans were made on empty tables', async () => {
+test('a step and a heartbeat find their rows by index, though their plans were made on empty tables', async () => {
   const {
     rows: [me],
   } = await admin.query<{ id: number }>('insert into tasks.sessions default values returning id');
@@ -43,11 +44,13 @@ test('a step finds its rows by index, though its plans were made on empty tables
       [room],
       [0],
     ]);
+  const beat = (done: number[]) => session.rows(BEAT, [me?.id, 5_000, done.map(() => 1), done]);
   for (const table of ['messages', 'waiting', 'dead']) await admin.query(`vacuum analyze tasks.${table}`);
   for (let round = 0; round < ROUNDS; round += 1) {
     await put(3);
     const some = (await step(3)).map(({ id }) => id);
-    await step(3, some.slice(1), some.slice(0, 1));
+    await step(3, some.slice(2), some.slice(0, 1));
+    await beat(some.slice(1, 2));
   }
 
   await put(BACKLOG);
@@ -59,7 +62,8 @@ test('a step finds its rows by index, though its plans were made on empty tables
   await admin.query('select pg_stat_reset()');
   const taken = (await step(10)).map(({ id }) => id);
   expect(taken).toHaveLength(10);
-  await expect(step(10, taken.slice(2), taken.slice(0, 2))).resolves.toHaveLength(10);
+  await beat(taken.slice(2, 5));
+  await expect(step(10, taken.slice(5), taken.slice(0, 2))).resolves.toHaveLength(10);
   await session.close(); // A connection reports its read statistics when it ends.
   await waitUntil('the statistics say what was read', async () => (await rowsRead()) > 0, { withinMs: 10_000 });
   await expect(rowsRead()).resolves.toBeLessThan(500);

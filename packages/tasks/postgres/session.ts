@@ -3,15 +3,16 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { startJob, type RunningJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { TasksDatabase } from './database.ts';
 import { isSessionOver } from './failure.ts';
+import { isOneOfMessages } from './message-lookup.ts';
 
 const BEGIN = { name: 'tasks-begin', text: 'insert into tasks.sessions default values returning id' };
 /** The longest delay of a retry, unless its queue's policy has a higher `maxDelayMs`. */
 const MAX_RETRY_WAIT_MS = 600_000;
 /**
  * The heartbeat statement. It also repairs times written by a clock that ran ahead: a heartbeat in the future, and a
- * retry that is due beyond the longest possible delay, are reset to now.
+ * retry that is due beyond the longest possible delay, are reset to now. And it deletes the claims that are done.
  */
-const BEAT = {
+export const BEAT = {
   name: 'tasks-beat',
   text: `
     with before as (select beat_at from tasks.sessions where id = $1),
@@ -19,6 +20,9 @@ const BEAT = {
     early as (
       update tasks.waiting w set ready_at = now() from tasks.queues q
       where w.queue = q.id and w.ready_at > now() + greatest((q.retry->>'maxDelayMs')::float8, ${MAX_RETRY_WAIT_MS}) * interval '1 ms'
+    ),
+    done as (
+      delete from tasks.messages m where m.session = $1 and ${isOneOfMessages('$3', '$4')}
     )
     select exists (select from beat where id = $1) as alive,
       exists (select from before where beat_at > clock_timestamp() - $2 * interval '1 ms') as punctual,
@@ -33,6 +37,8 @@ export interface ConsumerSession {
   epoch: number;
 }
 
+export type SendDone<Result> = (queues: number[], ids: number[]) => Promise<Result>;
+
 interface Options {
   database: TasksDatabase;
   clock: Clock;
@@ -43,6 +49,8 @@ interface Options {
   onBegin(session: ConsumerSession): Promise<void>;
   /** Called with the queues into which the deliveries of an ended session were requeued. */
   onRelease(queues: string[]): void;
+  /** Calls `send`, which sends a heartbeat, with the queues and ids of the messages that it is to delete. */
+  withDoneClaims<Result>(session: ConsumerSession, send: SendDone<Result>): Promise<Result>;
 }
 
 /** Keeps a session alive by heartbeats, replaces it when it is lost, and ends those of processes that fell silent. */
@@ -124,12 +132,11 @@ export class SessionKeeper {
   }
 
   async #beat(): Promise<void> {
-    const { database, sessionMs } = this.#options;
+    const { database, sessionMs, withDoneClaims } = this.#options;
     const session = await this.current();
-    const [row] = await database.rows<{ alive: boolean; punctual: boolean; silent: boolean }>(BEAT, [
-      session.id,
-      sessionMs,
-    ]);
+    const [row] = await withDoneClaims(session, (queues, ids) =>
+      database.rows<{ alive: boolean; punctual: boolean; silent: boolean }>(BEAT, [session.id, sessionMs, queues, ids]),
+    );
     if (!row?.alive) await this.#replace(session);
     // If this session's own heartbeat was overdue, as in a server outage, the others get until the next heartbeat.
     else if (row.punctual && row.silent)

@@ -23,8 +23,8 @@ export class PendingSettlements {
     return this.#waiters.length > 0;
   }
 
-  /** Whether all are of claims that are done. Nobody waits for those, and the next poll writes them at no cost. */
-  get canWaitForPoll(): boolean {
+  /** Whether all are of claims that are done. Nobody waits for those, and the next heartbeat writes them at no cost. */
+  get areDoneClaims(): boolean {
     return this.#pending.every(({ claimed, settlement }) => claimed.inCommit && settlement.type === 'done');
   }
 

@@ -71,8 +71,8 @@ export class PlatformSession {
   }
 
   /** Sends a notice with the next batch of wakeups, to the processes that have been heard. */
-  mention(notice: Notice): void {
-    this.#connection.send([`${PLATFORM} ${notice}`]);
+  mention(notice: Notice, mayWaitMs?: number): void {
+    this.#connection.send([`${PLATFORM} ${notice}`], mayWaitMs);
   }
 
   /** Sends a notice now, to every process that listens. */
