@@ -1,4 +1,4 @@
-import { createCipheriv, createDecipheriv, createHash, hkdfSync } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHash, createSecretKey, hkdfSync, type KeyObject } from 'node:crypto';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { privacyErrors } from './errors.ts';
 
@@ -54,7 +54,7 @@ export function joinSecrets(secrets: string[]): string {
  *   is copied elsewhere cannot be decrypted.
  */
 export function encrypt(value: unknown, secret: string, place: string[], nonce: Uint8Array): string {
-  const cipher = createCipheriv(CIPHER, Buffer.from(secret, 'base64url'), nonce).setAAD(toBytes(place));
+  const cipher = createCipheriv(CIPHER, toKey(secret), nonce).setAAD(toBytes(place));
   return Buffer.concat([nonce, cipher.update(toBytes(value)), cipher.final(), cipher.getAuthTag()]).toString(
     'base64url',
   );
@@ -65,7 +65,7 @@ export function decrypt(text: string, secret: string, place: string[]): unknown 
   const bytes = Buffer.from(text, 'base64url');
   try {
     const nonce = bytes.subarray(0, NONCE_BYTES);
-    const cipher = createDecipheriv(CIPHER, Buffer.from(secret, 'base64url'), nonce, { authTagLength: TAG_BYTES });
+    const cipher = createDecipheriv(CIPHER, toKey(secret), nonce, { authTagLength: TAG_BYTES });
     cipher.setAAD(toBytes(place)).setAuthTag(bytes.subarray(-TAG_BYTES));
     const clear = Buffer.concat([cipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES)), cipher.final()]);
     return JSON.parse(clear.toString());
@@ -74,6 +74,11 @@ export function decrypt(text: string, secret: string, place: string[]): unknown 
       cause,
     });
   }
+}
+
+/** Node.js 24 throws and catches two errors for a key that is given as bytes, which costs more than the cipher's work. */
+function toKey(secret: string): KeyObject {
+  return createSecretKey(secret, 'base64url');
 }
 
 function toBytes(value: unknown): Buffer {

@@ -4,7 +4,9 @@ import { mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
+import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import { privacyErrors } from '../../errors.ts';
 import { toIds } from '../missing.ts';
 import type { Erasure, KeyStore, PersonalKey } from '../port.ts';
@@ -100,6 +102,15 @@ function ifAbsent<Value>(instead: Value): (error: NodeJS.ErrnoException) => Valu
 /** A folder of files with one JSON value a line, which only their owner can read. */
 class LineFiles<Line> {
   readonly #folder: string;
+  /** Files that are written at the same time share a flush of their folder. */
+  readonly #flushes = new Batcher<void, void>({
+    send: () => sync(this.#folder).then(() => []),
+    weigh: () => 0,
+    maxWeight: 0,
+  });
+
+  /** A file is read in turn with its appends, so no key is used before it is on the disk. */
+  readonly #turns = new KeyedQueue();
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -115,7 +126,7 @@ class LineFiles<Line> {
     const file = path.join(this.#folder, name);
     // Most files that are asked for do not exist, and a failed read costs many times as much as this question.
     if (!statSync(file, { throwIfNoEntry: false })) return [];
-    const text = await readFile(file, 'utf8').catch(ifAbsent(''));
+    const text = await this.#turns.run([name], () => readFile(file, 'utf8')).catch(ifAbsent(''));
     return text.split('\n').flatMap((line) => {
       try {
         return line === '' ? [] : [JSON.parse(line) as Line];
@@ -125,14 +136,19 @@ class LineFiles<Line> {
     });
   }
 
-  async append(name: string, line: Line): Promise<void> {
+  append(name: string, line: Line): Promise<void> {
+    return this.#turns.run([name], () => this.#write(name, line));
+  }
+
+  async #write(name: string, line: Line): Promise<void> {
     const made = await mkdir(this.#folder, { recursive: true, mode: 0o700 });
     const file = await open(path.join(this.#folder, name), 'a', 0o600);
     await file
       .write(`\n${JSON.stringify(line)}\n`)
       .then(() => file.sync())
       .finally(() => file.close());
-    for (const each of made === undefined ? ['.'] : ['.', '..', '../..']) await sync(path.join(this.#folder, each));
+    await this.#flushes.add();
+    for (const each of made === undefined ? [] : ['..', '../..']) await sync(path.join(this.#folder, each));
   }
 
   /** Overwrites a file, and removes it. */
