@@ -3,7 +3,10 @@ import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 // These statements do the work of `discard all`, which cannot run in a transaction, and would drop the statements that the
 // platform and a pooler have prepared.
 
-/** Drops the statements that were prepared by SQL's `prepare`. */
+/**
+ * Drops the statements that were prepared by SQL's `prepare`. To find them, the server copies the text of each prepared
+ * statement of the connection, so on one database this costs more with each service.
+ */
 export const DEALLOCATE = `
   do $$ declare each text; begin
     for each in select name from pg_catalog.pg_prepared_statement() where from_sql loop execute format('deallocate %I', each); end loop;
@@ -16,9 +19,9 @@ export const RUN_DEFERRED = 'set constraints all immediate';
 export const CLEAR_TRANSACTIONAL =
   'close all; reset session authorization; reset role; reset all; unlisten *; discard temp';
 
-/** Returns the statements that clear the state of a session which outlives even a rollback. */
+/** Returns the statements that clear the state of a session which outlives even a rollback, except for `DEALLOCATE`. */
 export function clearLasting(): string {
-  return `discard sequences; ${DEALLOCATE}; select pg_catalog.pg_advisory_unlock_all(), pg_catalog.setseed(${Math.random()})`;
+  return `discard sequences; select pg_catalog.pg_advisory_unlock_all(), pg_catalog.setseed(${Math.random()})`;
 }
 
 /** `set constraints` takes all constraints of a name in a schema, and fails if one of them cannot be deferred. */
@@ -31,4 +34,12 @@ const INITIALLY_DEFERRED = `
 export async function readDeferral(connection: Connection): Promise<string> {
   const { rows } = await connection.query<{ name: string }>(INITIALLY_DEFERRED);
   return rows.length === 0 ? '' : `set constraints ${rows.map(({ name }) => name).join(', ')} deferred`;
+}
+
+/** Ids from 16384 on are not PostgreSQL's own. */
+const PREPARING_FUNCTIONS = `select from pg_catalog.pg_proc where oid >= 16384 and prosrc ~* '\\mprepare\\M' limit 1`;
+
+/** Whether a function of the database has the word `prepare` in its source. */
+export async function hasPreparingFunction(connection: Connection): Promise<boolean> {
+  return (await connection.query(PREPARING_FUNCTIONS)).rows.length > 0;
 }

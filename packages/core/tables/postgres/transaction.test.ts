@@ -71,6 +71,23 @@ describe.each(['its own pool', 'the pool of one database'])('on %s', (pool) => {
     expect(rows).toEqual([{ user: 'pg_database_owner' }]);
   });
 
+  test.each([
+    ['prepare kept as table notes', []],
+    [`do $$ begin execute 'PREPARE kept as table notes'; end $$`, []],
+    ['select public.keep_statement()', []],
+    [`do $$ begin execute 'prep' || 'are kept as select'; end $$`, [{ name: 'kept' }]],
+  ])('late in a batch, %s leaves the next call %j, and nothing after the commit', async (text, left) => {
+    const list = async (db: pg.Pool) => (await db.query('select name from pg_prepared_statements where from_sql')).rows;
+    const keeping = `create function public.keep_statement() returns void language plpgsql as 'begin execute ''prepare kept as select''; end'`;
+    await bed.sql(text.includes('keep_statement') ? keeping : 'drop function if exists public.keep_statement');
+    const seen = await bed.store.transact('write', async (each) => {
+      for (let calls = 0; calls < 20; calls += 1) await each.runFor('north', (db) => db.query('select'));
+      await each.runFor('north', (db) => db.query(text));
+      return each.runFor('south', list);
+    });
+    expect([seen, await bed.run('south', list)]).toEqual([left, []]);
+  });
+
   test('deferred work runs at the end of each call of a batch, for its tenant', async () => {
     const tenants = [...'abcdefghijk'];
     await bed.store.transact('write', async (each) => {

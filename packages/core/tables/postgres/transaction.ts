@@ -6,7 +6,14 @@ import type { Orms } from './call/orms.ts';
 import { StatementRollback } from './call/statement-rollback.ts';
 import { UserCall } from './call/user-call.ts';
 import { CATALOG_WRITES, lastRowOf, toTablesError, type HeldConnection } from './held-connection.ts';
-import { CLEAR_TRANSACTIONAL, clearLasting, readDeferral, RUN_DEFERRED } from './session-state.ts';
+import {
+  CLEAR_TRANSACTIONAL,
+  clearLasting,
+  DEALLOCATE,
+  hasPreparingFunction,
+  readDeferral,
+  RUN_DEFERRED,
+} from './session-state.ts';
 import { ALL_TENANTS, TENANT } from './tenants/row-security.ts';
 
 /** Where a service's tables are, and how the user's code reaches them. */
@@ -39,6 +46,10 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   #catalogWrites: unknown;
   /** The statement that defers constraints again. It is read once a second call needs it. */
   #deferral: string | undefined;
+  /** Whether each call may prepare a statement by a function. Only a long batch asks the database. */
+  #functionsMayPrepare = true;
+  /** Whether the last call has ended without the search for prepared statements. The commit makes up for that. */
+  #owesDeallocation = false;
 
   constructor(held: HeldConnection, site: Site<Db>, purpose: Purpose) {
     this.#held = held;
@@ -69,11 +80,12 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
     });
     const result = await call.finish(this.#site.orms.lend(call, work));
     // A transaction that reads serves one request, and its rollback clears the session.
-    if (this.#purpose !== 'read') await this.#leave().catch(rethrow);
+    if (this.#purpose !== 'read') await this.#leave(call).catch(rethrow);
     return result;
   }
 
   async commit(): Promise<void> {
+    if (this.#owesDeallocation) await this.#held.query(DEALLOCATE).catch(rethrow);
     if (this.#purpose === 'read') await this.#rollBack().catch(rethrow);
     else if (!(await this.#held.end('commit').catch(rethrow)))
       throw tableErrors.error('tables-unavailable', 'the transaction was rolled back');
@@ -86,7 +98,7 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
 
   /** A pooler keeps the statements of one message on one connection of the server, also those after the rollback. */
   #rollBack(): Promise<unknown> {
-    return this.#held.end(this.#calls > 0 ? `rollback; ${clearLasting()}` : 'rollback');
+    return this.#held.end(this.#calls > 0 ? `rollback; ${DEALLOCATE}; ${clearLasting()}` : 'rollback');
   }
 
   async #enter(tenant: string, rollback: StatementRollback | undefined): Promise<void> {
@@ -94,16 +106,19 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
       this.#deferral = await readDeferral(this.connection);
       if (this.#deferral) await this.#held.query(this.#deferral);
     }
+    if (this.#calls === CALLS_WITH_ROLLBACK) this.#functionsMayPrepare = await hasPreparingFunction(this.connection);
     if (rollback || tenant !== this.#entered)
       await this.#held.query(`${this.#toEntry(tenant)}; ${rollback?.toRenewal() ?? ''}`);
   }
 
   /** Ends a call. In a long batch, it enters the same tenant again, which saves the next call a round trip. */
-  async #leave(): Promise<void> {
+  async #leave({ hasNamedPrepare }: UserCall): Promise<void> {
+    this.#owesDeallocation = !this.#functionsMayPrepare && !hasNamedPrepare;
     const statements = [
       this.#rollback.toRelease(),
       RUN_DEFERRED,
       CLEAR_TRANSACTIONAL,
+      this.#owesDeallocation ? '' : DEALLOCATE,
       clearLasting(),
       this.#held.settings,
       this.#deferral,

@@ -29,6 +29,8 @@ interface CallOptions {
 
 /** One call of the user's code in a transaction. It sees each statement, so it knows what a library's error means. */
 export class UserCall implements Loan {
+  /** Whether a statement of the call has had the word `prepare` anywhere, such as within a `do`. */
+  hasNamedPrepare = false;
   readonly #connection: Connection;
   readonly #options: CallOptions;
   readonly #turns = new KeyedQueue();
@@ -83,6 +85,7 @@ export class UserCall implements Loan {
   async #sendInTurn(statement: pg.QueryConfig, sender: Sender): Promise<pg.QueryResult> {
     if (this.#isOver) throw new Error(NO_LOAN);
     const { text, isPlain } = this.#translate(statement.text, sender);
+    this.hasNamedPrepare ||= /\bprepare\b/i.test(text);
     // In the extended protocol, the server takes one statement only, so none can hide a `commit` behind it.
     const checked = text === statement.text ? { ...statement, queryMode: 'extended' } : text;
     return this.#execute(checked, isPlain && !this.#failure);
