@@ -100,7 +100,7 @@ describe('on PostgreSQL, with two processes', () => {
     await office.start('loud');
     await waitUntil('a ring', () => rings > 0);
     await office.cancel('loud');
-    await untilStored("name like '%free%' and data::text like '%a bug%'");
+    await untilStored("name like 'receipt:%take%' and data -> 'awaitedBy' is not null");
     isMended = true;
     expect(await office.settle()).toEqual({ seated: ['owner'], answers: ['free:loud', 'take:loud'] });
     expect(bed.logged.join().includes('list the port bell in its uses')).toBe(!listsBell);

@@ -4,11 +4,11 @@ import { recordOf } from '../record.ts';
 import { judgeStore } from './judge.ts';
 
 const order = z.object({ orderId: id });
-const events = { Placed: order };
-const [shop, withCommand] = [contract('shop', { events }), contract('shop', { events, commands: { OnHold: order } })];
+const orders = contract('orders', { events: { Placed: order } });
+const [shop, withCommand] = [contract('shop', {}), contract('shop', { commands: { OnHold: order } })];
 const run = () => undefined;
 const releases = {
-  reaction: service(shop, [on(shop.Placed).run(run)]),
+  reaction: service(shop, [on(orders.Placed).run(run)]),
   command: service(withCommand, [worker(withCommand.OnHold, { run })]),
 };
 
@@ -20,6 +20,7 @@ test.each<[keyof typeof releases, string[], RegExp[]]>([
 ])('the warning about a removed %s names cures that work, with abandoned: %j', (kind, abandoned, texts) => {
   const declared = service(shop, [], { abandoned });
   const records = { last: recordOf(releases[kind]), current: recordOf(declared) };
-  const found = judgeStore({ declared, ...records, events: [], isComplete: true, hasRun: false, hasRunExactly: false });
+  const stored = { events: [], openSagas: [], isComplete: true, hasRun: false, hasRunExactly: false };
+  const found = judgeStore({ declared, ...records, ...stored });
   expect(found.map(({ text }) => text)).toEqual(texts.map((text) => expect.stringMatching(text)));
 });

@@ -18,14 +18,15 @@ export async function consumeWithLeftRows(
   let rows: Consumer | undefined;
   async function run(): Promise<void> {
     if (rows || (await store.stepBacklog(queue, {})).size === 0) return;
+    await store.stepBacklog(queue, { lift: 'provider' });
     rows = await new Backlog(queue, {}, onlyForRows(ports)).consume(options, handle);
   }
-  const timing = { kind: 'backlog', name: queue, everyMs: POLL_MS, pausesFirst: true } as const;
+  const timing = { kind: 'backlog', name: queue, everyMs: POLL_MS } as const;
   const job = startJob(runtime.clock, { ...timing, run, onError: () => undefined });
   return { stop: async () => void (await Promise.all([messages.stop(), job.stop().then(() => rows?.stop())])) };
 }
 
-/** A pause or a hold is meant for the worker's provider. It keeps no row back here, and stays stored for a rollback. */
+/** A pause is meant for the worker's provider. It keeps no row back here, and stays stored for a rollback. */
 function onlyForRows({ store, tasks, ...others }: BacklogPorts): BacklogPorts {
   return {
     ...others,

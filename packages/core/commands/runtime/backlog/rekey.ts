@@ -26,7 +26,8 @@ interface Rekeying {
 export async function rekey(given: Rekeying): Promise<void> {
   const { keying, holder, signal } = given;
   if (holder.size === 0) return holder.changeState({ keying, rekeyingUntil: null });
-  holder.changeState({ keying, rekeyingUntil: holder.now + LONGEST_MS });
+  // A process that joins the work keeps its deadline, so restarts do not hold the calls back for longer.
+  if (holder.state?.keying !== keying) holder.changeState({ keying, rekeyingUntil: holder.now + LONGEST_MS });
   await holder.steps.untilIdle();
   const isInCharge = () => !signal.aborted && holder.state?.keying === keying;
   const goesOn = () => isInCharge() && isRekeying(holder.state ?? {}, holder.now);
