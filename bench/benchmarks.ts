@@ -25,6 +25,7 @@ import { hotelQuiet } from './hotel/quiet.ts';
 import { hotelRoutes } from './hotel/routes.ts';
 import { hotelServices } from './hotel/services.ts';
 import { hotelSlowFlushes } from './hotel/slow-flushes.ts';
+import { hotelUpgrade } from './hotel/upgrade.ts';
 import { importing } from './import/import.ts';
 import { ledger } from './ledger/ledger.ts';
 import { observability } from './observability.ts';
@@ -70,6 +71,7 @@ export const benchmarks: Record<string, Benchmark> = {
   'hotel/routes': hotelRoutes,
   'hotel/services': hotelServices,
   'hotel/slow-flushes': hotelSlowFlushes,
+  'hotel/upgrade': hotelUpgrade,
   import: importing,
   ledger,
   observability,

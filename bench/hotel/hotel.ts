@@ -24,7 +24,13 @@ const PHASES: Phase[] = [
 /** The peers refuse nobody, and are left out. */
 const OVERLOAD: Phase = { window: 64, isOverload: true, warmUpMs: 10_000, measureMs };
 const RATE = { DBOS: { ratio: 3 }, Restate: { ratio: 2.5 } };
-const NO_WORSE = { [releases.at(-1)?.version ?? '']: { ratio: 1 } };
+const RELEASED = releases.at(-1)?.version ?? '';
+const NO_WORSE = { [RELEASED]: { ratio: 1 } };
+const BYTES = {
+  memory: { [RELEASED]: { ratio: 1.25 } },
+  wal: { DBOS: { atMost: 9 } },
+  kept: { DBOS: { atMost: 5.2 } },
+};
 
 const HEADLINES = [
   { what: '1 in flight: placed → settled, p50', label: 'One booking alone, until its outcome', readme: true },
@@ -66,7 +72,7 @@ export const hotel: Benchmark = async ({ short, say }) => {
     rows: [
       ...show(alone, '1 in flight', { p50: NO_WORSE, statements: {} }),
       ...show(steady, '10 a second', { cpu: { DBOS: { ratio: 0.9 } }, statements: { DBOS: { atMost: 12 } } }),
-      ...show(busy, '64 in flight', { rate: RATE, p99: {}, cpu: {}, memory: {}, wal: {}, kept: {} }),
+      ...show(busy, '64 in flight', { rate: RATE, p99: {}, cpu: {}, ...BYTES }),
       ...show(suite, '64 in flight, one room', { rate: NO_WORSE }),
       row({
         what: 'twice the capacity: share of the best rate',

@@ -2,8 +2,10 @@ import { schemaNamed, schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { withClient } from '../../test/harness/database.ts';
 
 const EVENTS_A_STATEMENT = 100_000;
-/** Matches an id in a short envelope. A copy keeps the two groups, and has its own number between them. */
-const ID = '([" ][A-Za-z0-9+/]{16})[A-Za-z0-9+/]{5}([AQgw](?= ))';
+/** These match an id in a whole envelope, and in a short one. A copy keeps the two groups, and has its own number between them. */
+const WHOLE_ID = '([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{7})[0-9a-f]{5}()';
+const SHORT_ID = '([" ][A-Za-z0-9+/]{16})[A-Za-z0-9+/]{5}([AQgw](?= ))';
+const ID = `case when envelope -> 'specversion' is null then '${SHORT_ID}' else '${WHOLE_ID}' end`;
 
 /**
  * Copies all that one stopped service has stored under ids with `mark`, such as `past-`. Copy 7 of `past-1` is `past-00007-1`.
@@ -43,7 +45,7 @@ export function multiply(url: string, mark: string, copies: number): Promise<voi
     );
     const { rowCount } = await client.query(`
       create temp table originals as
-      select position, stream, version, envelope ->> 'partitionkey' as key, regexp_replace(envelope::text, '${ID}', '\\1' || chr(1) || '\\2', 'g') as envelope
+      select position, stream, version, envelope ->> 'partitionkey' as key, regexp_replace(envelope::text, ${ID}, '\\1' || chr(1) || '\\2', 'g') as envelope
       from events where strpos(stream, '${mark}') > 0`);
     const step = Math.ceil(EVENTS_A_STATEMENT / (rowCount || 1));
     for (let k = 1; k <= copies; k += step) await client.query(copyEvents, [k, Math.min(copies, k + step - 1)]);

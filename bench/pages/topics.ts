@@ -27,6 +27,7 @@ const TOPICS: Topic[] = [
       'brokers',
       'hotel/partitions',
       'hotel/history',
+      'hotel/upgrade',
       'ledger',
       'views',
       'import',
