@@ -167,7 +167,7 @@ function formatQueues(queues: QueueDepth[]): string {
     shortenQueueName(queue),
     ...[ready, unsettled, retrying, dead].map((count) => (count === null ? 'unknown' : formatNumber(count))),
   ]);
-  return formatBusyRows(['QUEUE', 'READY', 'UNSETTLED', 'RETRYING', 'DEAD'], rows, {
+  return formatBusyRows(['QUEUE', 'READY', 'UNSETTLED', 'WAITING', 'DEAD'], rows, {
     usual: '0',
     rest: 'queues are empty',
   });

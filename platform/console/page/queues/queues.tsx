@@ -33,7 +33,7 @@ export function QueuesPage() {
       <Panel title="Work queues" aside="Commands on their way to a service">
         <Table
           label="Work queues"
-          columns={['queue', { number: 'ready' }, { number: 'in work' }, { number: 'retrying' }, { number: 'dead' }]}
+          columns={['queue', { number: 'ready' }, { number: 'in work' }, { number: 'waiting' }, { number: 'dead' }]}
           rows={status?.queues.map(({ queue, ready, unsettled, retrying, dead }) => ({
             key: queue,
             cells: [
