@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import type { Task } from '@tradewind/tasks/port.ts';
 
 // A backlog has one row for each command of a queue that waits. This port only stores and sorts the rows. Which of them may
@@ -19,7 +20,7 @@ export interface Backlogs {
   summarizeBacklogs(queues: string[]): Promise<BacklogSummary[]>;
   /** Returns the number of a backlog's rows if this command has one, and otherwise 0. Concurrent calls share a statement. */
   sizeOfBacklogWith(queue: string, commandId: string): Promise<number>;
-  /** Reads a page of a backlog's commands, oldest first. */
+  /** Reads a page of a backlog's commands, oldest first. Large commands may end before `limit`: see `isFullPage`. */
   listBacklog(queue: string, after: ListedCommand | undefined, limit: number): Promise<ListedCommand[]>;
 }
 
@@ -136,7 +137,7 @@ export async function* readBacklog(store: Backlogs, queue: string): AsyncIterabl
   for (let last: ListedCommand | undefined; ;) {
     const page = await store.listBacklog(queue, last, PAGE_SIZE);
     if (page.length > 0) yield page;
-    if (page.length < PAGE_SIZE) return;
+    if (!isFullPage(page, PAGE_SIZE)) return;
     last = page.at(-1);
   }
 }

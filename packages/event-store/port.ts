@@ -52,8 +52,11 @@ export interface EventStore extends Backlogs, Partial<Removing>, Partial<StoreCl
   /** Reads the current levels with these names. Levels that do not exist are left out. */
   findLevels(names: string[]): Promise<Level[]>;
 
-  /** Levels whose names start with `prefix` and follow `after`, in the order of names. */
-  listLevels(prefix: string, after: string, limit: number): Promise<Level[]>;
+  /**
+   * Levels whose names start with `prefix` and follow `after`, in the order of names.
+   * @param options with `isPaged`, large levels may end before `limit`: see `isFullPage`.
+   */
+  listLevels(prefix: string, after: string, limit: number, options?: { isPaged?: boolean }): Promise<Level[]>;
 
   /** Returns the response stored under an idempotency key, or else the recovered one, unless it has been pruned. */
   findResponse(scope: string, key: string): Promise<StoredResponse | undefined>;
@@ -61,8 +64,9 @@ export interface EventStore extends Backlogs, Partial<Removing>, Partial<StoreCl
   /**
    * Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them.
    * @param after leaves out the timers that were due at this time already
+   * @param maxLength lets the list end with the timer that brings the JSON of their data to this many characters
    */
-  dueTimers(now: number, limit: number, after?: number): Promise<Timer[]>;
+  dueTimers(now: number, limit: number, after?: number, maxLength?: number): Promise<Timer[]>;
 
   /** Timers whose ids follow `after`, in the order of ids. */
   listTimers(after: string, limit: number): Promise<Timer[]>;

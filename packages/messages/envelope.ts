@@ -55,3 +55,8 @@ export interface Envelope<Data = unknown> extends Lineage {
 
 /** An event that is not stored yet: the store adds `subject` and `streamversion`. */
 export type NewEvent = Omit<Envelope, 'subject' | 'streamversion'>;
+
+/** Returns a message with null for its data, for a reader that keeps many and needs only their attributes. */
+export function withoutData(envelope: Envelope): Envelope {
+  return { ...envelope, data: null };
+}

@@ -41,10 +41,10 @@ export interface Tasks {
 
   depths(): Promise<QueueDepth[]>;
   /**
-   * Lists a queue's dead letters, oldest first.
+   * Reads up to `limit` of a queue's dead letters, oldest first. Only a few are in memory at a time, beside those that `sift` keeps.
    * @throws CodedError `queue-unknown`
    */
-  deadLetters(queue: string, limit: number): Promise<DeadLetter[]>;
+  deadLetters(queue: string, limit: number, sift?: Sift): Promise<DeadLetter[]>;
   /**
    * Makes a dead letter of a message that its consumer has taken off the queue, and kept elsewhere.
    * @throws CodedError `queue-unknown` · `tasks-unavailable`
@@ -62,6 +62,9 @@ export interface Tasks {
   discard?(queue: string, ids: string[]): Promise<number>;
   close(): Promise<void>;
 }
+
+/** Returns what a list keeps of a dead letter. With `end`, the list ends before this letter. */
+export type Sift = (letter: DeadLetter) => DeadLetter | 'skip' | 'end';
 
 export interface TasksFeatures {
   adapter: string;

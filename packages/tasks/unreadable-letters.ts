@@ -4,6 +4,7 @@ import { parseWireType, unreadableTypeIn } from '@tradewind/messages/codec.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 import { describeUnknownField, findUnknownField } from '@tradewind/messages/unknown-field.ts';
 import type { DeadLetter, Tasks } from './port.ts';
+import { outlineOf } from './sift.ts';
 
 /** Older processes run beside a new one mostly just after its start, so the polls get rarer while they find nothing. */
 const PAUSE = { leastMs: 1_000, mostMs: 10_000, ofQuietTime: 0.2 };
@@ -52,14 +53,17 @@ export function startRedrivingUnreadable({ tasks, queues, known, isGivenUp, cloc
   async function sweep(queue: string, dead: number): Promise<void> {
     const [before, at] = [listings.get(queue), clock.elapsed()];
     if (before?.dead === dead && at - before.at < LIST_AGAIN_MS) return;
-    const letters = await tasks.deadLetters(queue, MAX_LISTED);
+    let listed = 0;
+    const letters = await tasks.deadLetters(queue, MAX_LISTED, (letter) => {
+      listed += 1;
+      return isReadableHere(letter) ? outlineOf(letter) : 'skip';
+    });
     const readable: DeadLetter[] = [];
-    for (const letter of letters)
-      if (isReadableHere(letter) && !(await isGivenUp(letter.envelope.id))) readable.push(letter);
+    for (const letter of letters) if (!(await isGivenUp(letter.envelope.id))) readable.push(letter);
     const redrives = new Map(readable.map(({ envelope: { id } }) => [id, (before?.redrives.get(id) ?? 0) + 1]));
     const ids = readable.filter(({ envelope }) => (redrives.get(envelope.id) ?? 0) <= MAX_REDRIVES).map(({ id }) => id);
     // On RabbitMQ, a listing lacks the dead letters that another process is listing at that moment.
-    const isFinal = ids.length === 0 && letters.length >= Math.min(dead, MAX_LISTED);
+    const isFinal = ids.length === 0 && listed >= Math.min(dead, MAX_LISTED);
     listings.set(queue, { at, dead: isFinal ? dead : undefined, redrives });
     if (ids.length === 0) return;
     foundAt = at;

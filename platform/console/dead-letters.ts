@@ -1,3 +1,4 @@
+import { Batch } from '@tradewind/chassis/bytes/page.ts';
 import type { DeadLetter, Tasks } from '@tradewind/tasks/port.ts';
 
 const PAGE_SIZE = 100;
@@ -29,13 +30,24 @@ export async function readDeadLetters(
 ): Promise<DeadLetterPage> {
   const start = /^\d{1,9}$/.test(String(cursor)) ? Number(cursor) : 0;
   const text = typeof search === 'string' ? JSON.stringify(search.trim().toLowerCase()).slice(1, -1) : '';
-  const read = await tasks.deadLetters(queue, text === '' ? Math.min(start + PAGE_SIZE + 1, MAX_READ) : MAX_READ);
-  const found = text === '' ? read : read.filter((letter) => JSON.stringify(letter).toLowerCase().includes(text));
+  const page = new Batch<DeadLetter>(PAGE_SIZE);
+  let [read, found] = [0, 0];
+  await tasks.deadLetters(queue, MAX_READ, (letter) => {
+    read += 1;
+    if (text !== '' && !JSON.stringify(letter).toLowerCase().includes(text)) return 'skip';
+    found += 1;
+    if (page.isFull) return 'end';
+    if (found > start) page.add(letter);
+    return 'skip';
+  });
   // A page whose dead letters are all gone gives way to the last one that has some.
-  const end = Math.min(start, PAGE_SIZE * Math.floor(Math.max(0, found.length - 1) / PAGE_SIZE)) + PAGE_SIZE;
+  if (found > 0 && found <= start)
+    return readDeadLetters(tasks, queue, { search, cursor: PAGE_SIZE * Math.floor((found - 1) / PAGE_SIZE) });
+  const letters = page.take();
+  const end = start + letters.length;
   return {
-    letters: found.slice(end - PAGE_SIZE, end),
-    ...(found.length > end && { nextCursor: String(end) }),
-    ...(read.length === MAX_READ && { cutAt: MAX_READ }),
+    letters,
+    ...(found > end && { nextCursor: String(end) }),
+    ...(read === MAX_READ && { cutAt: MAX_READ }),
   };
 }

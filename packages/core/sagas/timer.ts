@@ -67,6 +67,9 @@ const ENDLESS_WAIT_MS = 86_400_000;
 /** The longest timer for a computed date. It is set again if the date is further ahead. */
 export const LONGEST_WAIT_MS = 3_650 * ENDLESS_WAIT_MS;
 
+/** The most characters of the timers that are read at once. 50,000 timers of single steps have about as many. */
+const MAX_TIMERS_LENGTH = 20_000_000;
+
 export function timerIdOf({ name, format }: SagaDefinition, id: string): string {
   return format?.timerId(id) ?? `${name}:${id}`;
 }
@@ -79,6 +82,17 @@ export async function findTimer(store: Pick<EventStore, 'listTimers'>, definitio
     (last) => `${String.fromCodePoint(Math.max(1, Number(last.codePointAt(0)) - 1))}\uffff`,
   );
   return (await store.listTimers(before.toWellFormed(), 10)).find((each) => each.id === timerId);
+}
+
+/** Reads the timers that are due first. A timer names each awaited item of a list, so their length is limited too. */
+export async function readFirstTimers(store: Pick<EventStore, 'dueTimers'>, until: number, limit: number) {
+  const timers = await store.dueTimers(until, limit, undefined, MAX_TIMERS_LENGTH);
+  return { timers, areAll: timers.length < limit && lengthOfTimers(timers) < MAX_TIMERS_LENGTH };
+}
+
+/** Counts the characters that `dueTimers` compares with its `maxLength`. */
+export function lengthOfTimers(timers: Timer[]): number {
+  return timers.reduce((sum, { data }) => sum + JSON.stringify(data ?? null).length, 0);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import type { EventStore, LevelChange } from '../port.ts';
 import { LEVEL_KINDS } from './kinds.ts';
 
@@ -7,7 +8,11 @@ export interface Stored<Data> {
   data: Data;
 }
 
+type Listed<Data> = Stored<NonNullable<Data>> & { key: string };
 type Reader = Pick<EventStore, 'findLevels'>;
+type Lister = Pick<EventStore, 'listLevels'>;
+
+const PAGE = 500;
 
 /**
  * Reads and writes the levels of one kind. A kind with a single level takes no key. The data is not parsed, so the fields
@@ -44,9 +49,23 @@ export class TypedLevels<Data> {
     return names.map((name) => (found.get(name) ?? this.absent) as Stored<Data>);
   }
 
-  async list(store: Pick<EventStore, 'listLevels'>, afterKey: string, limit: number) {
-    const levels = await store.listLevels(this.#name, this.nameOf(afterKey), limit);
-    return levels.map(({ name, data }) => ({ key: name.slice(this.#name.length), data: data as NonNullable<Data> }));
+  /** Reads a page of the levels whose keys begin with `prefix`. Large levels may end before `limit`: see `isFullPage`. */
+  async list(store: Lister, afterKey: string, limit: number, prefix = ''): Promise<Listed<Data>[]> {
+    const levels = await store.listLevels(this.nameOf(prefix), this.nameOf(afterKey), limit, { isPaged: true });
+    return levels.map(({ name, revision, data }) => ({
+      key: name.slice(this.#name.length),
+      revision,
+      data: data as NonNullable<Data>,
+    }));
+  }
+
+  /** Reads all levels whose keys begin with `prefix`, a page at a time. */
+  async *pages(store: Lister, prefix = ''): AsyncGenerator<Listed<Data>[]> {
+    for (let after: string | undefined = ''; after !== undefined;) {
+      const page: Listed<Data>[] = await this.list(store, after, PAGE, prefix);
+      after = isFullPage(page, PAGE) ? page.at(-1)?.key : undefined;
+      yield page;
+    }
   }
 
   /** Returns the change for an append, which conflicts unless the level still has the revision that was read. */

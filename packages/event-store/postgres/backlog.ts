@@ -1,3 +1,4 @@
+import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import {
   hasChanges,
@@ -39,7 +40,12 @@ const SIZES = {
 };
 const LIST = {
   name: 'list-backlog',
-  text: 'select id, since, task from backlog where queue = $1 and since > 0 and (since, id) > ($2, $3) order by since, id limit $4',
+  text: `
+    with next as (
+      select *, row_number() over () as place from (
+        select id, since, task from backlog where queue = $1 and since > 0 and (since, id) > ($2, $3) order by since, id limit $4) as ordered)
+    select id, since, task from next
+    where (place > ${pageEnd({ rows: 'table next', key: 'place', size: 'octet_length(task::text)' })}) is not true order by place`,
 };
 
 /** Lists each `queue` of a store with the number of its backlog's `commands`, also if no worker takes them any more. */

@@ -80,13 +80,16 @@ const STREAMS = {
 
 const LEVEL = 'name, revision, free::float8 as free, held::float8 as held, spent::float8 as spent, data';
 const FIND_LEVELS = { name: 'find-levels', text: `select ${LEVEL} from levels where name = any($1)` };
-const LIST_LEVELS = {
-  name: 'list-levels',
-  text: `
-    select ${LEVEL} from (
-      select * from levels where name > $2 and name >= $1 and name <= coalesce($4, (select max(name) from levels))
-      order by name limit $3) as next
-    where starts_with(name, $1)`,
+const NEXT_LEVELS = `
+  select * from (
+    select * from levels where name > $2 and name >= $1 and name <= coalesce($4, (select max(name) from levels))
+    order by name limit $3) as next
+  where starts_with(name, $1) order by name`;
+const LIST_LEVELS = { name: 'list-levels', text: `select ${LEVEL} from (${NEXT_LEVELS}) as listed` };
+const PAGE_OF_LEVELS = {
+  name: 'page-of-levels',
+  text: `${LIST_LEVELS.text}
+    where (name > ${pageEnd({ rows: NEXT_LEVELS, key: 'name', size: 'octet_length(data::text)' })}) is not true`,
 };
 
 /** Builds the query for the first `$2` events that meet a condition, or for as many as fill a page. */
@@ -184,10 +187,13 @@ export function findLevels(database: Database, names: string[]): Promise<Level[]
   return database.query(FIND_LEVELS, [names]);
 }
 
-export function listLevels(database: Database, prefix: string, after: string, limit: number): Promise<Level[]> {
+export function listLevels(
+  database: Database,
+  { prefix, after, limit, isPaged }: { prefix: string; after: string; limit: number; isPaged?: boolean },
+): Promise<Level[]> {
   // Without an end, a short list would read a whole page of the levels behind it.
   const end = prefix.endsWith(':') ? `${prefix.slice(0, -1)};` : null;
-  return database.query(LIST_LEVELS, [prefix, after, limit, end]);
+  return database.query(isPaged ? PAGE_OF_LEVELS : LIST_LEVELS, [prefix, after, limit, end]);
 }
 
 /** @param end a position below which no event can appear any more. */

@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
+import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import type { FindWork, FoundWork, PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
@@ -65,6 +66,13 @@ const CHANNEL = 'tradewind_outbox';
 const DUE_TIMERS = {
   name: 'due-timers',
   text: 'select id, due_at::float8 as "dueAt", data from timers where due_at <= $1 and due_at > $3 order by due_at, id limit $2',
+};
+const MEASURED_TIMERS = {
+  name: 'measured-timers',
+  text: `
+    with due as (select *, row_number() over () as place from (${DUE_TIMERS.text}) as ordered)
+    select id, "dueAt", data from due
+    where (place > ${pageEnd({ rows: 'table due', key: 'place', size: 'length(data::text)', bytes: '$4' })}) is not true order by place`,
 };
 const LIST_TIMERS = {
   name: 'list-timers',
@@ -162,10 +170,13 @@ function createStore(
     takeBack: (batch) => takeBack(database, batch, clock.now()),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),
-    listLevels: (prefix, after, limit) => listLevels(database, prefix, after, limit),
+    listLevels: (prefix, after, limit, options) => listLevels(database, { prefix, after, limit, ...options }),
     readAll: readerOf(database, clock),
     findMentions: (values, after, limit) => findMentions(database, values, after, limit),
-    dueTimers: (now, limit, after = Number.MIN_SAFE_INTEGER) => database.query<Timer>(DUE_TIMERS, [now, limit, after]),
+    dueTimers: (now, limit, after = Number.MIN_SAFE_INTEGER, maxLength) =>
+      maxLength
+        ? database.query<Timer>(MEASURED_TIMERS, [now, limit, after, maxLength])
+        : database.query<Timer>(DUE_TIMERS, [now, limit, after]),
     listTimers: (after, limit) => database.query<Timer>(LIST_TIMERS, [after, limit]),
     countTimers: ({ text, since }) => database.query<TimerCount>(COUNT_TIMERS, [text, since]),
     async rescheduleTimersAfter(latest, dueAt) {

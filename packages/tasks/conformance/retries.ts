@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { Delivery, RetryPolicy, TasksFeatures, DeliveryOutcome } from '../port.ts';
-import { done, gate, ids, scripted, type TasksTestBed } from './harness.ts';
+import type { Delivery, RetryPolicy, Sift, TasksFeatures, DeliveryOutcome } from '../port.ts';
+import { outlineOf } from '../sift.ts';
+import { done, gate, ids, scripted, task, type TasksTestBed } from './harness.ts';
 
 const quick: RetryPolicy = { attempts: 3, delayMs: 20, factor: 2, maxDelayMs: 100 };
 const again = (reason: string, delayMs?: number): DeliveryOutcome => ({
@@ -108,6 +109,22 @@ export function retriesConformance(use: () => TasksTestBed, features: TasksFeatu
       ['3', 'no schema knows 3', 1],
     ]);
     await consumer.stop();
+  });
+
+  test('large dead letters are sifted one by one, up to the limit or the end that the reader wants', async () => {
+    const { tasks, queue, until } = use();
+    const { name, exchange, depth } = await queue();
+    const text = 'x'.repeat(700_000);
+    for (let id = 0; id < 9; id += 1)
+      await tasks.addDeadLetter(name, { ...task(exchange, 'key', id, text), reason: 'no', attempts: 1 });
+    await until('all are dead', async () => (await depth())?.dead === 9);
+    const list = async (limit: number, sift: Sift) =>
+      (await tasks.deadLetters(name, limit, sift)).map(({ envelope }) => [envelope.id, envelope.data]);
+    const odd: Sift = (letter) => (Number(letter.envelope.id) % 2 ? outlineOf(letter) : 'skip');
+    expect(await list(Infinity, odd)).toEqual(['1', '3', '5', '7'].map((id) => [id, null]));
+    expect(await list(5, odd)).toEqual(['1', '3'].map((id) => [id, null]));
+    expect(await list(9, (letter) => (letter.envelope.id === '2' ? 'end' : odd(letter)))).toEqual([['1', null]]);
+    expect(await tasks.redrive(name)).toBe(9);
   });
 
   test('redriven dead letters go to the end of their queue, as if never tried: those chosen, then all', async () => {

@@ -17,6 +17,7 @@ import {
   type DeliveryOutcome,
 } from '../port.ts';
 import { attemptsOf, decideSettlement } from '../settlement.ts';
+import { SiftedLetters } from '../sift.ts';
 import { assertOwnQueue, queueChannel, requireQueue, routeToQueues, splitTemporaryQueues } from '../topology.ts';
 import { DurableTasks } from './durable.ts';
 import { MemorySession } from './session.ts';
@@ -70,7 +71,7 @@ export function memoryTasks(options: MemoryTasksOptions): MemoryTasks {
     publish: async (messages) => client.publish(messages),
     consume: async (queue, { prefetch }, handle) => client.consume(queue, prefetch, handle),
     depths: async () => client.depths(),
-    deadLetters: async (queue, limit) => client.deadLetters(queue, limit),
+    deadLetters: async (queue, limit, sift) => client.deadLetters(queue, new SiftedLetters(limit, sift)),
     addDeadLetter: async (queue, letter) => client.addDeadLetter(queue, letter),
     redrive: async (queue, ids) => client.redrive(queue, ids),
     discard: async (queue, ids) => client.discard(queue, ids),
@@ -163,16 +164,10 @@ class MemoryTasksClient {
       .sort((a, b) => (a.queue < b.queue ? -1 : 1));
   }
 
-  deadLetters(queue: string, limit: number) {
-    return requireQueue(this.#durable, queue)
-      .dead.slice(0, limit)
-      .map(({ task: { id, line }, reason, attempts, at }) => ({
-        id: String(id),
-        reason,
-        attempts,
-        at,
-        ...decodeTask(line),
-      }));
+  deadLetters(queue: string, list: SiftedLetters) {
+    for (const { task, reason, attempts, at } of requireQueue(this.#durable, queue).dead)
+      if (!list.add({ id: String(task.id), reason, attempts, at, ...decodeTask(task.line) })) break;
+    return list.kept;
   }
 
   addDeadLetter(queue: string, { reason, attempts, ...task }: Omit<DeadLetter, 'id' | 'at'>): void {

@@ -1,5 +1,8 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
+import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import { encodeTask } from '../message.ts';
 import type { DeadLetter, QueueDepth, Task } from '../port.ts';
+import type { SiftedLetters } from '../sift.ts';
 import { requireQueue } from '../topology.ts';
 import type { TasksDatabase } from './database.ts';
 import type { TopologyCache } from './topology-cache.ts';
@@ -21,11 +24,19 @@ const DEPTHS = {
       left join taken on taken.queue = q.id left join waiting on waiting.queue = q.id left join dead on dead.queue = q.id
     order by q.name`,
 };
+const PAGE = 500;
+const NEXT_LETTERS = 'select * from tasks.dead where queue = $1 and id > $2';
+const LAST_OF_PAGE = pageEnd({
+  rows: `${NEXT_LETTERS} order by id limit $3`,
+  key: 'id',
+  size: 'octet_length(task::text)',
+});
 const SELECT_DEAD_LETTERS = {
   name: 'tasks-letters',
   text: `
-    select id::text as id, reason, attempts, (extract(epoch from at) * 1000)::float8 as at, task
-    from tasks.dead where queue = $1 order by dead.id limit $2`,
+    select id::text as id, reason, attempts, (extract(epoch from at) * 1000)::float8 as at, task from (
+      ${NEXT_LETTERS} and id <= coalesce(${LAST_OF_PAGE}, ${Number.MAX_SAFE_INTEGER}) order by id limit $3) as page
+    order by page.id`,
 };
 /** The statement that redrives dead letters. They get new ids, and so go to the end of the queue. */
 const REDRIVE = {
@@ -48,6 +59,8 @@ const DISCARD = {
   text: 'delete from tasks.dead where queue = $1 and id = any($2::bigint[]) returning id',
 };
 
+type LetterRow = Omit<DeadLetter, keyof Task> & { task: Task };
+
 export function selectQueueDepths(database: TasksDatabase): Promise<QueueDepth[]> {
   return database.rows<QueueDepth & Record<string, unknown>>(DEPTHS);
 }
@@ -56,11 +69,16 @@ export async function selectDeadLetters(
   database: TasksDatabase,
   topologies: TopologyCache,
   queue: string,
-  limit: number,
+  list: SiftedLetters,
 ): Promise<DeadLetter[]> {
   const { id } = requireQueue(await topologies.refresh(), queue);
-  const rows = await database.rows<Omit<DeadLetter, keyof Task> & { task: Task }>(SELECT_DEAD_LETTERS, [id, limit]);
-  return rows.map(({ task, ...rest }) => ({ ...rest, ...task }));
+  for (let after: string | undefined = '0'; after !== undefined && list.left > 0;) {
+    const limit = Math.min(list.left, PAGE);
+    const rows: LetterRow[] = await database.rows<LetterRow>(SELECT_DEAD_LETTERS, [id, after, limit]);
+    for (const { task, ...rest } of rows) list.add({ ...rest, ...task });
+    after = isFullPage(rows, limit) ? rows.at(-1)?.id : undefined;
+  }
+  return list.kept;
 }
 
 export async function insertDeadLetter(

@@ -6,6 +6,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Tasks, TasksFeatures } from '../port.ts';
+import { SiftedLetters } from '../sift.ts';
 import { queueChannel } from '../topology.ts';
 import { Claims, type QueuesInCommit } from './claims.ts';
 import { PostgresConsumers } from './consumers.ts';
@@ -92,8 +93,9 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     onRelease: wakeConsumers,
     ...(logger && { logger }),
     onBegin: (session) => consumers.declareTemporary(session),
+    withDoneClaims: (session, send) => fetchLoop.withDoneClaims(session, send),
   });
-  const fetchLoop = new FetchLoop({
+  const fetchLoop: FetchLoop = new FetchLoop({
     database,
     clock,
     sessionKeeper,
@@ -101,6 +103,7 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     pollMs,
     lingerMs,
     settleMs,
+    doneClaimsMs: sessionMs / 2,
     onReleased: wakeConsumers,
     ...(logger && { logger }),
   });
@@ -130,7 +133,7 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     delayOf: (queue) => fetchLoop.consumed(queue)?.delayMs ?? Infinity,
     consume: (queue, { prefetch }, handle) => consumers.consume(queue, prefetch, handle),
     depths: () => selectQueueDepths(database),
-    deadLetters: (queue, limit) => selectDeadLetters(database, topologies, queue, limit),
+    deadLetters: (queue, limit, sift) => selectDeadLetters(database, topologies, queue, new SiftedLetters(limit, sift)),
     addDeadLetter: (queue, letter) => insertDeadLetter(database, topologies, queue, letter),
     async redrive(queue, ids) {
       const count = await redriveDeadLetters(database, topologies, queue, ids);

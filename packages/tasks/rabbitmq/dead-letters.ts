@@ -1,6 +1,8 @@
 import type { Channel, GetMessage } from 'amqplib';
+import { Batch } from '@tradewind/chassis/bytes/page.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { DeadLetter } from '../port.ts';
+import type { SiftedLetters } from '../sift.ts';
 import { queueUnknownError } from '../topology.ts';
 import type { RabbitConnection } from './connection.ts';
 import { asTasksError, refusalOf } from './failure.ts';
@@ -53,12 +55,10 @@ export class DeadLetterQueues {
     this.#options = options;
   }
 
-  async list(queue: string, limit: number): Promise<DeadLetter[]> {
+  async list(queue: string, list: SiftedLetters): Promise<DeadLetter[]> {
     return this.#browse(queue, async (browse) => {
-      const found: DeadLetter[] = [];
-      for await (const message of this.#messages(browse, queue))
-        if (found.push(decodeDeadLetter(message)) === limit) break;
-      return { result: found, removed: 0 };
+      for await (const message of this.#messages(browse, queue)) if (!list.add(decodeDeadLetter(message))) break;
+      return { result: list.kept, removed: 0 };
     });
   }
 
@@ -75,24 +75,27 @@ export class DeadLetterQueues {
         for (const message of messages) browse.channel.ack(message);
         redriven += messages.length;
       };
-      const batch: GetMessage[] = [];
-      for await (const message of this.#messages(browse, queue))
-        if ((!chosen || chosen.has(deadLetterId(message))) && batch.push(message) === REDRIVE_BATCH)
-          await putBack(batch.splice(0));
-      await putBack(batch);
+      const batch = new Batch<GetMessage>(REDRIVE_BATCH);
+      for await (const message of this.#messages(browse, queue)) {
+        if (!chosen || chosen.has(deadLetterId(message))) batch.add(message);
+        if (batch.isFull) await putBack(batch.take());
+      }
+      await putBack(batch.take());
       return { result: redriven, removed: redriven };
     });
   }
 
+  /** It reads no further than it must, so an id that two dead letters have must be given twice. */
   async discard(queue: string, ids: string[]): Promise<number> {
     const chosen = new Set(ids);
     return this.#browse(queue, async (browse) => {
       let removed = 0;
-      for await (const message of this.#messages(browse, queue))
-        if (chosen.has(deadLetterId(message))) {
-          browse.channel.ack(message);
-          removed += 1;
-        }
+      for await (const message of this.#messages(browse, queue)) {
+        if (!chosen.has(deadLetterId(message))) continue;
+        browse.channel.ack(message);
+        removed += 1;
+        if (removed === ids.length) break;
+      }
       return { result: removed, removed };
     });
   }

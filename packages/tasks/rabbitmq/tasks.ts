@@ -3,6 +3,7 @@ import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Tasks } from '../port.ts';
+import { SiftedLetters } from '../sift.ts';
 import { RabbitConnection } from './connection.ts';
 import { RabbitConsumers } from './consumers.ts';
 import { rabbitTasksFeatures } from './features.ts';
@@ -109,7 +110,7 @@ export async function openRabbitTasks(options: RabbitTasksOptions): Promise<Task
         unsettled: (queue) => consumers.unsettled(queue),
         ...(management && { management }),
       }),
-    deadLetters: (queue, limit) => deadLetters.list(queue, limit),
+    deadLetters: (queue, limit, sift) => deadLetters.list(queue, new SiftedLetters(limit, sift)),
     addDeadLetter: (queue, letter) => mover.addDeadLetter(queue, letter),
     redrive: (queue, ids) => deadLetters.redrive(queue, ids),
     discard: (queue, ids) => deadLetters.discard(queue, ids),

@@ -6,7 +6,7 @@ import { listUniqueLevels } from '@tradewind/core/unique/runtime/levels.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { fold } from '@tradewind/messages/decider.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { withoutData, type Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { findCausesInUse } from './causes.ts';
 import type { Pass, Keeper } from './job.ts';
@@ -22,8 +22,9 @@ export async function releaseClosedAggregates(pass: Pass, keeper: Keeper, events
   for (const aggregate of declared.parts.filter(isAggregate).filter(({ expires }) => expires)) {
     const own = events.filter(({ subject, partitionkey: id }) => subject === `${aggregate.storedAs}-${id}`);
     for (const last of await findLastEvents(keeper, own)) {
-      const whole = await loadIfOld(pass, keeper, last.subject);
-      if (!whole || !(await isClosed(pass, keeper, aggregate, { whole, last }))) continue;
+      const folding = startFolding(keeper, aggregate);
+      const whole = await loadIfOld(pass, keeper, last.subject, folding.take);
+      if (!whole || !isClosed(pass, keeper, aggregate, { folding, last })) continue;
       if ((await findCausesInUse(pass, whole)).size > 0) {
         keeper.waiting.push(last);
         continue;
@@ -35,25 +36,52 @@ export async function releaseClosedAggregates(pass: Pass, keeper: Keeper, events
   return closed;
 }
 
-/** `closed` sees the state that a command would see. If that state cannot be had, the aggregate stays, and the cause is noted. */
-async function isClosed(
+interface Folding {
+  /** Folds the next page. @returns its events without their data */
+  take: (page: Envelope[]) => Promise<Envelope[]>;
+  /** Returns the state that a command would see. @throws what the fold has thrown */
+  state(): unknown;
+}
+
+function startFolding({ declared: { contract, personal }, sealer }: Keeper, { rules }: Aggregate): Folding {
+  const [decider, decoder] = [foldOf(rules), new Decoder(Object.values(contract.events))];
+  let folded: { state: unknown } | { error: unknown } = { state: decider.initial };
+  const add = async (page: Envelope[], state: unknown) => {
+    const events = personal ? await sealer.open((open) => page.map((each) => personal.replace(each, open))) : page;
+    return {
+      state: fold(
+        decider,
+        events.map((event) => decoder.decode(event)),
+        state,
+      ),
+    };
+  };
+  return {
+    async take(page) {
+      if ('state' in folded) folded = await add(page, folded.state).catch((error: unknown) => ({ error }));
+      return page.map(withoutData);
+    },
+    state() {
+      if ('error' in folded) throw folded.error;
+      return folded.state;
+    },
+  };
+}
+
+/** If the state cannot be had, the aggregate stays, and the cause is noted. */
+function isClosed(
   { horizon, runtime }: Pass,
-  { service, declared: { contract, personal }, sealer, lasting, left }: Keeper,
+  { service, sealer, lasting, left }: Keeper,
   { rules, name, storedAs = name }: Aggregate,
-  { whole, last }: { whole: Envelope[]; last: Envelope },
-): Promise<boolean> {
-  const decoder = new Decoder(Object.values(contract.events));
+  { folding, last }: { folding: Folding; last: Envelope },
+): boolean {
   const what = `Old aggregates ${service}.${name} stay`;
   if (lasting.includes(storedAs)) {
     left.set(`${what}, since a running process has no closed for them: release that first.`, last);
     return false;
   }
   try {
-    const events = personal ? await sealer.open((open) => whole.map((each) => personal.replace(each, open))) : whole;
-    const state = fold(
-      foldOf(rules),
-      events.map((event) => decoder.decode(event)),
-    );
+    const state = folding.state();
     return rules.closed?.(state, { now: horizon }) === true;
   } catch (error) {
     // The note is stored, so it must not quote the error, which may quote the data.

@@ -13,6 +13,7 @@ import { findStep } from '@tradewind/core/sagas/find-step.ts';
 import { toCommandId } from '@tradewind/core/sagas/runtime/commands.ts';
 import { isSaga } from '@tradewind/core/sagas/saga.ts';
 import type { LoadedStream } from '@tradewind/event-store/port.ts';
+import { loadEach } from '@tradewind/event-store/stream-pages.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
@@ -34,7 +35,6 @@ export interface SagaLife {
 
 const ENDED = wireType(engine.events.SagaEnded.definition);
 const decoder = new Decoder(Object.values<EventType>(engine.events));
-const LOADED_AT_ONCE = 50;
 
 /** Returns the streams of the sagas that these events end. */
 export function sagasEndedBy(events: Envelope[]): string[] {
@@ -59,11 +59,10 @@ function isKeptBeforeStart(event: Envelope): boolean {
 /** Finds those of these sagas that can go, with their families. A family goes once its last member is old, since they read each other. */
 export async function findEndedSagas(pass: Pass, keeper: Keeper, streams: string[]): Promise<SagaLife[]> {
   const lives = new Map<string, SagaLife | undefined>();
-  for (let wanted = [...streams]; wanted.length > 0;) {
-    const loaded = await keeper.store.load(wanted.splice(0, LOADED_AT_ONCE).map((stream) => ({ stream })));
-    for (const each of loaded) lives.set(each.stream, toLife(pass, keeper, each));
-    const kin = loaded.flatMap(({ stream }) => (lives.get(stream)?.doomed ? (lives.get(stream)?.kin ?? []) : []));
-    wanted = [...new Set([...wanted, ...kin])].filter((stream) => !lives.has(stream));
+  for (let wanted = [...new Set(streams)]; wanted.length > 0;) {
+    for await (const each of loadEach(keeper.store, wanted)) lives.set(each.stream, toLife(pass, keeper, each));
+    const kin = wanted.flatMap((stream) => (lives.get(stream)?.doomed ? (lives.get(stream)?.kin ?? []) : []));
+    wanted = [...new Set(kin)].filter((stream) => !lives.has(stream));
   }
   const staying = new Set([...lives].flatMap(([stream, life]) => (life && !life.doomed ? stream : [])));
   for (const stream of staying) lives.get(stream)?.kin.forEach((each) => staying.add(each));

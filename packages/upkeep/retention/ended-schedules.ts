@@ -1,5 +1,6 @@
 import { SCHEDULE_PREFIX, streamOf } from '@tradewind/core/parts/schedule-names.ts';
 import { scheduleEvents, type Trigger } from '@tradewind/core/schedules/events.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { wireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
@@ -22,7 +23,7 @@ export async function findEndedSchedules(pass: Pass, keeper: Keeper, events: Env
   const mayEnd = (event: Envelope) => event.type === ENDED || !inUse.has(streamOf(nameOf(event), ''));
   const own = events.filter(({ subject }) => subject.startsWith(SCHEDULE_PREFIX));
   for (const last of await findLastEvents(keeper, own.filter(mayEnd))) {
-    const whole = await loadIfOld(pass, keeper, last.subject);
+    const whole = await loadIfOld(pass, keeper, last.subject, (page) => page.map(withOnlyTrigger));
     if (!whole) continue;
     const beginnings = whole.filter(({ type }) => type === BEGAN);
     const gone = await Promise.all(
@@ -37,6 +38,10 @@ export async function findEndedSchedules(pass: Pass, keeper: Keeper, events: Env
       );
   }
   return ended;
+}
+
+function withOnlyTrigger(event: Envelope): Envelope {
+  return { ...event, data: { trigger: asRecord(event.data)['trigger'] } };
 }
 
 function nameOf({ subject }: Envelope): string {

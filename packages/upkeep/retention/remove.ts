@@ -1,10 +1,13 @@
+import { RECEIPTS_AT_ONCE } from '@tradewind/core/commands/runtime/receipt-copies.ts';
+import type { Receipt } from '@tradewind/core/commands/runtime/receipt.ts';
 import { EventWriter } from '@tradewind/core/parts/own-events.ts';
 import { NOTICE_PREFIX, HistoryExpired, type ExpiryNotice } from '@tradewind/core/retention/notice.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { LEVEL_KINDS } from '@tradewind/event-store/levels/kinds.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
+import { loadPages } from '@tradewind/event-store/stream-pages.ts';
 import { keyOfPartition, partitionForKey } from '@tradewind/log/partition.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { withoutData, type Envelope } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import type { Pass, Keeper } from './job.ts';
@@ -75,15 +78,21 @@ export async function removeStreams(pass: Pass, keeper: Keeper, all: Doomed[], t
   return removed;
 }
 
-/** Deletes what a service keeps about these commands. */
-export async function removeReceipts({ store, counts }: Keeper, commandIds: string[]): Promise<void> {
+/** Deletes what a service keeps about these commands. @param mayGo tells by a command's receipt whether it is meant */
+export async function removeReceipts(
+  { store, counts }: Keeper,
+  commandIds: string[],
+  mayGo: (receipt: Receipt) => boolean = () => true,
+): Promise<void> {
   const { receipt, failure } = LEVEL_KINDS;
-  for (const ids = [...new Set(commandIds)]; ids.length > 0;) {
-    const found = await store.findLevels(
-      ids.splice(0, 10 * BATCH).flatMap((id) => [receipt.name + id, failure.name + id]),
-    );
-    if (found.length > 0) await store.remove({ streams: [], levels: found.map(({ name }) => name) });
-    counts.receipts += found.filter(({ name }) => name.startsWith(receipt.name)).length;
+  const namesOf = (id: string) => [receipt.name + id, failure.name + id];
+  for (const waiting = [...new Set(commandIds)]; waiting.length > 0;) {
+    const ids = waiting.splice(0, RECEIPTS_AT_ONCE);
+    const found = new Map((await store.findLevels(ids.flatMap(namesOf))).map(({ name, data }) => [name, data]));
+    const meant = ids.filter((id) => mayGo(found.get(receipt.name + id) ?? {}));
+    const levels = meant.flatMap(namesOf).filter((name) => found.has(name));
+    if (levels.length > 0) await store.remove({ streams: [], levels });
+    counts.receipts += levels.filter((name) => name.startsWith(receipt.name)).length;
   }
 }
 
@@ -95,8 +104,21 @@ export async function findLastEvents({ store }: Keeper, events: Envelope[]): Pro
   return newest.filter((_, at) => later[at] === undefined);
 }
 
-/** Loads one stream. @returns undefined unless it has events, and all of them are old */
-export async function loadIfOld({ isOld }: Pass, { store }: Keeper, stream: string): Promise<Envelope[] | undefined> {
-  const events = (await store.load([{ stream }])).flatMap((each) => each.events);
-  return events.length > 0 && events.every(isOld) ? events : undefined;
+/**
+ * Loads one stream page by page.
+ * @param keep returns what to keep of a page. By default, that is its events without their data.
+ * @returns undefined unless the stream has events, and all of them are old
+ */
+export async function loadIfOld(
+  { isOld }: Pass,
+  { store }: Keeper,
+  stream: string,
+  keep: (page: Envelope[]) => Envelope[] | Promise<Envelope[]> = (page) => page.map(withoutData),
+): Promise<Envelope[] | undefined> {
+  const kept: Envelope[][] = [];
+  for await (const { events } of loadPages(store, { stream })) {
+    if (events.length === 0 || !events.every(isOld)) return undefined;
+    kept.push(await keep(events));
+  }
+  return kept.flat();
 }

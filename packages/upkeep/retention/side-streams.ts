@@ -1,5 +1,7 @@
 import { findExpiredIds, type FindTombstones } from '@tradewind/core/retention/expires-with.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { LoadedStream } from '@tradewind/event-store/port.ts';
+import { loadEach } from '@tradewind/event-store/stream-pages.ts';
+import { withoutData, type Envelope } from '@tradewind/messages/envelope.ts';
 import { findSpentCommands } from './causes.ts';
 import type { Keeper, Pass } from './job.ts';
 import { removeStreams, removeReceipts, doom, type Doomed } from './remove.ts';
@@ -41,10 +43,10 @@ export async function removeSideStreams(pass: Pass, keepers: Keeper[], ids: stri
 
 /** Deletes the receipts of the streams that can go, and returns those. Two sagas may have one id, and then share its streams. */
 async function release(pass: Pass, keeper: Keeper, ids: string[], declaredIds: Set<string>): Promise<Doomed[]> {
-  const loaded = await keeper.store.load(
-    prefixesOf(keeper).flatMap((prefix) => ids.map((id) => ({ stream: prefix + id }))),
-  );
-  const old = loaded.filter(({ events }) => events.every(pass.isOld));
+  const streams = prefixesOf(keeper).flatMap((prefix) => ids.map((id) => prefix + id));
+  const old: LoadedStream[] = [];
+  for await (const each of loadEach(keeper.store, streams, withoutData))
+    if (each.events.every(pass.isOld)) old.push(each);
   const spent = new Set(
     await findSpentCommands(
       pass,

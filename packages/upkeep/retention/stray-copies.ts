@@ -1,13 +1,9 @@
 import { failureLevels } from '@tradewind/core/commands/dead-letters/failures.ts';
 import { receiptLevels } from '@tradewind/core/commands/runtime/receipt-store.ts';
-import type { Receipt } from '@tradewind/core/commands/runtime/receipt.ts';
 import { retentionProgress } from '@tradewind/core/retention/runtime/progress.ts';
-import type { Level } from '@tradewind/event-store/port.ts';
 import { findCausesInUse, findSpentCommands, senderOf } from './causes.ts';
 import type { Keeper, Pass } from './job.ts';
 import { removeReceipts } from './remove.ts';
-
-const PAGE = 500;
 
 /** Deletes the copies of data to which no stored event leads. */
 export async function removeStrayCopies(pass: Pass, keeper: Keeper, whole = false): Promise<void> {
@@ -21,9 +17,7 @@ export async function removeStrayCopies(pass: Pass, keeper: Keeper, whole = fals
 
 /** Reads all receipts. A restore brings back those of commands that caused no event, and only their saga had led to them. */
 async function removeReceiptsOfExpiredSagas(pass: Pass, keeper: Keeper): Promise<void> {
-  for (let after: string | undefined = ''; after !== undefined; await pass.rest()) {
-    const page: { key: string }[] = await receiptLevels.list(keeper.store, after, PAGE);
-    after = page[PAGE - 1]?.key;
+  for await (const page of receiptLevels.pages(keeper.store)) {
     const sent = page.map(({ key: id }) => ({ id, stream: '', ...senderOf(pass, id) }));
     for (const [sender, own] of Map.groupBy(sent, (each) => each.keeper)) {
       const expired = new Set(await sender?.store.findTombstones(own.map(({ stream }) => stream)));
@@ -32,6 +26,7 @@ async function removeReceiptsOfExpiredSagas(pass: Pass, keeper: Keeper): Promise
         own.flatMap(({ id, stream }) => (expired.has(stream) ? id : [])),
       );
     }
+    await pass.rest();
   }
 }
 
@@ -41,17 +36,11 @@ async function removeReceiptsOfExpiredSagas(pass: Pass, keeper: Keeper): Promise
  */
 async function removeOldFailures(pass: Pass, keeper: Keeper): Promise<void> {
   const { store } = keeper;
-  for (let after: string | undefined = ''; after !== undefined;) {
-    const page: { key: string; data: { at: number } }[] = await failureLevels.list(store, after, PAGE);
-    after = page[PAGE - 1]?.key;
+  for await (const page of failureLevels.pages(store)) {
     const old = page.flatMap(({ key, data }) => (data.at < pass.horizon ? { causationid: key } : []));
     if (old.length === 0) continue;
     const [inUse, spent] = [await findCausesInUse(pass, old), await findSpentCommands(pass, old)];
-    const receipts = await receiptLevels.readAll(store, spent);
-    await removeReceipts(
-      keeper,
-      spent.filter((_, at) => !receipts[at]?.data.answer),
-    );
+    await removeReceipts(keeper, spent, ({ answer }) => !answer);
     const levels = old.flatMap(({ causationid: id }) => (inUse.has(id) ? [] : failureLevels.nameOf(id)));
     if (levels.length > 0) await store.remove({ streams: [], levels });
     await pass.rest();
@@ -63,16 +52,14 @@ async function removeOldFailures(pass: Pass, keeper: Keeper): Promise<void> {
  * left such copies of the aggregates that it deleted, and no event leads to them any more.
  */
 async function emptyDeliveryReceipts(pass: Pass, { store }: Keeper): Promise<void> {
-  for (const prefix of ['source:', 'webhook:'].map((kind) => receiptLevels.nameOf(kind)))
-    for (let after: string | undefined = ''; after !== undefined; await pass.rest()) {
-      const page: Level[] = await store.listLevels(prefix, after, PAGE);
-      after = page[PAGE - 1]?.name;
-      const levels = page.flatMap(({ name, revision: expected, data }) => {
-        const { answer } = data as Receipt;
-        return answer?.outcome === 'events' && !answer.place
-          ? { name, expected, data: { answer: { outcome: 'done' } } }
-          : [];
-      });
+  for (const prefix of ['source:', 'webhook:'])
+    for await (const page of receiptLevels.pages(store, prefix)) {
+      const levels = page.flatMap(({ key, revision, data: { answer } }) =>
+        answer?.outcome === 'events' && !answer.place
+          ? receiptLevels.toChange(revision, { answer: { outcome: 'done' } }, key)
+          : [],
+      );
       if (levels.length > 0) await store.append([], { levels });
+      await pass.rest();
     }
 }

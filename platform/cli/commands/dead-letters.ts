@@ -1,5 +1,6 @@
 import { describeReport } from '@tradewind/core/commands/dead-letters/describe.ts';
-import { tasksErrors, type DeadLetter, type Tasks } from '@tradewind/tasks/port.ts';
+import { tasksErrors, type DeadLetter, type Sift, type Tasks } from '@tradewind/tasks/port.ts';
+import { outlineOf } from '@tradewind/tasks/sift.ts';
 import { Argument, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
@@ -49,9 +50,10 @@ function list(parent: Command, context: CommandContext): void {
     )
     .action(({ queue, limit, json }: { queue?: string; limit: number; json?: true }, command: Command) =>
       withBrokers(command, context, async ({ tasks }) => {
+        const sift = json ? undefined : outlineOf;
         const found = await (queue === undefined
-          ? readAllDeadLetters(tasks, limit)
-          : readDeadLetters(tasks, queue, limit));
+          ? readAllDeadLetters(tasks, limit, sift)
+          : readDeadLetters(tasks, queue, limit, sift));
         const letters = await withReports(found, command, context);
         const notes = letters.map(describeReport);
         const { keyName = 'correlation' } = context.system;
@@ -95,7 +97,7 @@ function show(parent: Command, context: CommandContext): void {
     .argument('<id>', 'id of the dead letter, as `list` shows it')
     .action((queue: string, id: string, { json }: { json?: true }, command: Command) =>
       withBrokers(command, context, async ({ tasks }) => {
-        const found = (await readDeadLetters(tasks, queue, MAX_DEAD_LETTERS)).filter((each) => each.id === id);
+        const found = await readDeadLetters(tasks, queue, MAX_DEAD_LETTERS, (each) => (each.id === id ? each : 'skip'));
         const [letter] = await withReports(found, command, context);
         if (!letter) throw new UserError(`there is no dead letter ${id} in ${queue}`);
         writeResult(context, json, letter, () => {
@@ -145,9 +147,9 @@ function redrive(parent: Command, context: CommandContext): void {
  * Reads the dead letters of every queue, even one that seems empty, since depths may be seconds old. Queues that are
  * exclusive to one client cannot be read.
  */
-async function readAllDeadLetters(tasks: Tasks, limit: number): Promise<QueuedDeadLetter[]> {
+async function readAllDeadLetters(tasks: Tasks, limit: number, sift?: Sift): Promise<QueuedDeadLetter[]> {
   const letters = (await tasks.depths()).map(({ queue }) =>
-    readDeadLetters(tasks, queue, limit).catch((error: unknown) => {
+    readDeadLetters(tasks, queue, limit, sift).catch((error: unknown) => {
       if (tasksErrors.is(error, 'queue-unknown')) return [];
       throw error;
     }),
@@ -155,8 +157,8 @@ async function readAllDeadLetters(tasks: Tasks, limit: number): Promise<QueuedDe
   return (await Promise.all(letters)).flat();
 }
 
-async function readDeadLetters(tasks: Tasks, queue: string, limit: number): Promise<QueuedDeadLetter[]> {
-  return (await tasks.deadLetters(queue, limit)).map((letter) => ({ queue, ...letter }));
+async function readDeadLetters(tasks: Tasks, queue: string, limit: number, sift?: Sift): Promise<QueuedDeadLetter[]> {
+  return (await tasks.deadLetters(queue, limit, sift)).map((letter) => ({ queue, ...letter }));
 }
 
 function time({ at }: DeadLetter): string {

@@ -459,15 +459,21 @@ declare module 'tradewind/event-store/port.ts' {
     saveSnapshot(stream: string, snapshot: Snapshot): Promise<void>;
     /** Reads the current levels with these names. Levels that do not exist are left out. */
     findLevels(names: string[]): Promise<Level[]>;
-    /** Levels whose names start with `prefix` and follow `after`, in the order of names. */
-    listLevels(prefix: string, after: string, limit: number): Promise<Level[]>;
+    /**
+     * Levels whose names start with `prefix` and follow `after`, in the order of names.
+     * @param options with `isPaged`, large levels may end before `limit`: see `isFullPage`.
+     */
+    listLevels(prefix: string, after: string, limit: number, options?: {
+      isPaged?: boolean;
+    }): Promise<Level[]>;
     /** Returns the response stored under an idempotency key, or else the recovered one, unless it has been pruned. */
     findResponse(scope: string, key: string): Promise<StoredResponse | undefined>;
     /**
      * Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them.
      * @param after leaves out the timers that were due at this time already
+     * @param maxLength lets the list end with the timer that brings the JSON of their data to this many characters
      */
-    dueTimers(now: number, limit: number, after?: number): Promise<Timer[]>;
+    dueTimers(now: number, limit: number, after?: number, maxLength?: number): Promise<Timer[]>;
     /** Timers whose ids follow `after`, in the order of ids. */
     listTimers(after: string, limit: number): Promise<Timer[]>;
     /** Groups all timers by the value at a path in their data, and counts each group. Timers without one are left out. */
@@ -1676,6 +1682,8 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/backlogs.ts' {
     constructor(ports: BacklogPorts);
     /** Gives a queue a backlog. That must happen before the queue is consumed. */
     open(queue: string, policy?: Policy): Backlog;
+    /** Lets the consumer of a queue without a backlog take the rows of a former one. That must happen before the queue is consumed. */
+    inherit(queue: string): void;
     of(queue: string): Backlog | undefined;
     /** Wraps the work queue, so that its consumers get the rows of their backlogs too. It sees personal values only sealed. */
     wrap(tasks: Tasks): Tasks;
@@ -1774,7 +1782,7 @@ declare module 'tradewind/internal/core/commands/runtime/shared-commits/shared-c
   import type { Stoppable } from 'tradewind/internal/chassis/service.ts';
   import type { Envelope, NewEvent } from 'tradewind/internal/messages/envelope.ts';
   import { Draft, type Step } from 'tradewind/internal/core/commands/runtime/shared-commits/draft.ts';
-  /** The aggregate or worker of a queue. */
+  /** The aggregate or worker of a queue. Like a `Sender`, it gets a copy of a message, as it does from a queue or the log. */
   export interface Receiver {
     /** Whether the receiver's step answers the command. A worker's step only records that its call begins. */
     answers: boolean;
@@ -6100,10 +6108,10 @@ declare module 'tradewind/internal/core/views/fold/fold.ts' {
 
 declare module 'tradewind/internal/core/views/fold/open-row.ts' {
   type Row = Record<string, unknown>;
-  /** An item of a list that has passed its schema, with all keys and values that it held then. */
-  interface CheckedItem {
-    item: unknown;
-    trace: unknown[];
+  /** The items of a list that have passed their schema, and those of them to which a handler has written since. */
+  interface CheckedList {
+    items: unknown[];
+    written: Set<unknown>;
   }
   /**
    * A large row that stays parsed between the events of one batch. Its value is what `JSON.parse` would make of the stored row,
@@ -6111,7 +6119,7 @@ declare module 'tradewind/internal/core/views/fold/open-row.ts' {
    */
   export interface OpenRow {
     value: Row;
-    lists: ReadonlyMap<string, CheckedItem[]>;
+    lists: ReadonlyMap<string, CheckedList>;
   }
   export {};
 }
@@ -6489,7 +6497,7 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
     summarizeBacklogs(queues: string[]): Promise<BacklogSummary[]>;
     /** Returns the number of a backlog's rows if this command has one, and otherwise 0. Concurrent calls share a statement. */
     sizeOfBacklogWith(queue: string, commandId: string): Promise<number>;
-    /** Reads a page of a backlog's commands, oldest first. */
+    /** Reads a page of a backlog's commands, oldest first. Large commands may end before `limit`: see `isFullPage`. */
     listBacklog(queue: string, after: ListedCommand | undefined, limit: number): Promise<ListedCommand[]>;
   }
   export interface BacklogStep {
@@ -6541,9 +6549,10 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
     waitMs: number;
     /** The word under which the row is counted. */
     waitsFor: string;
-    /** What its holders keep of the row's attempts. A summary shows `error`. */
+    /** What its holders keep of the row's attempts. A summary shows the `error` with the latest `failedAt`. */
     notes: {
       error?: string | undefined;
+      failedAt?: number | undefined;
     };
   }
   export interface NewRow extends Waiting {
@@ -6606,7 +6615,7 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
     counts: Record<string, number>;
     /** When the oldest of those was added. */
     since: number | null;
-    /** The last error of one row that is held, or is the next of its lane. */
+    /** The error of the row that has failed last. */
     error: string | null;
   }
   export interface ListedCommand {
@@ -6947,8 +6956,8 @@ declare module 'tradewind/internal/host/replicas/port.ts' {
     channel(name: string, onMessage: (message: string) => void): Channel;
     /** Calls `task` when another process is `awake`, or when the connection is `lost`. The result unsubscribes. */
     on(event: 'awake' | 'lost', task: () => void): () => void;
-    /** Sends a notice with the next batch of messages. */
-    mention(notice: 'awake'): void;
+    /** Sends a notice with the next batch of messages. @param mayWaitMs as for a channel */
+    mention(notice: 'awake', mayWaitMs?: number): void;
     /** Sends a notice now, to every process that listens. */
     announce(notice: 'awake'): Promise<void>;
   }
@@ -10720,6 +10729,8 @@ declare module 'tradewind/log/parking/parking.ts' {
     }, handle: Handle): Promise<void>;
     /** Runs `work` on consecutive records of a partition, after loading what earlier members have parked. */
     runBatch(batch: LogRecord[], work: () => Promise<void>): Promise<void>;
+    /** Reads the lot's state if the cached one is too old to judge one of these records. */
+    refreshFor(records: LogRecord[]): Promise<void>;
     /** Whether none of these records is parked, dropped, unreadable or possibly for another release, by the cached state. */
     canHandleAll(records: LogRecord[]): boolean;
     /**
@@ -11050,6 +11061,8 @@ declare module 'tradewind/messages/codec.ts' {
    * @throws as `toWritten`
    */
   export function encode(definition: MessageDefinition, data: unknown, attributes: EnvelopeAttributes): NewEvent;
+  /** Puts a written message into an envelope, with attributes that several messages may share. */
+  export function toEvent({ type, data }: WireMessage, id: string, time: string, shared: Omit<EnvelopeAttributes, 'id' | 'now'>): NewEvent;
 }
 
 declare module 'tradewind/messages/errors.ts' {
@@ -11165,10 +11178,10 @@ declare module 'tradewind/tasks/port.ts' {
     }, handle: (delivery: Delivery) => Promise<DeliveryOutcome>): Promise<Consumer>;
     depths(): Promise<QueueDepth[]>;
     /**
-     * Lists a queue's dead letters, oldest first.
+     * Reads up to `limit` of a queue's dead letters, oldest first. Only a few are in memory at a time, beside those that `sift` keeps.
      * @throws CodedError `queue-unknown`
      */
-    deadLetters(queue: string, limit: number): Promise<DeadLetter[]>;
+    deadLetters(queue: string, limit: number, sift?: Sift): Promise<DeadLetter[]>;
     /**
      * Makes a dead letter of a message that its consumer has taken off the queue, and kept elsewhere.
      * @throws CodedError `queue-unknown` · `tasks-unavailable`
@@ -11186,6 +11199,8 @@ declare module 'tradewind/tasks/port.ts' {
     discard?(queue: string, ids: string[]): Promise<number>;
     close(): Promise<void>;
   }
+  /** Returns what a list keeps of a dead letter. With `end`, the list ends before this letter. */
+  export type Sift = (letter: DeadLetter) => DeadLetter | 'skip' | 'end';
   export interface TasksFeatures {
     adapter: string;
     durable: boolean;

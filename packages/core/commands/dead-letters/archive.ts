@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { Batch, isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -16,11 +17,15 @@ const ARCHIVES = {
 
 /** The most dead letters of one commit. */
 const BATCH_SIZE = 50;
-const PAGE_SIZE = 500;
+/** The most dead letters of a queue that are read at a time, oldest first. */
+export const MAX_READ = 10_000;
 /** A level's name counts down from this time, so that the newest dead letter is listed first. */
 const END_OF_TIME = 10 ** 14 - 1;
 
+type Queues = Required<Pick<Tasks, 'deadLetters' | 'discard'>>;
+
 export interface Archiving {
+  /** The letter need not have its data, which the archive reads itself. */
   letter: DeadLetter;
   by: string;
   reason: string;
@@ -29,10 +34,10 @@ export interface Archiving {
 /** Keeps archived dead letters as levels of their service's event store. Their personal values stay sealed. */
 export class Archive {
   readonly #store: EventStore;
-  readonly #tasks: Required<Pick<Tasks, 'discard'>>;
+  readonly #tasks: Queues;
   readonly #runtime: ServiceRuntime;
 
-  constructor(store: EventStore, tasks: Required<Pick<Tasks, 'discard'>>, runtime: ServiceRuntime) {
+  constructor(store: EventStore, tasks: Queues, runtime: ServiceRuntime) {
     this.#store = store;
     this.#tasks = tasks;
     this.#runtime = runtime;
@@ -40,34 +45,54 @@ export class Archive {
 
   /**
    * Records dead letters, and then takes them out of their queue, so that a crash loses none.
-   * @param onRecorded is called between the two.
+   * @param onRecorded is called between the two, for each batch.
    * @returns how many have left the queue
    */
   async add(
     kind: keyof typeof ARCHIVES,
     queue: string,
     all: Archiving[],
-    onRecorded?: () => Promise<void>,
+    onRecorded?: (letters: DeadLetter[]) => Promise<void>,
   ): Promise<number> {
-    if (all.length === 0) return 0;
     const at = new Date(this.#runtime.clock.now()).toISOString();
-    const records = new Map(all.map((each) => [keyOf(queue, each.letter), toRecord(queue, each, at)]));
-    const keys = [...records.keys()];
-    while (keys.length > 0) await this.#write(kind, keys.splice(0, BATCH_SIZE), records);
-    await onRecorded?.();
-    return this.#tasks.discard(
-      queue,
-      all.map(({ letter }) => letter.id),
-    );
+    const waiting = new Map(all.map((each) => [each.letter.id, each]));
+    let count = 0;
+    while (waiting.size > 0) {
+      const batch = await this.#takeBatch(queue, waiting);
+      if (batch.length === 0) break;
+      const records = new Map(batch.map((each) => [keyOf(queue, each.letter), toRecord(queue, each, at)]));
+      const keys = [...records.keys()];
+      while (keys.length > 0) await this.#write(kind, keys.splice(0, BATCH_SIZE), records);
+      const letters = batch.map(({ letter }) => letter);
+      await onRecorded?.(letters);
+      const recorded = new Set(letters.map(({ id }) => id));
+      const ids = all.map(({ letter }) => letter.id).filter((id) => recorded.has(id));
+      count += await this.#tasks.discard(queue, ids);
+    }
+    return count;
   }
 
   /** Lists archived dead letters, the one that died last first. `next` is the key after which the list goes on. */
   async list(limit: number, after = ''): Promise<{ letters: ArchivedLetter[]; next?: string | undefined }> {
-    const found = (
-      await Promise.all(Object.values(ARCHIVES).map((each) => each.list(this.#store, after, limit + 1)))
-    ).flat();
+    const lists = await Promise.all(Object.values(ARCHIVES).map((each) => each.list(this.#store, after, limit + 1)));
+    // Behind the end of a list that was cut off, letters of that list would be missing.
+    const [end] = lists.flatMap((each) => (isFullPage(each, limit + 1) && each.at(-1)?.key) || []).sort();
+    const found = lists.flat().filter(({ key }) => end === undefined || key <= end);
     const page = found.sort((a, b) => (a.key < b.key ? -1 : 1)).slice(0, limit);
-    return { letters: page.map(({ data }) => data), next: found.length > limit ? page.at(-1)?.key : undefined };
+    const hasMore = end !== undefined || found.length > limit;
+    return { letters: page.map(({ data }) => data), next: hasMore ? page.at(-1)?.key : undefined };
+  }
+
+  /** Reads as many of the waiting letters as fill a batch, with their data, and takes them out of `waiting`. */
+  async #takeBatch(queue: string, waiting: Map<string, Archiving>): Promise<Archiving[]> {
+    const batch = new Batch<Archiving>(waiting.size);
+    await this.#tasks.deadLetters(queue, MAX_READ, (letter) => {
+      const wanted = waiting.get(letter.id);
+      if (wanted) batch.add({ ...wanted, letter });
+      waiting.delete(letter.id);
+      return batch.isFull ? 'end' : 'skip';
+    });
+    return batch.take();
   }
 
   /** A dead letter that is on record already, as after a crash, keeps its first record. */
@@ -85,11 +110,8 @@ export class Archive {
 /** Lists the ids of the commands that operators have archived. */
 export async function listArchivedByHand(store: Pick<EventStore, 'listLevels'>): Promise<string[]> {
   const ids: string[] = [];
-  for (let after: string | undefined = ''; after !== undefined;) {
-    const page = await ARCHIVES.byHand.list(store, after, PAGE_SIZE);
+  for await (const page of ARCHIVES.byHand.pages(store))
     ids.push(...page.map(({ data }) => String(asRecord(data.envelope)['id'])));
-    after = page[PAGE_SIZE - 1]?.key;
-  }
   return ids;
 }
 

@@ -7,13 +7,12 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { tasksErrors, type DeadLetter, type Tasks } from '@tradewind/tasks/port.ts';
+import { outlineOf } from '@tradewind/tasks/sift.ts';
 import { z } from 'zod';
 import { commandReportSchema, type CommandReport } from '../report.ts';
-import type { Archive } from './archive.ts';
+import { MAX_READ, type Archive } from './archive.ts';
 import { archivedLetterSchema } from './schemas.ts';
 
-/** The most dead letters of a queue that are read at a time, oldest first. */
-export const MAX_READ = 10_000;
 /** The most dead letters that one request archives. */
 const MAX_ARCHIVED = 1_000;
 
@@ -116,10 +115,9 @@ export function deadLetterRoutes(service: string, ports: DeadLetterPorts): Route
         const chosen = letters.slice(0, MAX_ARCHIVED).map((letter) => ({ letter, by, reason }));
         // A command is not given up while the operator keeps another copy of it, perhaps for a redrive.
         const kept = new Set(others.map(({ envelope }) => envelope.id));
-        const commands = chosen.map(({ letter }) => letter.envelope).filter(({ id }) => !kept.has(id));
-        const count = await ports.archive.add('byHand', queue, chosen, async () => {
-          await ports.giveUp(commands);
-          await ports.forgetSetAside(chosen.map(({ letter }) => letter));
+        const count = await ports.archive.add('byHand', queue, chosen, async (recorded) => {
+          await ports.giveUp(recorded.map(({ envelope }) => envelope).filter(({ id }) => !kept.has(id)));
+          await ports.forgetSetAside(recorded);
         });
         ports.runtime.logger.info(
           { queue, letters: count, by, reason, ...traceFields(traceparent) },
@@ -132,7 +130,7 @@ export function deadLetterRoutes(service: string, ports: DeadLetterPorts): Route
 }
 
 /**
- * Reads the dead letters with these ids, or all, and the others of their queue.
+ * Reads the dead letters with these ids, or all, and the others of their queue. All are without their data.
  * @throws Problem `dead-letter-queue-unknown`
  */
 async function readLetters(
@@ -143,7 +141,7 @@ async function readLetters(
 ): Promise<Record<'letters' | 'others', DeadLetter[]>> {
   const unknown = new Problem('dead-letter-queue-unknown', `${service} has no queue ${queue}.`);
   if (!queue.startsWith(`${service}.`)) throw unknown;
-  const all = await tasks.deadLetters(queue, ids ? MAX_READ : MAX_ARCHIVED + 1).catch((error: unknown) => {
+  const all = await tasks.deadLetters(queue, ids ? MAX_READ : MAX_ARCHIVED + 1, outlineOf).catch((error: unknown) => {
     throw tasksErrors.is(error, 'queue-unknown') ? unknown : error;
   });
   const wanted = ids && new Set(ids);

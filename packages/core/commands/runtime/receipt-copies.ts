@@ -3,7 +3,8 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { receiptLevels, referTo } from './receipt-store.ts';
 import type { RecordedAnswer } from './receipt.ts';
 
-const RECEIPTS_AT_ONCE = 200;
+/** A receipt may have a copy of its command or of its events, so only this many are read at a time. */
+export const RECEIPTS_AT_ONCE = 50;
 
 /**
  * Makes the receipts that have copies of these events refer to their stream instead. The receipts of webhooks, sources and other

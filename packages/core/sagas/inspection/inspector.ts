@@ -1,12 +1,14 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
+import { loadEach } from '@tradewind/event-store/stream-pages.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { attributionOf } from '@tradewind/messages/principal.ts';
 import { endedByHand } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 import { timeoutLevels } from '../runtime/timeouts.ts';
-import { countNeeds, isNudge, findTimer, type TimerData } from '../timer.ts';
+import { countNeeds, isNudge, findTimer, readFirstTimers, type TimerData } from '../timer.ts';
 import { matches } from './filter.ts';
 import { summarise, traceOf, type Moment } from './history.ts';
 import { progressOf } from './progress.ts';
@@ -78,7 +80,7 @@ export class SagaInspector {
 
   async list(query: SagaQuery): Promise<Omit<SagaList, 'nextCursor'> & Page> {
     const { definition } = this.#sagas;
-    const timers = await this.#store.dueTimers(Number.MAX_SAFE_INTEGER, MAX_OPEN);
+    const { timers, areAll } = await readFirstTimers(this.#store, Number.MAX_SAFE_INTEGER, MAX_OPEN);
     const open = this.#openAmong(timers);
     const isOpen = query.state === 'open' || openStates.some((state) => state === query.state);
     return {
@@ -91,14 +93,15 @@ export class SagaInspector {
       atSteps: countBy(open, 'step'),
       waiting: waitingAt(open, definition.steps),
       timedOut: await this.#listTimedOut(),
-      complete: timers.length < MAX_OPEN,
+      complete: areAll,
       ...(query.countEnded && { ended: await this.#countEnded() }),
       ...(await (isOpen ? this.#listOpen(open, query) : this.#listById(open, query))),
     };
   }
 
   async story(id: string): Promise<SagaStory | undefined> {
-    const [history = []] = await this.#historiesOf([id]);
+    const [loaded] = await this.#store.load([{ stream: this.#prefix + id }]);
+    const history = this.#toHistory(loaded?.events ?? []);
     const found = this.#toFound(id, history, await this.#timerOf(id));
     if (!found) return undefined;
     const mendable = mendableOf(found.state, this.#sagas.definition.steps);
@@ -282,9 +285,17 @@ export class SagaInspector {
 
   /** @param open the sagas whose timers are known. */
   async #read(ids: string[], open: OpenSaga[] = []): Promise<Found[]> {
-    const histories = await this.#historiesOf(ids);
     const timers = new Map(open.map(({ id, timer }) => [id, timer]));
-    return ids.flatMap((id, index) => this.#toFound(id, histories[index] ?? [], timers.get(id)) ?? []);
+    const found: Found[] = [];
+    for await (const { stream, events } of loadEach(
+      this.#store,
+      ids.map((id) => this.#prefix + id),
+    )) {
+      const id = stream.slice(this.#prefix.length);
+      const each = this.#toFound(id, this.#toHistory(events), timers.get(id));
+      if (each) found.push(each);
+    }
+    return found;
   }
 
   #toFound(id: string, history: Moment[], timer: SeenTimer | undefined): Found | undefined {
@@ -299,17 +310,13 @@ export class SagaInspector {
     };
   }
 
-  async #historiesOf(ids: string[]): Promise<Moment[][]> {
-    if (ids.length === 0) return [];
-    const loaded = await this.#store.load(ids.map((id) => ({ stream: this.#prefix + id })));
-    return loaded.map(({ events }) => {
-      let after: SagaState = this.#journal.initial;
-      return events.map((envelope) => {
-        const entry = this.#journal.decode(envelope);
-        after = this.#journal.evolve(after, entry);
-        const event = this.#journal.read(entry);
-        return { envelope, name: entry.event.type, after, byHand: event && endedByHand(event) };
-      });
+  #toHistory(events: Envelope[]): Moment[] {
+    let after: SagaState = this.#journal.initial;
+    return events.map((envelope) => {
+      const entry = this.#journal.decode(envelope);
+      after = this.#journal.evolve(after, entry);
+      const event = this.#journal.read(entry);
+      return { envelope, name: entry.event.type, after, byHand: event && endedByHand(event) };
     });
   }
 }

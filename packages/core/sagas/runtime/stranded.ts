@@ -2,7 +2,7 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 import { neededSteps } from '../domain/needed-steps.ts';
 import type { Abilities } from '../domain/roster.ts';
 import { underway, type SagaState } from '../domain/state.ts';
-import { countNeeds, LONGEST_WAIT_MS, type TimerData } from '../timer.ts';
+import { countNeeds, LONGEST_WAIT_MS, readFirstTimers, type TimerData } from '../timer.ts';
 
 /** The most timers that a start reads to check what they claim. */
 const MAX_TIMERS = 50_000;
@@ -48,8 +48,8 @@ async function findReallyNeeded(
   claimed: string,
   { store, now, load }: Sources,
 ): Promise<string | undefined> {
-  const timers = await store.dueTimers(now + 2 * LONGEST_WAIT_MS, MAX_TIMERS);
-  if (!load || timers.length === MAX_TIMERS) return claimed;
+  const { timers, areAll } = await readFirstTimers(store, now + 2 * LONGEST_WAIT_MS, MAX_TIMERS);
+  if (!load || !areAll) return claimed;
   const ids = timers.flatMap(({ id: timerId, data }) => {
     const { needs = '', id = timerId } = (data ?? {}) as TimerData;
     const [name, , ...steps] = needs.split(' ');

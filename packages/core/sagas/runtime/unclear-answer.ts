@@ -16,5 +16,8 @@ export function warnIfUnclear(
   const step = findStep(steps, addressed.input.step);
   if (step?.kind !== 'command') return;
   const err = new Error(addressed.input.detail, { cause: step.declaredAt });
-  logger.warn({ err, ...messageFields(answer) }, `the step ${step.name} of the saga ${title} has got an answer that it does not list`);
+  logger.warn(
+    { err, ...messageFields(answer) },
+    `the step ${step.name} of the saga ${title} has got an answer that it does not list`,
+  );
 }

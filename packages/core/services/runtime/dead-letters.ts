@@ -3,17 +3,13 @@ import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { isStorableText } from '@tradewind/messages/storable-text.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
+import { outlineOf } from '@tradewind/tasks/sift.ts';
 import { hasOwnQueue } from '../../commands/queues.ts';
-import { Archive, type Archiving } from '../../commands/dead-letters/archive.ts';
+import { Archive, MAX_READ, type Archiving } from '../../commands/dead-letters/archive.ts';
 import { SUPERSEDED } from '../../commands/dead-letters/describe.ts';
 import { giveUp } from '../../commands/dead-letters/give-up.ts';
 import { reportOn } from '../../commands/dead-letters/reports.ts';
-import {
-  deadLetterProblems,
-  deadLetterRoutes,
-  MAX_READ,
-  type DeadLetterPorts,
-} from '../../commands/dead-letters/routes.ts';
+import { deadLetterProblems, deadLetterRoutes, type DeadLetterPorts } from '../../commands/dead-letters/routes.ts';
 import { forgetSetAside } from '../../commands/dead-letters/set-aside.ts';
 import type { CreatedPart } from '../../parts/part.ts';
 import { taskTopologyOf } from '../access.ts';
@@ -79,7 +75,7 @@ async function sweep(ports: DeadLetterPorts, queues: string[], signal: AbortSign
   let read = 0;
   for (const { queue, dead } of await ports.tasks.depths()) {
     if (!dead || !queues.includes(queue)) continue;
-    const letters = await ports.tasks.deadLetters(queue, MAX_READ);
+    const letters = await ports.tasks.deadLetters(queue, MAX_READ, outlineOf);
     const settled = await mapInBatches(letters, REPORTS_AT_ONCE, async (letter): Promise<Archiving[]> => {
       // A dead letter may be any message at all, even one whose id no store could look up.
       if (signal.aborted || !isStorableText(letter.envelope.id)) return [];

@@ -1,10 +1,11 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { HISTORY_PARTITION } from '../../retention/history.ts';
+import { lengthOfTimers } from '../../sagas/timer.ts';
 import type { ServicePorts } from '../../services/runtime/service-ports.ts';
 import type { Closure } from '../closures.ts';
 import { ownerOf, toPlaceholder } from '../deletion-events.ts';
@@ -65,12 +66,14 @@ function gateStore(store: EventStore, gate: TenantGate): Pick<EventStore, 'appen
       if (loaded.every(({ events: [last] }) => last && !gate.hides(last))) await store.saveSnapshot(stream, snapshot);
     },
     // The timers of a deleted tenant stay due until they are deleted, and must not fill the page.
-    async dueTimers(now, limit, after) {
-      for (let asked = limit; ; asked *= 4) {
-        const due = await store.dueTimers(now, asked, after);
+    async dueTimers(now, limit, after, maxLength) {
+      for (let times = 1; ; times *= 4) {
+        const due = await store.dueTimers(now, times * limit, after, maxLength && times * maxLength);
         if (due.length > 0) await gate.refresh();
         const live = due.filter((timer) => isLiveTimer(timer, gate));
-        if (live.length >= limit || due.length < asked) return live.slice(0, limit);
+        const fills = (timers: Timer[], share: number) =>
+          timers.length >= share * limit || (maxLength !== undefined && lengthOfTimers(timers) >= share * maxLength);
+        if (fills(live, 1) || !fills(due, times)) return live.slice(0, limit);
       }
     },
   };

@@ -37,6 +37,8 @@ const CHANGES: Record<string, (row: Row, n: number) => Row | undefined> = {
   showUnknown: (row, n) => ({ ...row, last: { name: Object.keys(at(row, n)).join() } }),
   addDate: inPlace((row, n) => (at(row, n).extra = new Date(n))),
   showType: (row, n) => ({ ...row, last: { name: typeof at(row, n).extra } }),
+  freeze: inPlace((row, n) => Object.freeze(at(row, n))),
+  clone: (row) => structuredClone(row),
   spoil: inPlace((row, n) => n === 0 && (at(row, n).name = '')),
   fail: inPlace((row, n) => n === 0 && at(row, n).tags?.push('half done') && JSON.parse('{')),
   end: (row, n) => (n === 0 ? undefined : row),

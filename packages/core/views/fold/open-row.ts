@@ -5,10 +5,10 @@ import { z } from 'zod';
 
 type Row = Record<string, unknown>;
 
-/** An item of a list that has passed its schema, with all keys and values that it held then. */
-interface CheckedItem {
-  item: unknown;
-  trace: unknown[];
+/** The items of a list that have passed their schema, and those of them to which a handler has written since. */
+interface CheckedList {
+  items: unknown[];
+  written: Set<unknown>;
 }
 
 /**
@@ -17,7 +17,7 @@ interface CheckedItem {
  */
 export interface OpenRow {
   value: Row;
-  lists: ReadonlyMap<string, CheckedItem[]>;
+  lists: ReadonlyMap<string, CheckedList>;
 }
 
 /** Checks what a handler has returned. @throws if the row does not fit */
@@ -39,16 +39,16 @@ export function createOpenRowCheck(schema: z.ZodObject): CheckOpenRow | undefine
     (field): field is [string, z.ZodArray<z.ZodType>] => field[1].def.type === 'array',
   );
   if (lists.length === 0 || conversionsIn(schema).length > 0 || isUnsteady(schema)) return undefined;
-  const unchecked = lists.map(([name, list]) => [name, list.clone({ ...list.def, element: z.any() })] as const);
+  const unchecked = lists.map(([name, list]) => [name, withoutItemChecks(list)] as const);
   const outer = schema.clone({ ...schema.def, shape: { ...schema.shape, ...Object.fromEntries(unchecked) } });
   return (after, before) => {
     if (Object.getPrototypeOf(after) !== Object.prototype || 'toJSON' in (after as Row))
       throw new TypeError('no plain row');
-    const [checked, items] = [new Map<string, CheckedItem[]>(), new Map<string, unknown[]>()];
+    const [checked, items] = [new Map<string, CheckedList>(), new Map<string, unknown[]>()];
     for (const [name, { element }] of lists) {
       const list = checkList((after as Row)[name], element, before.lists.get(name));
-      checked.set(name, list.checked);
-      items.set(name, list.items);
+      checked.set(name, list);
+      items.set(name, list.items.slice());
     }
     const parsed = compiledIfHot(outer).parse(copyWith(after as Row, items));
     return { value: copyWith(parsed as Row, items), lists: checked };
@@ -61,59 +61,52 @@ function copyWith(row: Row, lists: Map<string, unknown[]>): Row {
   return Object.assign(copyJson({ ...row, ...places }) as Row, Object.fromEntries(lists));
 }
 
-/** This loop runs for each item at each event, so it fills copies of the list, which is much quicker than growing new ones. */
-function checkList(list: unknown, element: z.ZodType, earlier: CheckedItem[] = []) {
-  if (!Array.isArray(list) || 'toJSON' in list) throw new TypeError('no plain list');
-  const items = Array.from(list as unknown[]);
-  const checked = items.slice() as CheckedItem[];
-  let next = 0;
-  for (let place = 0; place < items.length; place += 1) {
-    const item = items[place];
-    const at = findItem(earlier, next, item);
-    const known = at < 0 ? undefined : earlier[at];
-    if (known) next = at + 1;
-    if (known && matchTrace(item, known.trace, 0) === known.trace.length) checked[place] = known;
-    else items[place] = (checked[place] = checkItem(item, element)).item;
-  }
-  return { checked, items };
+/** Returns a schema with only the checks of a list as a whole, such as its length. It does not walk the items. */
+function withoutItemChecks({ def }: z.ZodArray): z.ZodType {
+  return z.any().check(...((def.checks ?? []) as z.core.$ZodCheck<unknown>[]));
 }
 
-function findItem(earlier: CheckedItem[], from: number, item: unknown): number {
+/** This loop runs for each item at each event, so it only compares references, and never looks into an item that it knows. */
+function checkList(list: unknown, element: z.ZodType, before?: CheckedList): CheckedList {
+  if (!Array.isArray(list) || 'toJSON' in list) throw new TypeError('no plain list');
+  const { items: earlier, written } = before ?? { items: [], written: new Set() };
+  const [items, hasWrites] = [[...(list as unknown[])], written.size > 0];
+  for (let [place, next] = [0, 0]; place < items.length; place += 1) {
+    const at = findItem(earlier, next, items[place]);
+    if (at >= 0) next = at + 1;
+    if (at < 0 || (hasWrites && written.has(items[place]))) items[place] = checkItem(items[place], element, written);
+  }
+  written.clear();
+  return { items, written };
+}
+
+function findItem(earlier: unknown[], from: number, item: unknown): number {
   const end = Math.min(earlier.length, from + LOOK_AHEAD);
-  for (let at = from; at < end; at += 1) if (earlier[at]?.item === item) return at;
+  // JSON has no -0, so that is checked again.
+  for (let at = from; at < end; at += 1) if (earlier[at] === item) return Object.is(item, -0) ? -1 : at;
   return -1;
 }
 
-function checkItem(given: unknown, element: z.ZodType): CheckedItem {
-  const item = copyJson(compiledIfHot(element).parse(copyJson(given) ?? null)) ?? null;
-  return { item, trace: traceOf(item, []) };
+/** Returns the item as it would be stored. A write to it, at any depth, adds it to `written`. */
+function checkItem(given: unknown, element: z.ZodType, written: Set<unknown>): unknown {
+  const noting =
+    <Given extends unknown[]>(write: (...given: Given) => boolean) =>
+    (...given: Given) => (written.add(item), write(...given));
+  // An assignment defines a property too.
+  const item = watch(copyJson(compiledIfHot(element).parse(copyJson(given) ?? null)) ?? null, {
+    defineProperty: noting(Reflect.defineProperty),
+    deleteProperty: noting(Reflect.deleteProperty),
+    preventExtensions: noting(Reflect.preventExtensions),
+    setPrototypeOf: noting(Reflect.setPrototypeOf),
+  });
+  return item;
 }
 
-/** Lists a value, and then all that it holds. Objects are listed as themselves, so one that takes the place of another shows. */
-function traceOf(value: unknown, trace: unknown[]): unknown[] {
-  trace.push(value);
-  if (typeof value !== 'object' || value === null) return trace;
-  if (Array.isArray(value)) {
-    trace.push(value.length);
-    for (const item of value) traceOf(item, trace);
-    return trace;
-  }
-  for (const field in value) traceOf((value as Row)[field], (trace.push(field), trace));
-  trace.push(undefined);
-  return trace;
-}
-
-/** @returns the place in the trace after the value; NaN if the value has changed */
-function matchTrace(value: unknown, trace: unknown[], from: number): number {
-  if (!Object.is(trace[from], value)) return Number.NaN;
-  let at = from + 1;
-  if (typeof value !== 'object' || value === null) return at;
-  if (Array.isArray(value))
-    return trace[at] === value.length
-      ? (value as unknown[]).reduce<number>((next, item) => matchTrace(item, trace, next), at + 1)
-      : Number.NaN;
-  for (const field in value) at = trace[at] === field ? matchTrace((value as Row)[field], trace, at + 1) : Number.NaN;
-  return trace[at] === undefined ? at + 1 : Number.NaN;
+function watch(value: unknown, traps: ProxyHandler<object>): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  for (const [field, inner] of Object.entries(value))
+    if (typeof inner === 'object') (value as Row)[field] = watch(inner, traps);
+  return new Proxy(value, traps);
 }
 
 /** Whether a schema may turn JSON into something else, or change its own result in a second parse. */

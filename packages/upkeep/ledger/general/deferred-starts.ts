@@ -1,4 +1,5 @@
 import { startsQueueOf } from '@tradewind/core/sagas/deferred/message.ts';
+import { outlineOf } from '@tradewind/tasks/sift.ts';
 import type { AuditContext, AuditRun } from '../audit.ts';
 import { MAX_ACKNOWLEDGED } from '../breaches.ts';
 
@@ -17,7 +18,7 @@ export async function deferredStartsAreMade(context: AuditContext): Promise<Audi
   );
   const breaches = context.breaches();
   for (const { queue } of own.filter(({ dead }) => dead))
-    for (const { envelope, reason } of await tasks.deadLetters(queue, MAX_ACKNOWLEDGED))
+    for (const { envelope, reason } of await tasks.deadLetters(queue, MAX_ACKNOWLEDGED, outlineOf))
       breaches.add(envelope.subject, `its start is a dead letter of ${queue}: ${reason}`, envelope.id);
   const judged = inFlight + breaches.count;
   const says = "each start that an application's transaction has committed becomes a saga";

@@ -1,3 +1,4 @@
+import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import type { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import { sendHeartbeats, SNAPSHOT_SETTINGS, StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
@@ -5,6 +6,8 @@ import pg from 'pg';
 import { ledgerErrors } from '../errors.ts';
 
 const FETCH = 500;
+/** The column that tells a row of the query from padding. */
+const IS_ROW = 'tradewind row';
 
 /** One database as of one instant. */
 export interface Snapshot {
@@ -91,13 +94,24 @@ export async function* rowsOf<Row extends pg.QueryResultRow>(
   query: string,
   values: unknown[],
 ): AsyncIterable<Row> {
-  await client.query(`declare reading no scroll cursor for ${query}`, values);
+  await client.query(`declare reading no scroll cursor for ${padded(query)}`, values);
   for (;;) {
     const { rows } = await client.query<Row>(`fetch ${FETCH} from reading`);
-    yield* rows;
+    for (const row of rows) if (row[IS_ROW] && Reflect.deleteProperty(row, IS_ROW)) yield row;
     if (rows.length < FETCH) break;
   }
   await client.query('close reading');
+}
+
+/**
+ * A cursor counts only rows. So each large row is followed by empty ones, in proportion to its size, and a fetch ends near
+ * `PAGE_BYTES`. A lateral join keeps the order of the query.
+ */
+function padded(query: string): string {
+  return `
+    select shown.* from (\n${query.replace(/;\s*$/, '')}\n) as given
+      cross join lateral generate_series(0, octet_length(row(given.*)::text) / ${PAGE_BYTES / FETCH}) as padding(place)
+      left join lateral (select given.*, true as "${IS_ROW}" where padding.place = 0) as shown on true`;
 }
 
 /**

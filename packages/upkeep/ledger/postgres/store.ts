@@ -1,3 +1,4 @@
+import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import { AFTER_HEADER } from '@tradewind/core/http/write-token.ts';
 import { horizonLevel, type Horizon } from '@tradewind/event-store/horizon.ts';
 import type { Level } from '@tradewind/event-store/port.ts';
@@ -30,9 +31,12 @@ const STREAMS_AFTER = `
   select stream, max(version) as version from later where stream ^@ $1 group by stream`;
 
 const HORIZON = `select data from levels where name = '${horizonLevel.nameOf()}'`;
-const HISTORY = `
-  select e.position::float8 as position, stream, version, envelope from events e
+const NEXT_OF_HISTORY = `
+  select e.position, stream, version, envelope from events e
   where e.position > $1 and e.position <= ((${HORIZON}) ->> 'position')::bigint order by e.position limit $2`;
+const HISTORY = `
+  select e.position::float8 as position, stream, version, envelope from (${NEXT_OF_HISTORY}) e
+  where (e.position > ${pageEnd({ rows: NEXT_OF_HISTORY, key: 'position', size: 'octet_length(envelope::text)' })}) is not true`;
 
 /** The most events above the high-water mark that a cursor lists. */
 const MAX_AHEAD = 100_000;

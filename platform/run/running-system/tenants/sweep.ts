@@ -4,6 +4,7 @@ import { enclosingSubjectOf, subjectOfTenant } from '@tradewind/core/privacy/ten
 import { databaseName, taskTopologyOf } from '@tradewind/core/services/access.ts';
 import { LEVEL_KINDS } from '@tradewind/event-store/levels/kinds.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { outlineOf } from '@tradewind/tasks/sift.ts';
 import { readRows } from '@tradewind/upkeep/ledger/postgres/snapshot.ts';
 import { requireDatabaseUrl } from '../brokers.ts';
 import { databasesOf } from '../databases.ts';
@@ -107,7 +108,7 @@ export class Sweep {
     // The rules of a queue in PostgreSQL count and delete its letters.
     if (this.#site.reach.topology === 'embedded') return;
     const { tasks, store, url } = service;
-    const letters = await findLetters(service, queue, this.#owns.name);
+    const letters = await findLetters(service, queue, this.#owns.name, outlineOf);
     this.#add('work queue', 'dead letters', letters.length);
     if (this.#isDryRun || letters.length === 0) return;
     const levels = letters.flatMap(({ envelope }) => [

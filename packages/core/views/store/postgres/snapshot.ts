@@ -1,3 +1,4 @@
+import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import { sendHeartbeats, SNAPSHOT_SETTINGS, StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type pg from 'pg';
 import { compareKeys, type Position, type Snapshot, type StoredRow, type ViewVersion } from '../port.ts';
@@ -61,14 +62,19 @@ async function snapshotOf({ query, close }: Reading, generation: string): Promis
       after = page.find((each) => each.is_last);
     }
   }
+  async function* rowsOfKeys(sorted: string[]): AsyncIterable<StoredRow> {
+    for (let keys = sorted; keys.length > 0;) {
+      const page = (await query<ScopedRow>(sql.ROWS_OF_KEYS, toColumnLists(generation, keys))).map(toRow);
+      yield* page;
+      const last = isFullPage(page, keys.length) && page.at(-1);
+      keys = last ? keys.filter((key) => compareKeys(key, last.key) > 0) : [];
+    }
+  }
   return {
     generation,
     positions: await query<Position>(sql.POSITIONS, [generation]),
     async *rows(keys) {
-      if (keys) {
-        const found = await query<ScopedRow>(sql.ROWS_OF_KEYS, toColumnLists(generation, keys));
-        return yield* found.map(toRow).sort((a, b) => compareKeys(a.key, b.key));
-      }
+      if (keys) return yield* rowsOfKeys(keys.toSorted(compareKeys));
       // The scoped keys of tenants come before all others.
       yield* rowsOfScopes(`${generation}/`, `${generation}0`);
       yield* rowsOfScopes(generation, `${generation}/`);

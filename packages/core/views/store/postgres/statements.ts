@@ -1,3 +1,4 @@
+import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import { inAnyScope } from './scopes.ts';
 
@@ -175,7 +176,7 @@ export const STREAM_VERSION = statement(
   where generation = (select live from views.catalogues where view = $1 and version = $2) and stream = $3`,
 );
 
-export const ROWS_OF_KEYS = statement('rows-of-keys', rowsOfKeys('$1', '$2'));
+export const ROWS_OF_KEYS = statement('rows-of-keys', upToBytes(rowsOfKeys('$1', '$2'), String(PAGE_BYTES)));
 
 /** The next `$4` rows after the scope `$1` and the key `$2`, in the scopes before `$3`. */
 const NEXT_ROWS = `

@@ -157,8 +157,9 @@ describe('large rows', () => {
       expect([first.rows.length, first.last]).toEqual([5, 'e']);
       const [snapshot, keys] = [await stores[0].snapshot(live), [] as string[]];
       for await (const { key } of snapshot.rows()) keys.push(key);
+      for await (const { key } of snapshot.rows(['none', ...ids.toReversed()])) keys.push(key);
       await snapshot.close();
-      expect(keys).toEqual(ids);
+      expect(keys).toEqual([...ids, ...ids]);
     } finally {
       await bed.stop();
     }
