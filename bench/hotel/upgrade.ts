@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
-import { measurePause } from '../../compat/rollout/figures.ts';
+import { sayPause } from '../../compat/rollout/figures.ts';
 import { withBed } from '../../test/bed/bed.ts';
 import { describeFailures, type Client } from '../../test/bed/client.ts';
 import { Guests } from '../../test/bed/guests.ts';
@@ -80,7 +80,7 @@ async function upgradeUnderLoad(system: ServedSystem, current: Project, guests: 
   await system.roll(current);
   await sleep(STEADY_MS);
   const visits = await stopLoad();
-  const { pause, slowest } = await measurePause(system.databaseUrl('bookings'), beganAt);
+  const { pause, slowest } = await sayPause(system.databaseUrl('bookings'), beganAt);
   const figures = {
     'the command that migrates': (migratedAt - beganAt.getTime()) / 1_000,
     'the longest time in which no saga ended': pause,

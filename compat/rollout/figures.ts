@@ -9,16 +9,12 @@ const PAUSES = `
     (count(*) filter (where ended - began > '3 s'))::int as slow, count(*)::int as all
   from since`;
 
-/** Finds for how many seconds no saga ended during a rollout, and how many the slowest one took. */
-export async function measurePause(url: string, since: Date) {
+/** Prints and returns for how many seconds no saga ended during a rollout, and how many the slowest one took. */
+export async function sayPause(url: string, since: Date): Promise<Record<'pause' | 'slowest', number>> {
   const [found] = await sql<Record<'pause' | 'slowest' | 'slow' | 'all', number>>(url, PAUSES, [since]);
-  return { pause: 0, slowest: 0, slow: 0, all: 0, ...found };
-}
-
-/** Prints for how long no saga ended during a rollout, and how long the slowest one took. */
-export async function sayPause(url: string, since: Date): Promise<void> {
-  const { pause, slowest, slow, all } = await measurePause(url, since);
+  const { pause = 0, slowest = 0, slow, all } = found ?? {};
   say(
     `No saga ended for ${pause.toFixed(1)} s. The slowest took ${slowest.toFixed(1)} s, and ${slow} of ${all} streams over 3 s`,
   );
+  return { pause, slowest };
 }

@@ -1,5 +1,6 @@
 import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { EventStore, Timer, TimerPaths } from '@tradewind/event-store/port.ts';
+import { lengthOfTimers } from '@tradewind/event-store/timer-length.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { SagaDefinition, StepDefinition } from './definition.ts';
 import { neededSteps } from './domain/needed-steps.ts';
@@ -88,11 +89,6 @@ export async function findTimer(store: Pick<EventStore, 'listTimers'>, definitio
 export async function readFirstTimers(store: Pick<EventStore, 'dueTimers'>, until: number, limit: number) {
   const timers = await store.dueTimers(until, limit, undefined, MAX_TIMERS_LENGTH);
   return { timers, areAll: timers.length < limit && lengthOfTimers(timers) < MAX_TIMERS_LENGTH };
-}
-
-/** Counts the characters that `dueTimers` compares with its `maxLength`. */
-export function lengthOfTimers(timers: Timer[]): number {
-  return timers.reduce((sum, { data }) => sum + JSON.stringify(data ?? null).length, 0);
 }
 
 /**

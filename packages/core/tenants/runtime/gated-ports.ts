@@ -1,11 +1,11 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
+import { lengthOfTimers } from '@tradewind/event-store/timer-length.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { HISTORY_PARTITION } from '../../retention/history.ts';
-import { lengthOfTimers } from '../../sagas/timer.ts';
 import type { ServicePorts } from '../../services/runtime/service-ports.ts';
 import type { Closure } from '../closures.ts';
 import { ownerOf, toPlaceholder } from '../deletion-events.ts';
