@@ -66,14 +66,16 @@ export class KennelsBed extends ServedBed {
 
   /** Copies all tables. @returns what stops the system, and puts them back */
   async backUp(): Promise<() => Promise<void>> {
-    const names = (await this.sql(TABLES)).map(({ name }) => name);
+    const tables = await this.sql(`
+      select name, string_agg(quote_ident(attname), ', ') as columns from (${TABLES}) as own
+      join pg_attribute on attrelid = name::regclass and attnum > 0 and not attisdropped and attgenerated = '' group by name`);
     await this.sql(
-      `begin isolation level repeatable read; ${names.map((name) => `create table "${name}" as table ${name};`).join('')} commit`,
+      `begin isolation level repeatable read; ${tables.map(({ name, columns }) => `create table "${name}" as select ${columns} from ${name};`).join('')} commit`,
     );
     return async () => {
       await this.running.stop();
       await this.sql(
-        `set session_replication_role = replica; ${names.map((name) => `delete from ${name}; insert into ${name} overriding system value table "${name}";`).join('')}`,
+        `set session_replication_role = replica; ${tables.map(({ name, columns }) => `delete from ${name}; insert into ${name} (${columns}) overriding system value table "${name}";`).join('')}`,
       );
     };
   }
