@@ -150,7 +150,10 @@ export const NOT_PLAYED: Record<string, string[]> = {
     'programs check',
     'asyncapi',
     'completion',
+    'outline',
   ],
+  'They work on the data folder of `start`, on a laptop.': ['local fill', 'local reset', 'local sql', 'local trace'],
+  'Its tools run the other commands.': ['mcp'],
   'It assembles the services as the start under `serve` does, which is played.': ['start'],
   'They grow with the history, since their job is to copy it. They need a data folder or brokers.': [
     'backup',

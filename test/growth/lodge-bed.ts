@@ -37,7 +37,7 @@ export class LodgeBed extends ServedBed {
     await this.#post('north', '/stays', NAMED);
     await this.sql(`
       insert into tradewind_brokers__tasks.dead (queue, attempts, reason, task)
-      select id, 1, 'lame', json_build_object('envelope', json_build_object('id', 'letter-' || n, 'type', 'charge.v1', 'correlationid', 'c'))
+      select id, 1, 'lame', json_build_object('envelope', json_build_object('id', 'letter-' || n, 'type', 'charge.v1', 'correlationid', 'north/ada'))
       from tradewind_brokers__tasks.queues, generate_series(1, 2) n where name = 'desk.charge'`);
     await this.settle();
   }

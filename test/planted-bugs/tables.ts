@@ -75,6 +75,12 @@ export const leaks: (Mutant & { quickSeed: number })[] = [
     name: 'deferred-trigger-all-tenants',
     description: 'a deferred trigger runs at the commit, for all tenants',
     quickSeed: 1,
-    patches: [{ file: 'packages/core/tables/postgres/transaction.ts', find: '      RUN_DEFERRED,\n', replace: '' }],
+    patches: [
+      {
+        file: 'packages/core/tables/postgres/transaction.ts',
+        find: 'this.#rollback.toRelease(), RUN_DEFERRED,',
+        replace: 'this.#rollback.toRelease(),',
+      },
+    ],
   },
 ];
