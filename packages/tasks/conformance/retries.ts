@@ -121,9 +121,12 @@ export function retriesConformance(use: () => TasksTestBed, features: TasksFeatu
     const list = async (limit: number, sift: Sift) =>
       (await tasks.deadLetters(name, limit, sift)).map(({ envelope }) => [envelope.id, envelope.data]);
     const odd: Sift = (letter) => (Number(letter.envelope.id) % 2 ? outlineOf(letter) : 'skip');
-    expect(await list(Infinity, odd)).toEqual(['1', '3', '5', '7'].map((id) => [id, null]));
-    expect(await list(5, odd)).toEqual(['1', '3'].map((id) => [id, null]));
-    expect(await list(9, (letter) => (letter.envelope.id === '2' ? 'end' : odd(letter)))).toEqual([['1', null]]);
+    // On RabbitMQ, a listing may change the order for the next one.
+    expect((await list(Infinity, odd)).sort()).toEqual(['1', '3', '5', '7'].map((id) => [id, null]));
+    expect(await list(5, outlineOf)).toHaveLength(5);
+    let read = 0;
+    expect(await list(9, (letter) => ((read += 1) === 3 ? 'end' : outlineOf(letter)))).toHaveLength(2);
+    expect(read).toBe(3);
     expect(await tasks.redrive(name)).toBe(9);
   });
 

@@ -85,17 +85,15 @@ export class DeadLetterQueues {
     });
   }
 
-  /** It reads no further than it must, so an id that two dead letters have must be given twice. */
   async discard(queue: string, ids: string[]): Promise<number> {
     const chosen = new Set(ids);
     return this.#browse(queue, async (browse) => {
       let removed = 0;
-      for await (const message of this.#messages(browse, queue)) {
-        if (!chosen.has(deadLetterId(message))) continue;
-        browse.channel.ack(message);
-        removed += 1;
-        if (removed === ids.length) break;
-      }
+      for await (const message of this.#messages(browse, queue))
+        if (chosen.has(deadLetterId(message))) {
+          browse.channel.ack(message);
+          removed += 1;
+        }
       return { result: removed, removed };
     });
   }

@@ -56,7 +56,7 @@ export class Archive {
   ): Promise<number> {
     const at = new Date(this.#runtime.clock.now()).toISOString();
     const waiting = new Map(all.map((each) => [each.letter.id, each]));
-    let count = 0;
+    const recorded: string[] = [];
     while (waiting.size > 0) {
       const batch = await this.#takeBatch(queue, waiting);
       if (batch.length === 0) break;
@@ -65,11 +65,9 @@ export class Archive {
       while (keys.length > 0) await this.#write(kind, keys.splice(0, BATCH_SIZE), records);
       const letters = batch.map(({ letter }) => letter);
       await onRecorded?.(letters);
-      const recorded = new Set(letters.map(({ id }) => id));
-      const ids = all.map(({ letter }) => letter.id).filter((id) => recorded.has(id));
-      count += await this.#tasks.discard(queue, ids);
+      for (const { id } of letters) recorded.push(id);
     }
-    return count;
+    return recorded.length === 0 ? 0 : this.#tasks.discard(queue, recorded);
   }
 
   /** Lists archived dead letters, the one that died last first. `next` is the key after which the list goes on. */
