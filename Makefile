@@ -147,11 +147,11 @@ test-orms: ## install pg, Drizzle, Kysely and Prisma, and run a projection, a qu
 	@./scripts/install complete
 	@npm run --silent test:packages -- --testMatch '**/test/packages/long/orms.test.ts'
 
-test-insights: examples/insights/.venv/installed ## lint, type-check and test examples/insights, the listener in Python (needs Python 3.11 or newer)
+test-insights: examples/insights/.venv/installed ## lint, type-check and test examples/insights, the listener in Python (needs Python 3.15 or newer)
 	@cd examples/insights && .venv/bin/ruff format --check --quiet . && .venv/bin/ruff check . && .venv/bin/mypy && .venv/bin/pytest --quiet
 
 examples/insights/.venv/installed: examples/insights/requirements.txt examples/insights/requirements-dev.txt
-	@python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' || { echo 'This needs Python 3.11 or newer as python3.' >&2; exit 2; }
+	@python3 -c 'import sys; sys.exit(sys.version_info < (3, 15))' || { echo 'This needs Python 3.15 or newer as python3.' >&2; exit 2; }
 	@cd examples/insights && python3 -m venv --clear .venv && .venv/bin/pip install --quiet --no-compile --disable-pip-version-check --requirement requirements-dev.txt
 	@touch $@
 

@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - name: The tag is the version of package.json
         run: test "$GITHUB_REF_NAME" = "v$(node --print "require('./package.json').version")"
@@ -47,7 +47,7 @@ jobs:
     steps:
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       # Trusted publishing needs npm 11.5.1 or newer. npm proves this job's identity to the registry, so no token is stored.
       - run: npm install --global npm@11.6.4

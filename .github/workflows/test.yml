@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       # With CI set, a test fails if its program, such as Prometheus, is missing. Without it, that test is skipped and counted.
       - run: env -u CI make ${{ matrix.target }}
@@ -42,7 +42,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: scripts/install complete
       # Under root, PostgreSQL runs as a user of its own, who must be able to reach the checkout.

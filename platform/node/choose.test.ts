@@ -24,7 +24,7 @@ function choose(version: string, npm = 'exit 1') {
   return { status, out: stdout.trimEnd(), err: stderr.trimEnd().split('\n') };
 }
 
-test.each(['v22.22.0', 'v24.6.0', 'v24.21.0', 'v26.0.0'])("the user's own Node.js %s is new enough", (version) => {
+test.each(['v26.0.0', 'v26.15.1', 'v27.1.0'])("the user's own Node.js %s is new enough", (version) => {
   expect(choose(version)).toEqual({ status: 0, out: 'node', err: [''] });
 });
 
@@ -36,13 +36,13 @@ test.each(['v18.20.8', 'v9.0.0'])('%s is too old for all of it, which one line s
   });
 });
 
-test.each(['v20.20.2', 'v22.21.1', 'v23.11.0', 'v24.5.0'])('in the place of %s, another is fetched once', (version) => {
+test.each(['v20.20.2', 'v22.22.0', 'v24.21.0', 'v25.9.0'])('in the place of %s, another is fetched once', (version) => {
   const npm = 'mkdir -p "$3/node_modules/.bin" && cp "$(command -v node)" "$3/node_modules/.bin/node"';
-  const chosen = expect.stringMatching(/cache\/tradewind\/node-24[\d.]+\/node_modules\/\.bin\/node$/);
+  const chosen = expect.stringMatching(/cache\/tradewind\/node-26[\d.]+\/node_modules\/\.bin\/node$/);
   expect(choose(version, npm)).toEqual({
     status: 0,
     out: chosen,
-    err: [expect.stringMatching(/^Fetching Node\.js 24/)],
+    err: [expect.stringMatching(/^Fetching Node\.js 26/)],
   });
   expect(choose(version)).toEqual({ status: 0, out: chosen, err: [''] });
 });
@@ -52,8 +52,19 @@ test('where none can be fetched, the last line says why, and nothing is left', (
   expect({ status, last: err.at(-1) }).toEqual({
     status: 2,
     last: expect.stringMatching(
-      /^tradewind: Node\.js 24[\d.]+ is needed and cannot be fetched: npm says code ENOTFOUND; install Node\.js 24 yourself/,
+      /^tradewind: Node\.js 26[\d.]+ is needed and cannot be fetched: npm says code ENOTFOUND; install Node\.js 26 yourself/,
     ),
+  });
+  expect(readdirSync(path.join(folder, 'cache/tradewind'))).toEqual([]);
+});
+
+test('where the fetched one lacks a library, the last line names that, and nothing is left', () => {
+  program('broken', 'echo "node: error while loading shared libraries: libatomic.so.1" >&2; exit 127');
+  const npm = 'mkdir -p "$3/node_modules/.bin" && cp "$(command -v broken)" "$3/node_modules/.bin/node"';
+  const { status, err } = choose('v20.20.2', npm);
+  expect({ status, last: err.at(-1) }).toEqual({
+    status: 2,
+    last: expect.stringMatching(/^tradewind: Node\.js 26[\d.]+ was fetched and does not run: .*libatomic\.so\.1$/),
   });
   expect(readdirSync(path.join(folder, 'cache/tradewind'))).toEqual([]);
 });
@@ -64,7 +75,7 @@ test('where it cannot be kept, one line says so', () => {
     status: 2,
     out: '',
     err: [
-      expect.stringMatching(/^tradewind: Node\.js 24[\d.]+ is needed and cannot be kept: .* cannot be written to$/),
+      expect.stringMatching(/^tradewind: Node\.js 26[\d.]+ is needed and cannot be kept: .* cannot be written to$/),
     ],
   });
 });

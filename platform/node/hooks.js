@@ -60,7 +60,7 @@ function load(url, context, nextLoad) {
 }
 
 if (!module.registerHooks)
-  throw new Error(`To import tradewind, Node.js 22.22 or 24.6 or newer is needed, and this is ${process.version}`);
+  throw new Error(`To import tradewind, Node.js 26 or newer is needed, and this is ${process.version}`);
 module.registerHooks({
   resolve(specifier, context, nextResolve) {
     // Node.js asks the file system at each of some thousand imports between our modules. The build has checked them all.

@@ -86,7 +86,7 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     '',
     '## The example shop',
     '',
-    'Each of its services is a process, `node services/NAME/main.ts` (Node 24, as in `node_modules/.bin`), with these further variables or other defaults.',
+    'Each of its services is a process, `node services/NAME/main.ts` (Node 26, as in `node_modules/.bin`), with these further variables or other defaults.',
     ...Object.entries(configurations).flatMap(([name, config]) => {
       const shown = sections.flatMap(({ table, users }) => (users.includes(name) ? table.slice(2) : []));
       const own = rows(config).filter((row) => !shown.includes(row));

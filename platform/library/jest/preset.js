@@ -1,5 +1,5 @@
 // The Jest preset for `"jest": { "preset": "tradewind" }`. Jest loads modules itself, so the hooks of platform/node do
-// not apply. This file must load in Node.js 20.
+// not apply.
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';

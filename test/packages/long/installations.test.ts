@@ -34,11 +34,12 @@ function createByNpx(...source: string[]): string {
   return (JSON.parse(project.read('package.json')) as { dependencies: { tradewind: string } }).dependencies.tradewind;
 }
 
-test('by npx from a tarball, with npm 10 on Node.js 20, Jest too', async () => {
+test('by npx from a tarball, with npm 10 on Node.js 20, and Jest on our own Node.js', async () => {
   useTools('old', '.');
   expect([project.runSync('node', '--version'), project.runSync('npm', '--version')].join()).toMatch(/^v20\..*\n,10\./);
   expect(createByNpx(`--package=${process.env['TRADEWIND_TEST_TARBALL']}`)).toMatch(/^file:vendor\//);
   await expectProjectToWork(project);
+  project.env['PATH'] = `${path.dirname(process.execPath)}:${project.env['PATH']}`;
   prepareForJest(project);
   expectJestToPass(project);
   project.runSync('npm', 'pkg', 'set', 'jest.extensionsToTreatAsEsm[]=.ts');

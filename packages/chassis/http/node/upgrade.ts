@@ -23,8 +23,6 @@ export function isHandshake(request: IncomingMessage): boolean {
  */
 export function acceptHandshakes(server: Server): ReadonlySet<Socket> {
   const sockets = new Set<Socket>();
-  // Node.js 24.6 to 24.8 lack that option, and would take each request with `Upgrade` out of HTTP.
-  if (!('shouldUpgradeCallback' in server)) return sockets;
   server.on('upgrade', (request: IncomingMessage, socket: Socket, early: Buffer) => {
     sockets.add(socket.on('error', () => undefined).once('close', () => sockets.delete(socket)));
     const response = Object.assign(new http.ServerResponse(request), { shouldKeepAlive: false });
