@@ -1,4 +1,4 @@
-import Ajv from 'ajv';
+import { Ajv } from 'ajv';
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,7 +23,7 @@ const VALUES = [
 const cwd = mkdtempSync(`${tmpdir()}/tradewind-schemas-`);
 process.once('exit', () => rmSync(cwd, { recursive: true }));
 const run = (program, ...args) => execFileSync(program, args, { cwd, encoding: 'utf8', maxBuffer: 64_000_000 });
-const ajv = new Ajv({ allErrors: true, format: false });
+const ajv = new Ajv({ allErrors: true, validateFormats: false, strict: false });
 
 /** kubectl refuses unknown fields, so each object with known fields is closed. */
 const closeObjects = (_, value) =>

@@ -1,4 +1,4 @@
-import Ajv from 'ajv';
+import { Ajv } from 'ajv';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 
@@ -8,7 +8,7 @@ const config = parse(readFileSync('skaffold.yaml', 'utf8'));
 if (!schemaFile.includes(config.apiVersion.replace('/', '-')))
   throw new Error(`skaffold.yaml is ${config.apiVersion}, and the schema is ${schemaFile}`);
 
-const check = new Ajv({ allErrors: true }).compile(JSON.parse(readFileSync(schemaFile, 'utf8')));
+const check = new Ajv({ allErrors: true, strict: false }).compile(JSON.parse(readFileSync(schemaFile, 'utf8')));
 
 /** Lists a configuration's violations of the schema, one line each. */
 function faults(candidate) {

@@ -20,7 +20,7 @@ const npm = (cwd: string, ...args: string[]) =>
 
 /** The arguments of Node.js that check a project's types, with the repository's TypeScript and types of Node.js. */
 export const TSC = [
-  path.join(ROOT, 'node_modules/typescript/bin/tsc'),
+  path.join(ROOT, 'node_modules/@typescript/native/bin/tsc'),
   '--typeRoots',
   path.join(ROOT, 'node_modules/@types'),
 ];

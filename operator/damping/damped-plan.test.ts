@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ManualClock } from '@tradewind/log/conformance/manual-clock.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Pod } from '../kubernetes/objects.ts';
 import { plan, type DesiredSize, type Reading } from '../plan/plan.ts';
 import { damping as dampingSchema, type DampingSpec } from '../resource/damping.ts';
@@ -197,14 +197,14 @@ describe('load that more pods do help with', () => {
     ));
 });
 
-test('whatever the signals say, damping stays between the present size and the undamped one', () => {
+test('whatever the signals say, damping stays between the present size and the undamped one', async () => {
   const step = fc.record({
     wanted: fc.array(fc.option(fc.nat(12), { freq: 10 }), { minLength: 2, maxLength: 2 }),
     afterMs: fc.integer({ min: 1, max: 9_000 }),
     ready: fc.nat(8),
     handled: fc.nat(20),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(2), fc.array(step, { minLength: 100, maxLength: 200 }), (minReplicas, steps) => {
       const bounds = { minReplicas, maxReplicas: 8, scaleDownAfterSeconds: 5 };
       let [now, handled, current, history, backoffs] = [0, 0, minReplicas, [] as DesiredSize[], NO_BACKOFFS];

@@ -58,7 +58,7 @@ test.each<[string, { pods: JudgedPod[]; replicas?: number; takenOut?: number }, 
   expect(measures.flatMap(([what, some]) => some.map(({ name }) => `${what} ${name}`)).join(', ')).toBe(expected);
 });
 
-test('whatever falls silent or recovers while replacements start, half of the pods serve', () => {
+test('whatever falls silent or recovers while replacements start, half of the pods serve', async () => {
   const change = fc.record({
     victim: fc.nat(8),
     isSilent: fc.boolean(),
@@ -66,7 +66,7 @@ test('whatever falls silent or recovers while replacements start, half of the po
     isSlow: fc.boolean(),
     mayReturn: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 9 }),
       fc.array(change, { maxLength: 40, size: 'max' }),

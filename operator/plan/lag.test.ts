@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { backlogOf, replicasForDelay, replicasForRecords } from './lag.ts';
 import { simulateConsumers } from '../../test/fixtures/simulated-consumers.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { plan, type Bounds, type Plan, type Reading, type DesiredSize } from './plan.ts';
 
 const bounds: Bounds = { minReplicas: 1, maxReplicas: 8, scaleDownAfterSeconds: 60 };

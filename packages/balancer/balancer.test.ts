@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Balancer } from './balancer.ts';
 import { isActive } from './eligible.ts';
 import type { Endpoint } from './endpoint.ts';
@@ -242,12 +242,12 @@ test('a single endpoint is never ejected', () => {
   expect(changes).toEqual(['r0 ejected']);
 });
 
-test('whatever happens, somebody well gets the request where there is somebody well', () => {
+test('whatever happens, somebody well gets the request where there is somebody well', async () => {
   const event = fc.constantFrom(
     ...(['answered', 'timed-out', 'unreachable', 'probe-passed', 'probe-failed', 'draining'] as const),
   );
   const steps = fc.array(fc.record({ at: fc.nat(4), event, ms: fc.nat(2_000) }), { maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 5 }), steps, (count, happened) => {
       const { balancer, time } = open(endpoints(count), { minActiveShare: 0 });
       for (const { at, event, ms } of happened) {
@@ -275,8 +275,8 @@ test('a replica that hangs up gets no request until it answers a probe, unless i
   expect(chosen(4)).toContain('r0');
 });
 
-test('a replica that is ejected tells the requests that still wait there, in whatever order others have ended', () => {
-  fc.assert(
+test('a replica that is ejected tells the requests that still wait there, in whatever order others have ended', async () => {
+  await fc.assert(
     fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4]), (ended) => {
       const { balancer } = open(endpoints(2));
       const told: number[] = [];

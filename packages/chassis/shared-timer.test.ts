@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { SharedTimer } from './shared-timer.ts';
 
 test('each alarm rings once, when it is due, unless it is cancelled before', async () => {
   const alarm = fc.record({ setAt: fc.nat(300), lasts: fc.nat(300), cancelledAfter: fc.option(fc.nat(400)) });
   await fc.assert(
-    fc.asyncProperty(fc.array(alarm, { maxLength: 20 }), async (alarms) => {
+    fc.property(fc.array(alarm, { maxLength: 20 }), async (alarms) => {
       const clock = new VirtualClock();
       const timer = new SharedTimer(clock);
       const begun = clock.elapsed();

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { message } from './conformance/harness.ts';
 import { decodeMessage, encodeMessage } from './message.ts';
 import { MAX_MESSAGE_BYTES } from './port.ts';
 
-test('any key and data become one line without NUL, and come back the same', () => {
-  fc.assert(
+test('any key and data become one line without NUL, and come back the same', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.jsonValue(), (key, data) => {
       const sent = message(key, 1, JSON.parse(JSON.stringify(data)));
       const line = encodeMessage(sent);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { murmur2, partitionForKey } from './partition.ts';
 
 test("keys hash as Kafka's Java client hashes them", () => {
@@ -14,8 +14,8 @@ test("keys hash as Kafka's Java client hashes them", () => {
   for (const [key, hash] of known) expect([key, murmur2(Buffer.from(key))]).toEqual([key, hash]);
 });
 
-test('any key has one partition, within the number there is', () => {
-  fc.assert(
+test('any key has one partition, within the number there is', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.integer({ min: 1, max: 64 }), (key, partitions) => {
       const partition = partitionForKey(key, partitions);
       expect(partition).toBe(partitionForKey(key, partitions));

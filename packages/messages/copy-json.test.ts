@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { copyJson } from './copy-json.ts';
 
 const throughText = (value: unknown): unknown => JSON.parse(JSON.stringify([value]))[0];
 
-test('a copy is what JSON gives, whatever the value', () => {
+test('a copy is what JSON gives, whatever the value', async () => {
   const kinds = {
     withDate: true,
     withMap: true,
@@ -13,7 +13,7 @@ test('a copy is what JSON gives, whatever the value', () => {
     withSparseArray: true,
   };
   const key = fc.constantFrom('a', 'b', '1', '__proto__', 'toJSON', 'constructor');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.anything({ ...kinds, key }), fc.jsonValue()), (value) => {
       const [copy, expected] = [copyJson({ value }), throughText({ value })];
       expect(copy).toEqual(expected);

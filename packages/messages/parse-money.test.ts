@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { MAX_AMOUNT } from './money.ts';
 import { formatMoney } from './format-money.ts';
 import { parseMoney } from './parse-money.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 test.each([
   ['12.05', 'EUR', 1_205],
@@ -37,8 +37,8 @@ test.each([
   expect(parseMoney(text, currency)).toBeUndefined();
 });
 
-test('a formatted amount is parsed as the same amount', () => {
-  fc.assert(
+test('a formatted amount is parsed as the same amount', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: MAX_AMOUNT }),
       fc.constantFrom('EUR', 'JPY', 'KWD', 'CLF'),

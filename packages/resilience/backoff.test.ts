@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pauseAfter } from './backoff.ts';
 
 test('pauses double up to the longest', () => {
@@ -9,9 +9,9 @@ test('pauses double up to the longest', () => {
   expect(pauses).toEqual([100, 200, 400, 800, 1_000, 1_000]);
 });
 
-test('jitter takes away its share at most', () => {
+test('jitter takes away its share at most', async () => {
   const jitters = fc.double({ min: 0, max: 1, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), fc.integer({ min: 1, max: 100 }), jitters, (seed, failures, jitter) => {
       const backoff = { firstMs: 10, maxMs: 5_000 };
       const longest = pauseAfter(failures, { ...backoff, jitter: 0 }, seededRandom(seed));

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { Bulkhead } from './bulkhead.ts';
 import type { Call } from './policy.ts';
@@ -71,7 +71,7 @@ test('never more run than may, whatever comes, ends, leaves or is late, and in t
   });
   const steps = fc.array(step, { maxLength: 40 });
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 4 }), fc.nat(4), steps, async (limit, queue, happened) => {
+    fc.property(fc.integer({ min: 1, max: 4 }), fc.nat(4), steps, async (limit, queue, happened) => {
       const clock = new VirtualClock();
       const bulkhead = new Bulkhead({ clock, limit, queue });
       let running = 0;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CircuitBreaker, type BreakerState, type CircuitBreakerOptions } from './circuit-breaker.ts';
 
 function open(options: Partial<CircuitBreakerOptions> = {}) {
@@ -120,7 +120,7 @@ test('calls from before it opened decide nothing afterwards', async () => {
 test('nothing is called while it is open, and so many probes at a time while it is half-open', async () => {
   const steps = fc.array(fc.record({ ms: fc.nat(60), fails: fc.boolean(), ends: fc.boolean() }), { maxLength: 80 });
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 3 }), steps, async (probes, happened) => {
+    fc.property(fc.integer({ min: 1, max: 3 }), steps, async (probes, happened) => {
       const running: { openings: number; end(): Promise<unknown> }[] = [];
       const { breaker, time } = open({ probes });
       for (const { ms, fails, ends } of happened) {

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RetryBudget } from './retry-budget.ts';
 
-test('retries never exceed their share of the calls and the reserve, in any order', () => {
-  fc.assert(
+test('retries never exceed their share of the calls and the reserve, in any order', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean(), { maxLength: 500 }), fc.integer({ min: 1, max: 20 }), (steps, reserve) => {
       const budget = new RetryBudget({ share: 0.2, reserve });
       let [calls, retries] = [0, 0];

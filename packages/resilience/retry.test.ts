@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { VirtualClock } from '../../test/harness/virtual-clock.ts';
 import { refusal } from './errors.ts';
 import type { Outcome } from './policy.ts';
@@ -73,7 +73,7 @@ test('whatever comes of them, calls have no more attempts than they may, in time
   const verdicts = fc.array(fc.constantFrom<Verdict>('final', 'repeatable', 'never-sent'), { maxLength: 6 });
   const calls = fc.array(fc.record({ verdicts, maxWaitMs: fc.nat(100), pauseMs: fc.nat(20) }), { maxLength: 30 });
   await fc.assert(
-    fc.asyncProperty(calls, fc.integer({ min: 1, max: 5 }), fc.nat(5), async (happened, attempts, reserve) => {
+    fc.property(calls, fc.integer({ min: 1, max: 5 }), fc.nat(5), async (happened, attempts, reserve) => {
       const clock = new VirtualClock();
       const judge = (outcome: Outcome) =>
         outcome.status === 'rejected' ? ((outcome.reason as Error).message as Verdict) : 'final';

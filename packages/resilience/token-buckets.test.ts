@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TokenBuckets } from './token-buckets.ts';
 
 const rate = { perSecond: 10, burst: 3 };
@@ -42,8 +42,8 @@ test('the caller not seen for longest is forgotten first', () => {
   expect([limit.take('a', 0), limit.take('b', 0)]).toEqual([1000, 0]);
 });
 
-test('no sequence of requests gets more through than burst plus rate, even when the clock steps back', () => {
-  fc.assert(
+test('no sequence of requests gets more through than burst plus rate, even when the clock steps back', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: -50, max: 200 }), { maxLength: 100 }), (steps) => {
       const limit = buckets();
       let [now, forward, passed] = [10_000, 0, 0];

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { retryDelay, matchBindings, topicMatches } from './routing.ts';
 
 const word = fc.constantFrom('a', 'b', 'order', '');
@@ -19,8 +19,8 @@ function fits([part, ...parts]: string[], [next, ...rest]: string[]): boolean {
   return next !== undefined && (part === '*' || part === next) && fits(parts, rest);
 }
 
-test('a topic pattern matches word by word', () => {
-  fc.assert(
+test('a topic pattern matches word by word', async () => {
+  await fc.assert(
     fc.property(patternWords, words, (pattern, key) => {
       expect(topicMatches(pattern.join('.'), key.join('.'))).toBe(fits(pattern, key));
     }),
@@ -60,14 +60,14 @@ test('each queue gets one copy, however many of its bindings match', () => {
   expect(matchBindings('fanout', bindings, 'whatever')).toEqual(['q', 'r']);
 });
 
-test('delays grow by the factor up to the maximum, and keep between half and all of it', () => {
+test('delays grow by the factor up to the maximum, and keep between half and all of it', async () => {
   const policy = fc.record({
     attempts: fc.nat(20),
     delayMs: fc.integer({ min: 1, max: 1_000 }),
     factor: fc.integer({ min: 1, max: 4 }),
     maxDelayMs: fc.integer({ min: 1, max: 30_000 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(policy, fc.integer({ min: 1, max: 2_000 }), fc.nat(), (each, nth, seed) => {
       const full = Math.min(each.maxDelayMs, each.delayMs * each.factor ** (nth - 1));
       const delay = retryDelay(each, nth, seededRandom(seed));

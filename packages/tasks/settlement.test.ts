@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { DeliveryOutcome } from './port.ts';
 import { retryAfterError, decideSettlement } from './settlement.ts';
 
@@ -8,8 +8,8 @@ const policy = { attempts: 3, delayMs: 100, factor: 2, maxDelayMs: 1_000 };
 const settle = (outcome: DeliveryOutcome, attempt: number, retries: number) =>
   decideSettlement(outcome, { attempt, retries }, policy, seededRandom(1));
 
-test('a message is dead after its last counted retry, however many uncounted ones come between', () => {
-  fc.assert(
+test('a message is dead after its last counted retry, however many uncounted ones come between', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean(), { maxLength: 30 }), (uncounted) => {
       let tries = { attempt: 1, retries: 0 };
       const said: string[] = [];
@@ -50,8 +50,8 @@ test('a delay that the handler chose is kept, but never below zero', () => {
   expect(settle({ type: 'retry', reason: 'r', delayMs: -5 }, 1, 0)).toMatchObject({ delayMs: 0 });
 });
 
-test('reasons can be stored: without NUL, without half a surrogate pair, not too long', () => {
-  fc.assert(
+test('reasons can be stored: without NUL, without half a surrogate pair, not too long', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(0xffff), { maxLength: 50 }), (units) => {
       const settlement = settle(
         { type: 'dead', reason: `${String.fromCharCode(...units)}\0\ud800${'x'.repeat(5_000)}` },

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Link } from '@tradewind/core/parts/outline-types.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { layOutMap, type Box } from './page/map/layout.ts';
 
 const NAMES = ['constructor', 'rooms', 'billing', 'mail', 'desk', 'spa'];
@@ -12,14 +12,14 @@ const link = fc
 const overlap = (one: Box, other: Box) =>
   2 * Math.abs(one.x - other.x) < one.width + other.width && 2 * Math.abs(one.y - other.y) < one.height + other.height;
 
-test('whatever the links are, no box of the map covers another, and each link ends at its receiver', () => {
+test('whatever the links are, no box of the map covers another, and each link ends at its receiver', async () => {
   const sized = NAMES.map((each, at) => ({ name: each, width: 176, height: 60 + 18 * (at % 4) }));
   const links = fc.uniqueArray(link, {
     maxLength: 20,
     size: 'max',
     selector: ({ from, to, kind }) => from + to + kind,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(links, fc.boolean(), (given, downwards) => {
       const map = layOutMap(sized, given, downwards, 400);
       const boxes = [...map.services.map(({ box }) => box), ...map.links.map(({ label }) => label)];

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { wireType } from '@tradewind/messages/codec.ts';
 import { envelopeSchema } from '@tradewind/messages/envelope-schema.ts';
 import { arbitraryOf } from '@tradewind/upkeep/evolution/schema/arbitrary.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   commandDefinitions,
   type CommandName,
@@ -24,8 +24,8 @@ const stamp = {
 };
 const overTheWire = <T>(message: T): T => JSON.parse(JSON.stringify(message)) as T;
 
-test.each(Object.keys(eventDefinitions) as EventName[])('%s comes back from the wire as it was', (name) => {
-  fc.assert(
+test.each(Object.keys(eventDefinitions) as EventName[])('%s comes back from the wire as it was', async (name) => {
+  await fc.assert(
     fc.property(arbitraryOf(eventDefinitions[name].schema), (data) => {
       const event = { type: name, data } as DomainEvent;
       expect(decodeEvent(overTheWire(encodeEvent(event, stamp)))).toEqual(event);
@@ -34,8 +34,8 @@ test.each(Object.keys(eventDefinitions) as EventName[])('%s comes back from the 
   );
 });
 
-test.each(Object.keys(commandDefinitions) as CommandName[])('%s comes back from the wire as it was', (name) => {
-  fc.assert(
+test.each(Object.keys(commandDefinitions) as CommandName[])('%s comes back from the wire as it was', async (name) => {
+  await fc.assert(
     fc.property(arbitraryOf(commandDefinitions[name].schema), (data) => {
       const command = { type: name, data } as CommandOf<CommandName>;
       expect(decodeCommand(overTheWire(encodeCommand(command, stamp, 'target')))).toEqual(command);

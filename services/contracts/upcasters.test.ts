@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { defineMessage } from '@tradewind/messages/define-message.ts';
 import { arbitraryOf } from '@tradewind/upkeep/evolution/schema/arbitrary.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { eventDefinitions, type EventName } from './catalogue.ts';
 import { decodeEvent } from './codec.ts';
 
@@ -9,8 +9,8 @@ const old = (Object.keys(eventDefinitions) as EventName[]).flatMap((name) =>
   eventDefinitions[name].versions.map((schema, index) => ({ name, version: index + 1, schema })),
 );
 
-test.each(old)('$name of version $version decodes into the current schema', ({ name, version, schema }) => {
-  fc.assert(
+test.each(old)('$name of version $version decodes into the current schema', async ({ name, version, schema }) => {
+  await fc.assert(
     fc.property(arbitraryOf(schema), (data) => {
       const decoded = decodeEvent({ type: `${eventDefinitions[name].type}.v${version}`, data });
       expect(decoded.type).toBe(name);

@@ -1,5 +1,6 @@
 import { candidatesOf } from '@tradewind/upkeep/evolution/schema/arbitrary.ts';
-import fc from 'fast-check';
+import { draw } from '@tradewind/upkeep/evolution/schema/draw.ts';
+import * as fc from 'fast-check';
 import type { z } from 'zod';
 
 const SEPARATORS = [
@@ -83,6 +84,6 @@ const awkward = fc.oneof(
 export function valuesOf(schema: z.ZodType): fc.Arbitrary<unknown> {
   const fits = (value: unknown) => schema.safeParse(value).success;
   const ordinary = candidatesOf(schema).filter(fits);
-  const isUseful = fc.sample(awkward, { seed: 1, numRuns: 1_000 }).some(fits);
+  const isUseful = draw(awkward, 1_000).some(fits);
   return isUseful ? fc.oneof({ weight: 4, arbitrary: awkward.filter(fits) }, ordinary) : ordinary;
 }

@@ -1,5 +1,5 @@
 import { expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { wrongEndings } from '../planted-bugs/retention.ts';
 import { onlyWhatHasEndedGoes } from './endings/play.ts';
 import { SEARCH_TIMEOUT_MS, searchRuns, searchWithBug } from './runs.ts';

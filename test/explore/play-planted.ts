@@ -1,5 +1,5 @@
 import { patchSources } from '@tradewind/simulator/threads/patch-sources.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { harmfulRepairs } from '../planted-bugs/repairs.ts';
 import { wrongEndings } from '../planted-bugs/retention.ts';
 import { leaks } from '../planted-bugs/tables.ts';
@@ -8,14 +8,19 @@ import { leaks } from '../planted-bugs/tables.ts';
 
 const bug = [...leaks, ...wrongEndings, ...harmfulRepairs].find(({ name }) => name === process.argv[2])!;
 patchSources(bug.patches);
-const options = { seed: Number(process.argv[3]), numRuns: 200, endOnFailure: true };
-const found = await search();
-console.log(found.failed ? `found in run ${found.numRuns}: ${found.errorInstance}` : 'not found');
+const report: fc.UniversalPlugin = () => ({
+  onAllRunsComplete: (found) =>
+    console.log(found.failed ? `found in run ${found.numRuns}: ${found.errorInstance}` : 'not found'),
+});
+const options = {
+  seed: Number(process.argv[3]),
+  numRuns: 200,
+  endOnFailure: true,
+  noDefaultPlugins: true,
+  plugins: [report],
+};
 
-async function search() {
-  if (harmfulRepairs.includes(bug))
-    return fc.check((await import('./repairs/play.ts')).repairsDoNoHarm, { ...options, numRuns: 2_000 });
-  return wrongEndings.includes(bug)
-    ? fc.check((await import('./endings/play.ts')).onlyWhatHasEndedGoes, options)
-    : fc.check((await import('./tenants/play.ts')).tenantsAreApart, options);
-}
+if (harmfulRepairs.includes(bug))
+  await fc.assert((await import('./repairs/play.ts')).repairsDoNoHarm, { ...options, numRuns: 2_000 });
+else if (wrongEndings.includes(bug)) await fc.assert((await import('./endings/play.ts')).onlyWhatHasEndedGoes, options);
+else await fc.assert((await import('./tenants/play.ts')).tenantsAreApart, options);

@@ -1,5 +1,5 @@
 import { afterAll, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Bed } from '../bed/bed.ts';
 import { startNginx } from '../bed/proxies.ts';
 import { describeWith } from '../harness/describe-with.ts';
@@ -25,7 +25,7 @@ describeWith('nginx', () => {
     );
     const gateway = await startGateway([port], { roles: [], verbatim: true });
     bed.defer(gateway.stop);
-    const areAlike = fc.asyncProperty(exchange, async (drawn) => {
+    const areAlike = fc.property(exchange, async (drawn) => {
       // Older versions of NGINX take an interim answer for the final one.
       const expected = await through(nginx, { ...drawn, answer: { ...drawn.answer, interim: '' } });
       expect(expected.received).toHaveLength(1);

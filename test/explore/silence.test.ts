@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { forEachConcurrently } from '@tradewind/client/for-each-concurrently.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isInstalled } from '../harness/describe-with.ts';
 import { SEARCH_TIMEOUT_MS, searchRuns } from './runs.ts';
 import { listStatements, play, type Case } from './silence/play.ts';
@@ -31,7 +31,7 @@ test(
     const all = [...(await listCases(false)), ...(IS_LONG && isInstalled('pgbouncer') ? await listCases(true) : [])];
     const { numRuns, seed } = searchRuns({ quick: 1, long: all.length });
     const size = Math.min(numRuns, all.length);
-    const [drawn = []] = fc.sample(fc.shuffledSubarray(all, { minLength: size, maxLength: size }), {
+    const [drawn = []] = await fc.sample(fc.shuffledSubarray(all, { minLength: size, maxLength: size }), {
       seed,
       numRuns: 1,
     });

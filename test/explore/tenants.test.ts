@@ -1,5 +1,5 @@
 import { expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { leaks } from '../planted-bugs/tables.ts';
 import { SEARCH_TIMEOUT_MS, searchRuns, searchWithBug } from './runs.ts';
 import { tenantsAreApart } from './tenants/play.ts';

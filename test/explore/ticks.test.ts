@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { PERIODS } from '@tradewind/core/schedules/events.ts';
 import { ticksOf, toRule, type TickAfter } from '@tradewind/core/schedules/ticks.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SEARCH_TIMEOUT_MS, searchRuns } from './runs.ts';
 
 const [MINUTE, DAY] = [60_000, 86_400_000];

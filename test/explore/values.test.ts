@@ -4,7 +4,7 @@ import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import type { LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { openDatabaseIssuer } from '@tradewind/run/running-system/one-database/issuer.ts';
 import type { RunningSystem } from '@tradewind/run/serve/run-system.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import pg from 'pg';
 import { z } from 'zod';
 import { OneDatabaseBed } from '../harness/one-database.ts';
@@ -167,7 +167,7 @@ test(
     const items = fc.uniqueArray(drawnItem, { minLength: 2, maxLength: 4, selector: ({ itemId }) => itemId });
     const parameters = { ...searchRuns({ quick: 8, long: 1_000 }), endOnFailure: true };
     await fc.assert(
-      fc.asyncProperty(tenantPrefix, anyText, items, async (prefix, customer, drawn) => {
+      fc.property(tenantPrefix, anyText, items, async (prefix, customer, drawn) => {
         const tenant = `${prefix}${(runs += 1)}`;
         const [ask, stranger, operator] = await Promise.all([
           signIn({ tenant, customer }),

@@ -43,7 +43,7 @@ export class InstallFolder extends Project {
 
   /** Returns the first line of each error that the compiler finds. */
   typeErrors(...args: string[]): string[] {
-    const compiler = path.join(ROOT, 'node_modules/typescript/bin/tsc');
+    const compiler = path.join(ROOT, 'node_modules/@typescript/native/bin/tsc');
     const { status, stdout, stderr } = this.spawn(process.execPath, [
       compiler,
       '--noEmit',

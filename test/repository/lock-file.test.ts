@@ -50,7 +50,7 @@ test.each(['package.json', 'bench/package.json', 'site/package.json'])(
   (file) => {
     const manifest = read<Record<string, Record<string, string>>>(file);
     const loose = Object.entries({ ...manifest.dependencies, ...manifest.devDependencies }).filter(
-      ([, version]) => !/^\d+\.\d+\.\d+(-[\w.]+)?$/.test(version),
+      ([, version]) => !/^(npm:.+@)?\d+\.\d+\.\d+(-[\w.]+)?$/.test(version),
     );
     expect(loose).toEqual([]);
   },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { createStrategy } from './create.ts';
 import { strategyNames, type Candidate, type Strategy } from './strategy.ts';
@@ -18,10 +18,10 @@ function spread(choose: () => Candidate, times: number, among: Candidate[]): num
 }
 const client = (n: number) => `192.0.${Math.floor(n / 256)}.${n % 256}`;
 
-test.each(strategyNames)('%s chooses one of those that there are', (name) => {
+test.each(strategyNames)('%s chooses one of those that there are', async (name) => {
   const random = seededRandom(1);
   const strategy = createStrategy(name, random);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 12 }),
       fc.string(),

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { id } from '@tradewind/messages/id.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { subjectToId } from './subject.ts';
 
 test.each([
@@ -17,12 +17,12 @@ test.each([
   expect(subjectToId(subject)).toBe(expected);
 });
 
-test('two subjects never have one id, not even where one is written like the id of the other', () => {
+test('two subjects never have one id, not even where one is written like the id of the other', async () => {
   const subject = fc.oneof(
     fc.string({ unit: 'grapheme', minLength: 1 }),
     fc.string({ unit: fc.constantFrom('_', '.', '-', '4', '0', '@', 'a'), minLength: 1, maxLength: 70 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(subject, subject, (one, other) => {
       const ids = [one, other, subjectToId(one)].map(subjectToId);
       expect(ids.every((each) => id.safeParse(each).success)).toBe(true);

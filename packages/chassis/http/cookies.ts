@@ -1,8 +1,8 @@
-import { parse } from 'cookie';
+import { parseCookie } from 'cookie';
 
 /** Returns the cookies of a request by their names. Of two with one name, the first counts. */
 export function readCookies(header: string | undefined): Record<string, string | undefined> {
-  return header === undefined ? {} : parse(header);
+  return header === undefined ? {} : parseCookie(header);
 }
 
 /** Returns a `Cookie` header without these cookies. The others keep their bytes. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseJson } from './json.ts';
 import { Problem } from './problem.ts';
 
@@ -50,7 +50,7 @@ test('surrogate pairs and all other characters are accepted', () => {
   expect(outcome('["\\ud83d\\ude00 é 語"]')).toEqual({ value: ['😀 é 語'] });
 });
 
-test('every value survives JSON.stringify and parsing', () => {
+test('every value survives JSON.stringify and parsing', async () => {
   const key = fc
     .string({ unit: 'binary' })
     .filter((text) => !/^(__proto__|constructor|prototype)$/.test(text) && !text.includes('\0'));
@@ -66,7 +66,7 @@ test('every value survives JSON.stringify and parsing', () => {
       fc.dictionary(key, tie('value'), { maxKeys: 4 }),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(value, (any) => JSON.stringify(parseJson(Buffer.from(JSON.stringify(any)))) === JSON.stringify(any)),
     { numRuns: 100 },
   );

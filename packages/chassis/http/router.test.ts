@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createRouter } from './router.ts';
 
 const find = createRouter([
@@ -61,12 +61,12 @@ test.each([
   expect(found(path)).toBe('none');
 });
 
-test('no parameter ever has a slash, and no path makes the router throw', () => {
+test('no parameter ever has a slash, and no path makes the router throw', async () => {
   const piece = fc.oneof(
     fc.constantFrom('orders', 'events', '..', '.', '', '%2f', '%2F', '%5C', '%', '%25', '%e4', 'o-1'),
     fc.string(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 5 }), (pieces) => {
       const match = find('GET', `/${pieces.join('/')}`);
       if (match.type === 'found')

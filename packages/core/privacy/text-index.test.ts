@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TextIndex } from './text-index.ts';
 
 const unit = fc.constantFrom('a', 'A', 'b', 'İ', '😀');
 
-test('the index finds the same values as a search for each of them', () => {
-  fc.assert(
+test('the index finds the same values as a search for each of them', async () => {
+  await fc.assert(
     fc.property(
       fc.uniqueArray(fc.string({ unit, minLength: 3, maxLength: 6 }), { maxLength: 40, size: 'max' }),
       fc.string({ unit, maxLength: 60, size: 'max' }),

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { freeze, isolate } from './isolation.ts';
 import { decodeState, encodeState } from './snapshot.ts';
 
@@ -19,14 +19,14 @@ function spoil(value: unknown): void {
   if (value instanceof Date) value.setTime(42);
 }
 
-test('any state comes back from a snapshot as it was, in the same order', () => {
-  fc.assert(
+test('any state comes back from a snapshot as it was, in the same order', async () => {
+  await fc.assert(
     fc.property(states, (state) => shown(throughSnapshot(state)) === shown(state)),
     { seed: 1, numRuns: 500 },
   );
 });
 
-test('no change to an isolated state reaches the original', () => {
+test('no change to an isolated state reaches the original', async () => {
   const holds = (state: unknown) => {
     const before = shown(state);
     const copy = isolate(state);
@@ -34,7 +34,7 @@ test('no change to an isolated state reaches the original', () => {
     spoil(copy);
     expect(shown(state)).toBe(before);
   };
-  fc.assert(fc.property(states, holds), { seed: 1, numRuns: 500 });
+  await fc.assert(fc.property(states, holds), { seed: 1, numRuns: 500 });
 });
 
 test('an object that a state holds twice, or within itself, is one object in a copy and after a snapshot', () => {

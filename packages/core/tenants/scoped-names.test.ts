@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { scopedText } from '@tradewind/messages/tenant.ts';
 import { check } from '@tradewind/upkeep/ledger/check.ts';
 import { memorySources } from '@tradewind/upkeep/ledger/memory/sources.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   aggregate,
   contract,
@@ -72,7 +72,7 @@ async function nameOf(tenant: string, cardId = 'c1') {
   return (state as { name: string }).name;
 }
 
-test('no two pairs of a tenant and a text have the same name', () => {
+test('no two pairs of a tenant and a text have the same name', async () => {
   const pair = fc.tuple(
     fc.constantFrom(undefined, 'a', 'b'),
     fc.string({ unit: fc.constantFrom('a', 'b', '/'), maxLength: 3 }),
@@ -80,7 +80,7 @@ test('no two pairs of a tenant and a text have the same name', () => {
   const differ = fc.property(pair, pair, (one, other) => {
     if (scopedText(...one) === scopedText(...other)) expect(one).toEqual(other);
   });
-  fc.assert(differ, { seed: 1, numRuns: 5_000 });
+  await fc.assert(differ, { seed: 1, numRuns: 5_000 });
 });
 
 test('the first tenant neither sees nor erases the key of a person of another', async () => {

@@ -8,7 +8,7 @@ import { migrate as run } from '@tradewind/chassis/postgres/migrate.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import { selectAttribute } from '@tradewind/messages/stored-envelope.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sql, testDatabase } from '../../../test/harness/database.ts';
 import { newEvent, TOPIC } from '../conformance/harness.ts';
 import { openPostgresEventStore } from './store.ts';
@@ -78,7 +78,7 @@ const inStream = (events: NewEvent[]) =>
   events.map((each, at) => ({ ...each, subject: 'room-1', streamversion: at + 1 }));
 
 test('drawn events are read as they were written, with unknown attributes, and SQL finds the same attributes', async () => {
-  const events = [USUAL, ...fc.sample(drawnEvent, { seed: 1, numRuns: 1_000 })];
+  const events = [USUAL, ...(await fc.sample(drawnEvent, { seed: 1, numRuns: 1_000 }))];
   expect(await appendAndLoad(events)).toEqual(inStream(events));
   const columns = PACKED.map((name) => `${selectAttribute(name)} as ${name}`);
   expect(

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   defaultHangPolicy as policy,
   isHung,
@@ -26,8 +26,8 @@ const silent = fc.record({
   starvedMs: fc.constant(0),
 });
 
-test('a holder that never answers again is found to hang, at the first check after the time for it', () => {
-  fc.assert(
+test('a holder that never answers again is found to hang, at the first check after the time for it', async () => {
+  await fc.assert(
     fc.property(fc.array(silent, { minLength: 10, maxLength: 30 }), (looks) => {
       let [silence, passed] = [known, 0];
       for (const each of looks) {
@@ -39,9 +39,9 @@ test('a holder that never answers again is found to hang, at the first check aft
   );
 });
 
-test('whatever happens, only a holder that is known and was silent for several looks in a row hangs', () => {
+test('whatever happens, only a holder that is known and was silent for several looks in a row hangs', async () => {
   const fewest = policy.hungAfterMs / (2 * policy.pollEveryMs);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(check, { maxLength: 40 }), (looks) => {
       for (let end = 1; end <= looks.length; end += 1) {
         if (!isHung(run(looks.slice(0, end)), policy)) continue;
@@ -57,8 +57,8 @@ test('whatever happens, only a holder that is known and was silent for several l
   );
 });
 
-test('a machine that is busy lets nobody take over: neither who waits for a CPU nor who stood still counts', () => {
-  fc.assert(
+test('a machine that is busy lets nobody take over: neither who waits for a CPU nor who stood still counts', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 50, max: 60_000 }), { maxLength: 100 }), (pauses) => {
       const starved = pauses.map((ms) => ({ holder: 'a', answered: false, passedMs: ms, starvedMs: ms }));
       expect(isHung(run(starved, known), policy)).toBe(false);

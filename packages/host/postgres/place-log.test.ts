@@ -8,7 +8,7 @@ import { startRelay } from '@tradewind/event-store/relay/relay.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
@@ -80,7 +80,7 @@ const sql = (url: string, text: string, ...values: unknown[]) =>
 
 test('the store puts a key into the partition that Kafka would', async () => {
   await openProcess();
-  const keys = fc.sample(fc.string({ unit: 'grapheme', maxLength: 40 }), { seed: 1, numRuns: 1_000 });
+  const keys = await fc.sample(fc.string({ unit: 'grapheme', maxLength: 40 }), { seed: 1, numRuns: 1_000 });
   const storable = keys.filter((key) => !key.includes('\0'));
   const rows = await sql(ofStore, 'select partition_for_key(key, 251) as n from unnest($1::text[]) key', storable);
   expect(rows.map(({ n }) => n)).toEqual(storable.map((key) => partitionForKey(key, 251)));
@@ -368,7 +368,7 @@ async function playOverlaps(plant?: (definition: string) => string) {
   });
   await Promise.all(
     [one, other, one, other].map(async (own, seed) => {
-      for (const [at, { key, how, ms }] of fc.sample(act, { seed, numRuns: 40 }).entries())
+      for (const [at, { key, how, ms }] of (await fc.sample(act, { seed, numRuns: 40 })).entries())
         if (how === 'quick') await own.append(`${key}${at % 2}`, 'any', 1 + (ms % 3));
         else await appendAndWait(own, `room-${key}0`, `${key}0`).then((end) => clock.sleep(ms).then(() => end(how)));
     }),

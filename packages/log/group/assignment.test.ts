@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { arbitraryGroup } from '../conformance/arbitrary-group.ts';
 import { assignedTo } from './assignment.ts';
 import { partitionName, type GroupView } from './store.ts';
@@ -11,8 +11,8 @@ const view = arbitraryGroup.map(({ members, partitions }): GroupView => ({
   ),
 }));
 
-test('each partition falls to exactly one member that reads its topic, or to none if there is none', () => {
-  fc.assert(
+test('each partition falls to exactly one member that reads its topic, or to none if there is none', async () => {
+  await fc.assert(
     fc.property(view, (group) => {
       for (const claim of group.claims) {
         const owners = group.members.filter(({ member }) => assignedTo(group, member).has(partitionName(claim)));
@@ -25,8 +25,8 @@ test('each partition falls to exactly one member that reads its topic, or to non
   );
 });
 
-test('the readers of a topic differ by one partition of it at most', () => {
-  fc.assert(
+test('the readers of a topic differ by one partition of it at most', async () => {
+  await fc.assert(
     fc.property(view, (group) => {
       for (const topic of new Set(group.claims.map((claim) => claim.topic))) {
         const readers = group.members.filter((each) => each.topics.includes(topic));
@@ -40,8 +40,8 @@ test('the readers of a topic differ by one partition of it at most', () => {
   );
 });
 
-test('the order in which members are listed does not matter', () => {
-  fc.assert(
+test('the order in which members are listed does not matter', async () => {
+  await fc.assert(
     fc.property(view, (group) => {
       const turned = { ...group, members: [...group.members].reverse() };
       for (const { member } of group.members) expect(assignedTo(turned, member)).toEqual(assignedTo(group, member));

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { arbitraryGroup } from '../conformance/arbitrary-group.ts';
 import { partitionName, type TopicPartition } from '../group/store.ts';
 import { assignPartitions, type SubscribedMember } from './assignor.ts';
@@ -32,8 +32,8 @@ function expectEven(readers: SubscribedMember[], partitions: Map<string, number>
   }
 }
 
-test('each partition falls to one member that reads its topic, evenly, and never to two at the same time while members come and go', () => {
-  fc.assert(
+test('each partition falls to one member that reads its topic, evenly, and never to two at the same time while members come and go', async () => {
+  await fc.assert(
     fc.property(arbitraryGroup, fc.array(fc.nat(5), { maxLength: 5 }), ({ members, partitions }, leaving) => {
       let readers: SubscribedMember[] = [];
       for (const member of members) {
@@ -50,8 +50,8 @@ test('each partition falls to one member that reads its topic, evenly, and never
   );
 });
 
-test('no partition moves that need not', () => {
-  fc.assert(
+test('no partition moves that need not', async () => {
+  await fc.assert(
     fc.property(arbitraryGroup, ({ members, partitions }) => {
       const readers = settle(
         members.map((each) => ({ ...each, owned: [] })),
@@ -95,14 +95,14 @@ test('members that join one by one end with the same partitions of each topic, a
   expect(small.filter(({ owned }) => owned.length > 0).length).toBeGreaterThan(1);
 });
 
-test('what members tell each other comes back as it was', () => {
+test('what members tell each other comes back as it was', async () => {
   const partitions = fc.uniqueArray(
     fc.record({ topic: fc.constantFrom('orders', 'customers', 'payments'), partition: fc.nat(1_000) }),
     {
       selector: partitionName,
     },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.string({ unit: 'grapheme', maxLength: 40 })), partitions, (of, owned) => {
       const interest = decodeSubscription(encodeSubscription({ topics: of, owned }));
       expect([interest.topics, new Set(interest.owned.map(partitionName))]).toEqual([

@@ -24,7 +24,7 @@ test('a broker that is too busy to finish a login has not refused the credential
   const asked: number[] = [];
   const broker = createServer((socket) => {
     socket.on('error', () => undefined);
-    socket.on('data', (request) => {
+    socket.on('data', (request: Buffer) => {
       asked.push(request.readInt16BE(4));
       const answer = ANSWERS.get(request.readInt16BE(4));
       const frame = answer && Buffer.concat([request.subarray(8, 12), ...answer]);

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { errorCatalogue, messageErrors } from '@tradewind/messages/errors.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { VirtualClock } from '../../../test/harness/virtual-clock.ts';
@@ -218,7 +218,7 @@ const run = fc.record({
 
 test('whatever fails and crashes, effects of a key are in log order; what has none is parked, and in the end, redriven amid live traffic, all has', async () => {
   await fc.assert(
-    fc.asyncProperty(run, async ({ keys, scripts, batch, crashes, live }) => {
+    fc.property(run, async ({ keys, scripts, batch, crashes, live }) => {
       const consumer = new Consumer(scripts.map((script, n): [number, Outcome[]] => [n, [...script]]));
       const records = keys.map((key, n) => recordAt(key, n));
       for (let from = 0, n = 0; from < records.length; from += batch, n += 1) {

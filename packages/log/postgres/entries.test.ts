@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type pg from 'pg';
 import { connectTo, testDatabase } from '../../../test/harness/database.ts';
 import { message, messageNumber, messages, until } from '../conformance/harness.ts';
@@ -80,7 +80,7 @@ describe('templates', () => {
         envelope: { ...message(key, 0, data).envelope, type, [name]: data, traceparent: undefined },
       }));
     const sent = [
-      ...fc.sample(any, { seed: 1, numRuns: 100 }),
+      ...(await fc.sample(any, { seed: 1, numRuns: 100 })),
       message('large', 0, 'x'.repeat(20_000)),
       { key: 'long-type', envelope: { ...message('k', 0).envelope, type: 'x'.repeat(4_000) } },
     ];

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { reorderAcrossKeys } from './reorder.ts';
 
-test('every message arrives once, and those of one key in their order', () => {
-  fc.assert(
+test('every message arrives once, and those of one key in their order', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 30 }), fc.nat(), (keys, seed) => {
       const order = reorderAcrossKeys(keys, seededRandom(seed));
       expect(order.toSorted((a, b) => a - b)).toEqual(keys.map((_, at) => at));

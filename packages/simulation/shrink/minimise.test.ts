@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { minimise } from './minimise.ts';
 
 test('what is left fails, and nothing of it can be spared', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uniqueArray(fc.nat(60), { maxLength: 40 }),
       fc.uniqueArray(fc.nat(60), { maxLength: 4 }),
       async (items, guilty) => {

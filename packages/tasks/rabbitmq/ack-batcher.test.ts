@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { ConsumeMessage, Message } from 'amqplib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AckBatcher } from './ack-batcher.ts';
 
 const delivery = (deliveryTag: number): ConsumeMessage => ({
@@ -30,7 +30,7 @@ function channel(deliveries: number) {
   };
 }
 
-test('each delivery is settled once, in any order, and over any number of event loop turns', () => {
+test('each delivery is settled once, in any order, and over any number of event loop turns', async () => {
   const acts = fc.integer({ min: 1, max: 20 }).chain((deliveries) =>
     fc.record({
       deliveries: fc.constant(deliveries),
@@ -38,7 +38,7 @@ test('each delivery is settled once, in any order, and over any number of event 
       how: fc.array(fc.constantFrom('ack', 'ack', 'nack', 'flush'), { minLength: deliveries, maxLength: deliveries }),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(acts, ({ deliveries, order, how }) => {
       const server = channel(deliveries);
       const acks = new AckBatcher(server);

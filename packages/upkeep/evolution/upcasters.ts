@@ -2,14 +2,12 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { isUnwritable, toWritten } from '@tradewind/messages/codec.ts';
 import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
-import fc from 'fast-check';
 import type { z } from 'zod';
 import type { Finding } from './finding.ts';
 import { candidatesOf } from './schema/arbitrary.ts';
+import { draw } from './schema/draw.ts';
 
 const SAMPLES = 500;
-/** The seed is fixed, so that the same contracts always get the same verdict. */
-const SEED = 1;
 const MAX_SHOWN = 300;
 
 type Outcome = Omit<Finding, 'message' | 'services'>;
@@ -64,8 +62,7 @@ function tryWriteOld(definition: MessageDefinition): Outcome[] {
 /** Generates sample messages as a writer would store them, the shortest first. */
 function samplesOf(schema: z.ZodType): string[] {
   try {
-    return fc
-      .sample(candidatesOf(schema), { seed: SEED, numRuns: SAMPLES })
+    return draw(candidatesOf(schema), SAMPLES)
       .map((candidate) => schema.safeParse(candidate))
       .flatMap(({ success, data }) => (success ? [JSON.stringify(data)] : []))
       .sort((a, b) => a.length - b.length);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hashOf } from './hash.ts';
 
 test('fields hash alike in any order, other values do not', () => {
@@ -22,8 +22,8 @@ test('fields hash alike in any order, other values do not', () => {
   expect(new Set(others.map((each) => hashOf(each))).size).toBe(others.length);
 });
 
-test('JSON that came over the wire hashes as before', () => {
-  fc.assert(
+test('JSON that came over the wire hashes as before', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const wire = JSON.parse(JSON.stringify(value)) as unknown;
       expect(hashOf(wire)).toBe(hashOf(value));

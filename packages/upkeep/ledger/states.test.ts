@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { States } from './states.ts';
 import { createSpillFile } from './system/spill-file.ts';
 
@@ -12,7 +12,7 @@ const writes = fc.array(fc.tuple(fc.nat(1), key, fc.constantFrom<unknown>(0, fal
   size: 'max',
 });
 
-test('tables that spill behave as maps do, and together stay within their limit', () => {
+test('tables that spill behave as maps do, and together stay within their limit', async () => {
   const property = fc.property(fc.integer({ min: 1, max: 8 }), writes, (maxStates, all) => {
     const spill = createSpillFile();
     const states = new States({ maxStates, spill });
@@ -27,7 +27,7 @@ test('tables that spill behave as maps do, and together stay within their limit'
     expect(states.peak).toBeLessThanOrEqual(maxStates);
     spill.close();
   });
-  fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { seed: 1, numRuns: 60 });
 });
 
 test('a table is listed whole, over several pages, while another one makes it spill', () => {

@@ -21,7 +21,7 @@ export class SeedThread {
     this.#worker = new Worker(new URL('worker.ts', import.meta.url), { workerData: setup, stdout: true });
     this.#worker.stdout.on('data', (chunk: Buffer) => process.stderr.write(chunk));
     this.#worker.on('message', (message: ThreadMessage) => this.#receive(message));
-    this.#worker.on('error', (error) => this.#die((seed) => `seed ${seed}: ${error.message}`));
+    this.#worker.on('error', (error: Error) => this.#die((seed) => `seed ${seed}: ${error.message}`));
     this.#worker.on('exit', (code) => this.#die((seed) => `seed ${seed}: its thread ended with code ${code}`));
   }
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { fold, Refusal } from '@tradewind/messages/decider.ts';
 import type { CustomerEvent } from '@tradewind/contracts/catalogue.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deciderOf } from '../../../test/harness/decider-of.ts';
 import { availableCredit, customer as declared, reservedCredit, type accounts, type Customer } from './customer.ts';
 
@@ -157,8 +157,8 @@ const anyCommand: fc.Arbitrary<CustomerCommand> = fc.oneof(
 );
 const anyCommands = fc.array(anyCommand, { maxLength: 40 });
 
-test('no commands, in any order and with repeats, break limit = available + reserved + used', () => {
-  fc.assert(
+test('no commands, in any order and with repeats, break limit = available + reserved + used', async () => {
+  await fc.assert(
     fc.property(anyCommands, (commands) => {
       const { state, events } = play(commands);
       const sum = (type: CustomerEvent['type']) =>
@@ -177,12 +177,12 @@ test('no commands, in any order and with repeats, break limit = available + rese
   );
 });
 
-test('a command that moved credit moves none when it comes again', () => {
+test('a command that moved credit moves none when it comes again', async () => {
   const moves = (event: CustomerEvent) =>
     ['CreditReserved', 'CreditReleased', 'CreditUsed'].includes(event.type) &&
     'amount' in event.data &&
     event.data.amount.amount > 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyCommands, anyCommand, (before, command) => {
       const [earlier, once, twice] = [before, [...before, command], [...before, command, command]].map(play) as [
         Story,
@@ -196,8 +196,8 @@ test('a command that moved credit moves none when it comes again', () => {
   );
 });
 
-test('a state survives being kept as JSON', () => {
-  fc.assert(
+test('a state survives being kept as JSON', async () => {
+  await fc.assert(
     fc.property(anyCommands, anyCommand, (before, command) => {
       const earlier = play(before);
       const later = play([...before, command]);

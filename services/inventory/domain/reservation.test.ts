@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { evolveProduct } from './movements.ts';
 import { availableUnits, type Product, type ProductEvent } from './product.ts';
 import { decideStock, reservation, type Reservation, type ReservationEvent, type StockCommand } from './reservation.ts';
@@ -135,8 +135,8 @@ const anyCommand = fc
   })
   .map(({ type, orderId, wanted }) => command(type, orderId, wanted));
 
-test('no commands, in any order and with repeats, break received = available + reserved + sold', () => {
-  fc.assert(
+test('no commands, in any order and with repeats, break received = available + reserved + sold', async () => {
+  await fc.assert(
     fc.property(fc.array(anyCommand, { maxLength: 40 }), (commands) => {
       const shelf = new Shelf({ tea: 10, rum: 5, rope: 0 });
       commands.forEach((each) => shelf.play(each));
@@ -156,8 +156,8 @@ test('no commands, in any order and with repeats, break received = available + r
   );
 });
 
-test('no command has a second effect, and no order is both sold and given back', () => {
-  fc.assert(
+test('no command has a second effect, and no order is both sold and given back', async () => {
+  await fc.assert(
     fc.property(fc.array(anyCommand, { maxLength: 30 }), (commands) => {
       const shelf = new Shelf({ tea: 10, rum: 5, rope: 1 });
       for (const each of commands) {

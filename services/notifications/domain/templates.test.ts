@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { commandDefinitions } from '@tradewind/contracts/catalogue.ts';
 import { cancelReason } from '@tradewind/contracts/saga-events.ts';
 import { arbitraryOf } from '@tradewind/upkeep/evolution/schema/arbitrary.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderOutcome } from './templates.ts';
 
 const about = { orderId: 'o1', customerId: 'c1' };
@@ -36,8 +36,8 @@ test.each(cancelReason.options)('a customer whose order was cancelled by %s read
   expect(told.text).not.toContain(reason);
 });
 
-test('nothing of a free text that another service sent goes out', () => {
-  fc.assert(
+test('nothing of a free text that another service sent goes out', async () => {
+  await fc.assert(
     fc.property(arbitraryOf(commandDefinitions.NotifyCustomer.schema), (data) => {
       const { subject, text } = renderOutcome(data);
       expect(subject + text).toMatch(/^[\x20-\x7e]+$/);

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { eventDefinitions, type EventName } from '@tradewind/contracts/catalogue.ts';
 import { arbitraryOf } from '@tradewind/upkeep/evolution/schema/arbitrary.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { summarize, toldEvents, type ToldData } from './summary.ts';
 
 const concerning = Object.keys(toldEvents(true)) as EventName[];
@@ -11,8 +11,8 @@ test("each event that names an order is told, except those of a product's own st
   expect(concerning.toSorted()).toEqual(naming.flatMap(([name]) => (name.startsWith('Quantity') ? [] : name)).sort());
 });
 
-test.each(concerning)('%s has words of its own, whatever is in it, that any store can hold', (name) => {
-  fc.assert(
+test.each(concerning)('%s has words of its own, whatever is in it, that any store can hold', async (name) => {
+  await fc.assert(
     fc.property(arbitraryOf(eventDefinitions[name].schema), (data) => {
       const text = summarize(name, data as ToldData);
       expect(text).not.toBe(name);

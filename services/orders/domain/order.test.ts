@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fold, Refusal } from '@tradewind/messages/decider.ts';
 import { eventDefinitions, type OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
@@ -111,8 +111,8 @@ const someCommand: fc.Arbitrary<OrderCommand> = fc.oneof(
   fc.constant(cancel),
 );
 
-test('no sequence of commands ends an order twice, and every event fits its schema', () => {
-  fc.assert(
+test('no sequence of commands ends an order twice, and every event fits its schema', async () => {
+  await fc.assert(
     fc.property(fc.array(someCommand, { maxLength: 12 }), (commands) => {
       let state = order.initial;
       const events: OrderEvent[] = [];

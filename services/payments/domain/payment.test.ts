@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { PaymentEvent } from '@tradewind/contracts/catalogue.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { DataOf } from 'tradewind';
 import { mayHoldMoney, paying, payment, type Payment } from './payment.ts';
 
@@ -102,8 +102,8 @@ const anyStep: fc.Arbitrary<Step> = fc.oneof(
   fc.nat({ max: 5 }).map((record) => ({ record })),
 );
 
-test('however handlers overtake each other, money is taken at most once, never after its refund, and refunded at most as taken', () => {
-  fc.assert(
+test('however handlers overtake each other, money is taken at most once, never after its refund, and refunded at most as taken', async () => {
+  await fc.assert(
     fc.property(fc.boolean(), fc.array(anyStep, { maxLength: 25 }), (willing, steps) => {
       const provider = new Provider(willing);
       const answers: PaymentCommand[] = [];

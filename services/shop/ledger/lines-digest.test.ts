@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { digestLines, addDigests } from './lines-digest.ts';
 
 const lines = fc.array(
@@ -7,8 +7,8 @@ const lines = fc.array(
   { maxLength: 15 },
 );
 
-test('digests do not depend on the order of lines, and add up', () => {
-  fc.assert(
+test('digests do not depend on the order of lines, and add up', async () => {
+  await fc.assert(
     fc.property(lines, lines, (some, more) => {
       expect(digestLines([...more, ...some])).toBe(addDigests(digestLines(some), digestLines(more)));
       expect(digestLines([...some].reverse())).toBe(digestLines(some));
@@ -18,8 +18,8 @@ test('digests do not depend on the order of lines, and add up', () => {
   );
 });
 
-test('one unit more, or of another product, is another digest', () => {
-  fc.assert(
+test('one unit more, or of another product, is another digest', async () => {
+  await fc.assert(
     fc.property(lines, fc.string({ minLength: 1, maxLength: 12 }), (some, productId) => {
       expect(digestLines([...some, { productId, quantity: 1 }])).not.toBe(digestLines(some));
       expect(digestLines([{ productId, quantity: 1 }])).not.toBe(

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { REMOVABLE } from '../../../packages/upkeep/retention/conformance/clubs.ts';
 
 const period = fc.constantFrom(30, 90, 3650, Infinity);

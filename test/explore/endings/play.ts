@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DAY_MS } from '../../../packages/upkeep/retention/conformance/calendar.ts';
 import { ClubsBed } from '../../../packages/upkeep/retention/conformance/clubs-bed.ts';
 import { lateCalls, type Release } from '../../../packages/upkeep/retention/conformance/clubs.ts';
@@ -167,7 +167,7 @@ class Play {
   }
 }
 
-export const onlyWhatHasEndedGoes = fc.asyncProperty(history, async (drawn) => {
+export const onlyWhatHasEndedGoes = fc.property(history, async (drawn) => {
   const bed = await ClubsBed.open(drawn.env);
   await new Play(bed).run(drawn).finally(() => bed.close());
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { SystemRecoveryOptions } from '@tradewind/upkeep/recovery/system/recover.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Installation, type Dump, type Recovered } from './installation.ts';
 
 const SERVICES = ['claims', 'bank'] as const;
@@ -71,7 +71,7 @@ interface Decision {
 /** How many rounds of all runs have ended whole, how many of those were straight, and how many held; and the refusals on the way. */
 export const tally = { whole: 0, straight: 0, held: 0, refusals: 0 };
 
-export const repairsDoNoHarm = fc.asyncProperty(
+export const repairsDoNoHarm = fc.property(
   fc.boolean(),
   fc.array(round, { minLength: 1, maxLength: 2 }),
   async (isInline, rounds) => {

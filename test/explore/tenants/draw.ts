@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ROLES } from '../../../packages/core/tables/conformance/tables-bed.ts';
 
 const columns = '(tenant text, id serial primary key, ref int, n int)';

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type pg from 'pg';
 import { TablesBed } from '../../../packages/core/tables/conformance/tables-bed.ts';
 import { FIRST_MIGRATION, story, type Batch, type Story } from './draw.ts';
@@ -9,7 +9,7 @@ const LOOK: Batch = [
 ];
 
 /** South gets the same rows and errors whether north works or not. */
-export const tenantsAreApart = fc.asyncProperty(story, async (drawn) => {
+export const tenantsAreApart = fc.property(story, async (drawn) => {
   const [together, alone] = await Promise.all([play(drawn, ['north', 'south']), play(drawn, ['south'])]);
   deepStrictEqual(together, alone);
 });

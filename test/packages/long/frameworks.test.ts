@@ -13,7 +13,7 @@ import { InstallFolder } from '../install-folder.ts';
 
 const PAGE = readFileSync(path.join(ROOT, 'docs/build/frameworks.md'), 'utf8');
 const SYSTEM = readFileSync(path.join(ROOT, 'examples/express-app/system.ts'), 'utf8');
-const TYPES = ['typescript@6.0.3', '@types/node@26'];
+const TYPES = ['typescript@7.1.2', '@types/node@26'];
 const COMPILER = {
   module: 'nodenext',
   target: 'es2023',

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fold } from '@tradewind/messages/decider.ts';
 import { needsInbox } from './duplicates.ts';
 import { engine, firstInput, type Plan, type EngineEvent } from './events.ts';
@@ -151,7 +151,7 @@ test('an awaited event counts if it comes early; its timeout cancels; a wait end
 const forward = Object.keys(rules);
 const anyStep = fc.constantFrom(...forward, ...forward.map((step) => `undo-${step}`));
 const anyPlan: fc.Arbitrary<Plan> = fc
-  .tuple(fc.shuffledSubarray(forward, { minLength: 1 }), fc.infiniteStream(fc.boolean()), fc.nat(3))
+  .tuple(fc.shuffledSubarray(forward, { minLength: 1 }), fc.iterator(fc.boolean()), fc.nat(3))
   .map(([steps, joins, late]) => {
     const stages: string[][] = [];
     for (const step of steps)
@@ -177,7 +177,7 @@ function toInput(cue: Cue | readonly [string, number | string], state: SagaState
   return cue[0] === 'done' ? { type: 'done', step } : rejected(step);
 }
 
-test('whatever comes in whatever order, a saga concludes once, undoes all that may be done, keeps a timer, and can end', () => {
+test('whatever comes in whatever order, a saga concludes once, undoes all that may be done, keeps a timer, and can end', async () => {
   const reached = new Set<string>();
   const property = fc.property(anyPlan, fc.array(anyCue, { maxLength: 25 }), (plan, cues) => {
     let state = absent;
@@ -209,7 +209,7 @@ test('whatever comes in whatever order, a saga concludes once, undoes all that m
     expect(finished.filter((step) => step.startsWith('undo-'))).toEqual(toUndo.reverse().map((step) => `undo-${step}`));
     expect(sent.filter((step) => plan.afterwards.flat().includes(step))).toEqual([]);
   });
-  fc.assert(property, { numRuns: 400, seed: 31 });
+  await fc.assert(property, { numRuns: 400, seed: 31 });
   expect([...reached].sort()).toEqual(['compensating', 'compensation-failed', 'completing', 'ended', 'running']);
 });
 
@@ -251,7 +251,7 @@ const anyHappening = fc.oneof(
   { weight: 3, arbitrary: fc.constantFrom<Cue>('timeout', resume, resume, cancel) },
 );
 
-test('a message that is delivered again changes nothing, whenever it comes, though most leave no inbox row', () => {
+test('a message that is delivered again changes nothing, whenever it comes, though most leave no inbox row', async () => {
   const seen = new Set<string>();
   const happenings = fc.array(anyHappening, { maxLength: 40, size: 'max' });
   const property = fc.property(anyPlan, happenings, fc.nat(2), (plan, cues, startsAt) => {
@@ -273,7 +273,7 @@ test('a message that is delivered again changes nothing, whenever it comes, thou
       expect(delivered.flatMap((message) => saga.deliver(message).events)).toEqual([]);
     }
   });
-  fc.assert(property, { numRuns: 400, seed: 35 });
+  await fc.assert(property, { numRuns: 400, seed: 35 });
   const unstored = ['running', 'completing', 'compensating'].flatMap((status) =>
     [`done ${status} in time`, `done ${status} late`, `rejected ${status} late`].map((each) => `${each} false`),
   );
@@ -301,10 +301,10 @@ const anyEvent: fc.Arbitrary<EngineEvent> = fc.oneof(
   fc.constant(engine.SagaEnded({ outcome: 'cancelled' })),
 );
 
-test('no history, however wrong, makes a transition throw', () => {
+test('no history, however wrong, makes a transition throw', async () => {
   const property = fc.property(fc.array(anyEvent, { maxLength: 12 }), anyCue, (history, cue) => {
     const state = fold({ evolve, initial: absent }, history);
     expect(() => transition(toInput(cue, state, pendingSteps(state)), state, { ruleOf })).not.toThrow();
   });
-  fc.assert(property, { numRuns: 400, seed: 31 });
+  await fc.assert(property, { numRuns: 400, seed: 31 });
 });

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { encode } from '@tradewind/messages/codec.ts';
 import { contract, type CommandType } from '@tradewind/messages/contract.ts';
 import { versions } from '@tradewind/messages/versions.ts';
-import Ajv from 'ajv';
+import { Ajv } from 'ajv';
 import { z } from 'zod';
 import { part } from '../../parts/custom.ts';
 import { service } from '../../services/service.ts';
@@ -111,13 +111,15 @@ test('every reference leads into the document', () => {
 
 test("the document is valid by AsyncAPI's own schema", () => {
   const official = createRequire(import.meta.url)('@asyncapi/specs/schemas/3.0.0-without-$id.json') as object;
-  const validate = new Ajv({ meta: false, validateSchema: false, format: false, logger: false }).compile(official);
+  const validate = new Ajv({ meta: false, validateSchema: false, validateFormats: false, strict: false }).compile(
+    official,
+  );
   expect([validate(document), validate.errors]).toEqual([true, null]);
   expect(validate({ ...document, servers: { kafka: { host: 'kafka' } } })).toBe(false);
 });
 
 test('the payload of a message accepts an event with any id and nested data, and refuses wrong data', () => {
-  const ajv = new Ajv({ validateSchema: false, logger: false }).addSchema(document, 'document');
+  const ajv = new Ajv({ validateSchema: false, validateFormats: false, strict: false }).addSchema(document, 'document');
   const validate = ajv.compile({ $ref: 'document#/components/messages/Sorted2.v1/payload' });
   const id = 'Straße 7: ' + 'x'.repeat(100);
   const attributes = { id: '1', source: '/tradewind/shelves2', partitionkey: id, correlationid: id, causationid: '0' };

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { splitStatements } from './sql-text.ts';
 
 const STATEMENTS = [
@@ -13,12 +13,12 @@ const STATEMENTS = [
 ];
 const GAPS = [';', ';;\r\n', ';--> statement-breakpoint\n', " -- it's\n; /* ; */ "];
 
-test('a script is split into the statements that it was made of', () => {
+test('a script is split into the statements that it was made of', async () => {
   const pieces = fc.array(fc.tuple(fc.constantFrom(...STATEMENTS), fc.constantFrom(...GAPS)));
   const holds = fc.property(pieces, (drawn) => {
     expect(splitStatements(drawn.flat().join('')).map(({ text }) => text)).toEqual(drawn.map(([text]) => text));
   });
-  fc.assert(holds, { seed: 1 });
+  await fc.assert(holds, { seed: 1 });
 });
 
 test('the rows of a copy and the commands of psql are no SQL, and an open comment hides nothing', () => {

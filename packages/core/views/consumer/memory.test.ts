@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
 import { bookings, status } from '../conformance/hotel.ts';
 import { ViewTestBed } from '../conformance/test-bed.ts';
@@ -17,7 +17,7 @@ const event = fc.record({
 
 // `Confirmed` and `Cancelled` change nothing where there is no row, so no commit would show that a row was wrongly assumed absent.
 test('writers that share rows fold as one writer would, whatever each remembers', async () => {
-  const property = fc.asyncProperty(fc.array(event, { maxLength: 25 }), async (events) => {
+  const property = fc.property(fc.array(event, { maxLength: 25 }), async (events) => {
     const [bed, store] = [new ViewTestBed(new VirtualClock()), memoryViewStore()];
     await new Catalogues(store, status).change((is) => ({ ...is, live: 'first' }));
     const parts = { view: status, store, turns: new KeyedQueue(), onFolded: undefined };

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { encode } from '@tradewind/messages/codec.ts';
 import { contract } from '@tradewind/messages/contract.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import { foldIntents, intentOf } from './changes.ts';
 import { createFold } from './fold.ts';
@@ -81,9 +81,9 @@ function foldChanges(changes: (readonly [string, number])[], options?: { opens: 
   return { ...folded, error: String(error).split('\n')[0] };
 }
 
-test('a row that stays parsed through a batch comes out as if each event had parsed it anew', () => {
+test('a row that stays parsed through a batch comes out as if each event had parsed it anew', async () => {
   const change = fc.tuple(fc.constantFrom(...Object.keys(CHANGES)), fc.nat(4));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 10, maxLength: 30 }), (changes) => {
       expect(foldChanges(changes)).toEqual(foldChanges(changes, { opens: false }));
     }),

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { testDatabase } from '../../../../test/harness/database.ts';
 import { sales, till, type Sale } from '../conformance/shop.ts';
 import { ViewTestBed } from '../conformance/test-bed.ts';
@@ -173,7 +173,7 @@ test('memory, PostgreSQL and a naive model give the same answers, for each tenan
     (await beds[1].startReader(sales, () => postgres)).reader,
   ] as const;
   const seed = Number(process.env['SEED'] ?? 1);
-  const rounds = fc.sample(
+  const rounds = await fc.sample(
     fc.tuple(fc.array(change, { minLength: 15, maxLength: 30 }), fc.array(query, { minLength: 12, maxLength: 12 })),
     { seed, numRuns: 12 },
   );

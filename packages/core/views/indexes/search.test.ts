@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
 import { get } from '../../http/route.ts';
 import { aSale, sales, till, type Sale } from '../conformance/shop.ts';
@@ -70,10 +70,10 @@ test('long texts are committed a few rows at a time, so that no commit outlasts 
   expect([await search('w499'), sizes.filter(Boolean)]).toEqual([Array(50).fill(title), [25, 25]]);
 });
 
-test('a search finds each row that its plain words find', () => {
+test('a search finds each row that its plain words find', async () => {
   const unit = fc.constantFrom(...'aé ß-שָׁל أَـىی٢ज़ाกข้ำーガ中\u200c\u00ad\ufe0f🎉');
   const begins = (terms: string[]) => (wanted: string) => terms.some((term) => term.startsWith(wanted));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 60, size: 'max' }), fc.nat(60), (text, length) => {
       const [search, words] = [[...text].slice(0, length).join(''), wordsOf(text)];
       fc.pre(/[^\p{M}ـ]/u.test(wordsOf(search).join('')) && wordsOf(search).every(begins(words)));

@@ -56,7 +56,8 @@ export class Tunnels {
   /** Returns the client's end of a tunnel to the program's socket. */
   #join(socket: Duplex, expiresAt: number, session: Admitted['session']): Duplex {
     const [toProgram, toClient] = [new FrameRelay(), new FrameRelay()];
-    const tunnel = Duplex.from({ writable: toProgram, readable: toClient }).on('error', () => undefined);
+    // Node.js takes a pair of its own streams, though its types name only a pair of web streams.
+    const tunnel = Duplex.from({ writable: toProgram, readable: toClient } as never).on('error', () => undefined);
     // The program's last frames must reach the client, also if a write to the program fails after them.
     toProgram.pipe(socket).once('close', () => toProgram.resume());
     pipeline(socket, toClient, () => undefined);

@@ -465,7 +465,7 @@ function positionRequests(
 }
 
 function flattenResponses<Partition extends ErrorCoded & { partition: number }, More>(
-  responses: TopicResponses<Partition>['responses'],
+  responses: { topic: string; partitions: Partition[] }[],
   more: (partition: Partition) => More,
 ): (TopicPartition & { error: ReturnType<typeof errorCodeOf> } & More)[] {
   return responses.flatMap(({ topic, partitions }) =>

@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import { candidatesOf } from './arbitrary.ts';
 import { describeSchema } from './describe.ts';
+import { draw } from './draw.ts';
 import { findMisfits } from './misfits.ts';
 
 const misfitsOf = (writer: z.ZodType, reader: z.ZodType, parses = true) =>
@@ -197,7 +198,7 @@ const EDGES = ['', 'a', 'ab', 'AB', 'ßß', 'abc', -2, 0, 0.5, 1, 2, 3, 3.5, 4, 
 
 /** Generates the values that a writer with this schema puts on the wire. */
 function writtenBy(schema: z.ZodType, numRuns: number): unknown[] {
-  return [...fc.sample(candidatesOf(schema), { seed: 1, numRuns }), ...EDGES].flatMap((candidate) => {
+  return [...draw(candidatesOf(schema), numRuns), ...EDGES].flatMap((candidate) => {
     const { success, data } = schema.safeParse(candidate);
     return success ? [JSON.parse(JSON.stringify(data))] : [];
   });
@@ -209,7 +210,7 @@ function hasAllFields(value: unknown, parsed: unknown): boolean {
   return Object.entries(parsed).every(([key, each]) => key in Object(value) && hasAllFields(Object(value)[key], each));
 }
 
-test('whatever is said to fit does fit: zod parses all that the writer writes', () => {
+test('whatever is said to fit does fit: zod parses all that the writer writes', async () => {
   const choices = fc.array(fc.nat({ max: 2_519 }), { minLength: 24, maxLength: 24 });
   const edit = fc.record({ at: fc.nat({ max: 9 }), to: fc.nat({ max: 2_519 }) });
   const numRuns = 200;
@@ -225,14 +226,14 @@ test('whatever is said to fit does fit: zod parses all that the writer writes', 
       throw new Error(JSON.stringify({ value, writer: describeSchema(writer), reader: describeSchema(reader) }));
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noShrink(choices), fc.noShrink(edit), (first, { at, to }) => {
       const [one, other] = [build(first), build(first.with(at, to))];
       if (JSON.stringify(describeSchema(one)) === JSON.stringify(describeSchema(other))) return;
       holds(one, other);
       holds(other, one);
     }),
-    { seed: 33, numRuns, unbiased: true },
+    { seed: 33, numRuns, plugins: [fc.unbiased()] },
   );
   for (const alike of LEAVES)
     for (const writer of alike) for (const reader of alike.filter((each) => each !== writer)) holds(writer, reader);

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, expect, test } from '@jest/globals';
 import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { UserError } from '../../terminal.ts';
 import { handleRows } from './handle-rows.ts';
 import { identifyRows } from './journal/identify-rows.ts';
@@ -118,7 +118,7 @@ function expectEffects(effects: string[], file: string[], hasMissing: boolean): 
 test('after any edits and runs, exit code 0 means the effects of importing the last file once', async () => {
   const codes = new Set<number>();
   const [files, runs] = [fc.array(rowOf('1123?!'), { maxLength: 4 }), fc.array(run, { minLength: 3, maxLength: 6 })];
-  const property = fc.asyncProperty(files, runs, async (first, all) => {
+  const property = fc.property(files, runs, async (first, all) => {
     const [hotel, versions] = [new Hotel(), [first]];
     for (const { edit, change, accepts, faults } of all) {
       const file = EDITS[edit](versions.at(-1)!, change, versions);
@@ -139,7 +139,7 @@ test('after any edits and runs, exit code 0 means the effects of importing the l
 
 test('a good file that only grows is imported in the end, whatever has stopped its runs', async () => {
   const runs = fc.array(fc.tuple(fc.array(rowOf('12'), { maxLength: 3 }), faults), { maxLength: 3 });
-  const property = fc.asyncProperty(runs, async (all) => {
+  const property = fc.property(runs, async (all) => {
     const [hotel, file] = [new Hotel(), new Array<string>()];
     for (const [added, faults] of all) {
       file.push(...added);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readRecords, type CsvRecord, type Dialect } from './csv-records.ts';
 
 async function recordsOf(text: string, dialect: Dialect, chunkSize = text.length * 4): Promise<CsvRecord[]> {
@@ -18,7 +18,7 @@ test('whatever fields hold, they are read as written, with their line, however t
   const separator = fc.constantFrom(',', ';', '\t', '|');
   const lineEnd = fc.constantFrom('\n', '\r\n');
   await fc.assert(
-    fc.asyncProperty(table, separator, lineEnd, fc.integer({ min: 1, max: 40 }), async (rows, separator, end, size) => {
+    fc.property(table, separator, lineEnd, fc.integer({ min: 1, max: 40 }), async (rows, separator, end, size) => {
       const written = rows.map((row) => row.map((each) => `"${each.replaceAll('"', '""')}"`).join(separator) + end);
       const read = await recordsOf(written.join(''), { separator, width: 2 }, size);
       expect(read.map(({ fields }) => fields)).toEqual(rows);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readNumber, type DecimalMark } from './numbers.ts';
 import { ColumnReading, resolve } from './readings.ts';
 
@@ -37,11 +37,11 @@ test.each<[string, number, number | undefined, number | undefined]>([
   expect(readNumber(text, decimals)).toEqual({ point, comma });
 });
 
-test('a column is read as it was written, or it is asked how', () => {
+test('a column is read as it was written, or it is asked how', async () => {
   const locales = { point: 'en', comma: 'de' };
   const mark = fc.constantFrom<DecimalMark>('point', 'comma');
   const cents = fc.array(fc.integer({ min: 0, max: 9_000_000_000 }), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       cents,
       mark,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ColumnReading, resolve } from './readings.ts';
 import { readTime } from './times.ts';
 
@@ -44,10 +44,10 @@ test.each(['', 'yesterday', '2026-13-01', '2026-02-30', '31/31/2026', '2026-05-0
   (text) => expect(at(text).filter(Boolean)).toEqual([]),
 );
 
-test('a column is read as it was written, or it is asked how', () => {
+test('a column is read as it was written, or it is asked how', async () => {
   const day = fc.date({ min: new Date('2000-01-01'), max: new Date('2068-12-31'), noInvalidDate: true });
   const way = fc.constantFrom('dmy' as const, 'mdy' as const);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(day, { minLength: 1, maxLength: 20 }), way, fc.boolean(), (days, written, isShort) => {
       const texts = days.map((each) => {
         const [year = '', month = '', date = ''] = each.toISOString().slice(0, 10).split('-');

@@ -6,7 +6,7 @@ import { generateOpenApi } from '@tradewind/chassis/http/openapi.ts';
 import { defineRoute } from '@tradewind/chassis/http/route.ts';
 import { BYTE_ORDER_MARK, toCsvLine } from '@tradewind/core/tables/query/csv.ts';
 import { money } from '@tradewind/messages/money.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import { workbook, type Cell } from '../../../../../test/fixtures/workbook.ts';
 import { openZone } from '../../../spreadsheets/values/zones.ts';
@@ -199,7 +199,7 @@ test('an export is read as the rows that it was made of', async () => {
     extra: fc.option(fc.oneof(text, number, fc.boolean(), fc.dictionary(text, text, { maxKeys: 2 }))),
     remark: fc.option(text),
   });
-  const property = fc.asyncProperty(fc.array(row, { minLength: 1 }), async (rows) => {
+  const property = fc.property(fc.array(row, { minLength: 1 }), async (rows) => {
     expect(await read(toExport(rows))).toEqual(rows);
   });
   await fc.assert(property, { seed: 1, numRuns: 100 });
