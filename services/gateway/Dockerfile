@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (2df0a383). Once you edit it, it is left alone.
+# Written by `tradewind generate` (5de61271). Once you edit it, it is left alone.
 # Every service's Dockerfile comes from services/shop/deploy/Dockerfile.template, so that the images share their first layers. Each
 # service has its own copy, because a Dockerfile cannot include another, and so that `docker build --file services/NAME/Dockerfile .`
 # needs no build argument.

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
-import { Ajv } from 'ajv';
+import Ajv from 'ajv-draft-04';
 import { parse } from 'yaml';
 
 interface Definition {
@@ -18,7 +18,7 @@ const closeObjects = (_: string, value: unknown) =>
 const { spec: crd } = JSON.parse(read('charts/operator/crds/resilientservices.json'), closeObjects) as Definition;
 const [version] = crd.versions;
 // Kubernetes writes its schemas in the fourth draft of JSON Schema.
-const ajv = new Ajv({ validateSchema: false, validateFormats: false, strict: false });
+const ajv = new Ajv.default({ validateSchema: false, validateFormats: false, strict: false });
 const validate = ajv.compile({
   ...version.schema.openAPIV3Schema,
   additionalProperties: true,

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { Connection, incrementalAlterConfigsV1 } from '@platformatic/kafka';
+import { Connection } from '@platformatic/kafka';
+import { incrementalAlterConfigsV1 } from '@platformatic/kafka/apis';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { startKafka, type KafkaServer } from '../../../test/brokers/containers.ts';

@@ -65,7 +65,8 @@ test('a folder of any name will do if the system gets another', () => {
 test("the project's tools are those that Tradewind is checked with", () => {
   const { devDependencies: ours } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'));
   createProject(at('points'), clone);
-  expect(ours).toMatchObject(JSON.parse(read('points/package.json')).devDependencies);
+  const typescript = ours['@typescript/native'].replace('npm:typescript@', '');
+  expect({ ...ours, typescript }).toMatchObject(JSON.parse(read('points/package.json')).devDependencies);
 });
 
 test.each<[string, string, RegExp, Dependency?]>([

@@ -129,15 +129,17 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
   const upgraded = acceptHandshakes(server);
   await (options.bind?.(server) ?? bindServer(server, options, host));
   const { port, address } = server.address() as AddressInfo;
+  let awaitFirstRequests: (() => Promise<void>) | undefined;
   return {
     port,
     url: toUrl(toBindHost(host) ?? address, port),
     drain() {
       draining = true;
+      awaitFirstRequests ??= watchNewConnections(server, clock);
     },
     async stop() {
+      if (awaitFirstRequests) await awaitFirstRequests();
       stopping = true;
-      if (draining) await acceptWaiting(server, clock);
       return closeServer(server, upgraded, clock, graceMs);
     },
   };
@@ -176,14 +178,25 @@ export function toListenError(cause: NodeJS.ErrnoException, address: string): Co
     : listenErrors.error('port-refused', `cannot listen on ${address} (${code ?? message})`, { cause });
 }
 
-/** Accepts the connections that the kernel holds, since a close would reset them. While a server drains, each request needs a new one. */
-async function acceptWaiting(server: Server, clock: Clock): Promise<void> {
-  const end = clock.elapsed() + ACCEPTS_AT_STOP_MS;
+/**
+ * While a server drains, each request needs a new connection. A close would reset those that the kernel still holds, and those that
+ * have sent nothing yet, which Node takes for idle.
+ * @returns a function that waits until there are none, or for half a second
+ */
+function watchNewConnections(server: Server, clock: Clock): () => Promise<void> {
+  const open = new Set<Socket>();
   let quietTurns = 0;
-  server.on('connection', () => (quietTurns = 0));
+  server.on('connection', (socket: Socket) => {
+    quietTurns = 0;
+    open.add(socket.once('close', () => open.delete(socket)));
+  });
   // The first turn may be the rest of this one, in which Node does not look for connections.
-  for (; quietTurns < 2 && clock.elapsed() < end; quietTurns += 1)
-    await new Promise((resolve) => setImmediate(resolve));
+  const isExpecting = () => quietTurns < 2 || open.values().some(({ bytesRead }) => bytesRead === 0);
+  return async () => {
+    const end = clock.elapsed() + ACCEPTS_AT_STOP_MS;
+    for (quietTurns = 0; isExpecting() && clock.elapsed() < end; quietTurns += 1)
+      await new Promise((resolve) => setImmediate(resolve));
+  };
 }
 
 /** Closes idle connections at once, the others after their response, and what is left after `graceMs`. */

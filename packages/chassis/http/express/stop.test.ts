@@ -46,6 +46,29 @@ test('a stop after draining answers the connections that Node has not accepted y
   expect(await Promise.all(answers)).toEqual(sockets.map(() => 'HTTP/1.1 200 OK'));
 });
 
+test('a stop after draining answers a connection whose request is still on its way', async () => {
+  const clock = { ...systemClock, elapsed: () => 0 };
+  const server = await listen(async () => ({ status: 200, headers: {}, body: '' }), { ...options, clock });
+  server.drain();
+  const socket = connect(server.port, '127.0.0.1');
+  const answer = text(socket).then((all) => all.split('\r')[0], String);
+  await once(socket, 'connect');
+  const stopped = server.stop();
+  setTimeout(() => socket.write('GET / HTTP/1.1\r\nhost: a\r\n\r\n'), 30);
+  expect(await answer).toBe('HTTP/1.1 200 OK');
+  await stopped;
+});
+
+test('a connection that stays silent does not hold up a stop after draining', async () => {
+  const server = await listen(() => new Promise(() => undefined), { ...options, graceMs: 60_000 });
+  server.drain();
+  const socket = connect(server.port, '127.0.0.1');
+  const answer = text(socket);
+  await once(socket, 'connect');
+  await server.stop();
+  expect(await answer).toBe('');
+});
+
 test('stop waits for the response of a mounted page, and not for its connection', async () => {
   const page = Promise.withResolvers<void>();
   const arrived = Promise.withResolvers<void>();

@@ -1,8 +1,7 @@
 import { isIP } from 'node:net';
+import { AuthenticationError, Connection, NumericMap, ResponseError, Writer } from '@platformatic/kafka';
 import {
   apiVersionsV2,
-  AuthenticationError,
-  Connection,
   createAPI,
   createTopicsV3,
   describeConfigsV2,
@@ -16,14 +15,11 @@ import {
   listGroupsV2,
   listOffsetsV3,
   metadataV6,
-  NumericMap,
   offsetCommitV5,
   offsetFetchV4,
   produceV7,
-  ResponseError,
   syncGroupV3,
-  Writer,
-} from '@platformatic/kafka';
+} from '@platformatic/kafka/apis';
 import type { TopicPartition } from '../../group/store.ts';
 import { errorCodeOf } from '../error-codes.ts';
 import { decodeFetchResponse, FETCH_VERSION } from '../fetch-response.ts';
