@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (c581749a). Put your changes into a file of values.
+# Written by `tradewind generate` (238adacd). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -467,7 +467,7 @@ dashboards:
   # -- Annotations of the ConfigMaps, such as the one that tells the sidecar their folder.
   annotations: {}
 
-# -- Programs in any language that read the log, by name. Each has `topics`, and may have `image`, `port`, `storage`, `route` and more (docs/operate/kubernetes.md).
+# -- Programs in any language that read the log, by name. Each has `topics`, and may have `image`, `port`, `storage`, `route` and more (docs/reference/kubernetes.md).
 listeners: {}
 
 # -- Defaults for all services: see charts/service.

@@ -102,7 +102,7 @@ program:
 # -- Whether the collector of the platform's own chart, if there is one, sends traces to this service. They arrive at a separate port, 4318.
 showsTraces: false
 
-# -- For the gateway: whether it also serves the routes of listeners, and of services in other releases (docs/operate/kubernetes.md).
+# -- For the gateway: whether it also serves the routes of listeners, and of services in other releases (docs/reference/kubernetes.md).
 findsRoutes: false
 # -- Whether the pods read the acknowledged breaches of the ledger, from the ConfigMap `ledger-acknowledgements` (docs/build/invariants.md).
 checksLedger: false

@@ -73,7 +73,7 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     'A process is configured only by environment variables, and reads those of the parts that its services have. Your own [settings](/docs/build/workers.md#settings) come on top. An empty',
     'variable counts as absent. If variables are invalid, the process names them, without their values, and ends with code 2. A',
     'server that refuses the credentials ends it in the same way (see `ON_START_REFUSED`). If a server does not answer within `START_WITHIN_MS`, the process ends with code 1.',
-    '[The command line](/platform/cli/README.md) and [the operator](/docs/reference/operator.md) have variables of their own.',
+    '[The command line](/platform/cli/README.md) and [the operator](/operator/README.md) have variables of their own.',
     ...sections.flatMap(({ title, table }) => ['', `## ${title}`, '', ...table, ...(NOTES[title] ?? [])]),
     '',
     '## On one PostgreSQL',

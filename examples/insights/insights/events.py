@@ -3,7 +3,7 @@
 import json
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from typing import Any, TypeVar
+from typing import Any
 
 TOPIC = "tradewind.orders"
 
@@ -79,10 +79,7 @@ def _to_event(name: str, envelope: Any) -> Event:
     return Cancelled(event_id, order_id)
 
 
-T = TypeVar("T")
-
-
-def _field(holder: object, name: str, kind: type[T]) -> T:
+def _field[T](holder: object, name: str, kind: type[T]) -> T:
     value = holder.get(name) if isinstance(holder, dict) else None
     if not isinstance(value, kind):
         raise ValueError(f"{name} is missing or not of the type {kind.__name__}")

@@ -1,4 +1,4 @@
-# -- Programs in any language that read the log, by name. Each has `topics`, and may have `image`, `port`, `storage`, `route` and more (docs/operate/kubernetes.md).
+# -- Programs in any language that read the log, by name. Each has `topics`, and may have `image`, `port`, `storage`, `route` and more (docs/reference/kubernetes.md).
 listeners: {}
 
 # -- Defaults for all services: see charts/service.
