@@ -66,6 +66,8 @@ function missingTakes(route: Exposed, { takes }: Exposure): string | undefined {
   if (!takes || route.takes !== undefined) return undefined;
   const given = [...(route.params ?? []), route.owner, ...Object.keys(route.fixed ?? {})];
   const open = takes.filter((field) => !given.includes(field));
+  if (open.length === 0)
+    return 'which fields a caller may set: add takes: [], since the route gives all of them itself';
   return `which fields a caller may set: add takes: ${toList(open)} without those that are not theirs to set, or takes: 'all'`;
 }
 

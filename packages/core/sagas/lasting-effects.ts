@@ -11,9 +11,11 @@ import type { Plan } from './domain/events.ts';
  */
 export function oweUndo(saga: string, step: StepDefinition): CodedError | undefined {
   if (step.kind !== 'command' || step.afterwards || step.mayStay === true || step.pivot === true) return undefined;
+  const canBePivot = step.list === undefined && step.within === undefined;
+  const pivot = canBePivot ? ', or pivot: true if the saga cannot be cancelled once this step is sent' : '';
   return declarationErrors.error(
     'declaration-invalid',
-    `the step ${step.name} of the saga ${saga} has no undo, so a cancellation would leave its effect: add .undo(…) after it, or pivot: true if the saga cannot be cancelled once this step is sent, or mayStay: true if its effect may stay`,
+    `the step ${step.name} of the saga ${saga} has no undo, so a cancellation would leave its effect: add .undo(…) after it${pivot}, or mayStay: true if its effect may stay`,
   );
 }
 

@@ -101,6 +101,12 @@ test.each<[string, () => Part]>([
   ['the step pay of the saga order has no undo', () => held.step(shop.Pay, PAY).confirm()],
   ['has no undo', () => held.step(shop.Pay, PAY).undo(shop.Free, { ...FREE, retired: true })],
   ['has no undo', () => held.branch('if', { when: always, then: (arm) => arm.step(shop.Pay, PAY) })],
+  ['after it, or pivot: true if', () => held.step(shop.Pay, PAY)],
+  ['after it, or mayStay', () => held.step(shop.Pay, { ...PAY, each: (input) => [input] })],
+  [
+    'after it, or mayStay',
+    () => held.repeat('try', (round) => round.step(shop.Pay, PAY), { until: always, atMost: 2 }),
+  ],
   ['remove timeout and attempts', () => held.step(shop.Pay, { ...PIVOT, timeout: '1m' })],
   ['remove timeout and attempts', () => held.step(shop.Pay, { ...PIVOT, attempts: 5 })],
   ['remove alongside', () => held.step(shop.Pay, { ...PIVOT, alongside: true })],

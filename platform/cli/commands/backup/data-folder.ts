@@ -2,6 +2,7 @@ import path from 'node:path';
 import { createProgress, progressBlocks } from '@tradewind/client/progress.ts';
 import type { BackupOptions } from '@tradewind/run/start/backup/back-up.ts';
 import type { Command } from 'commander';
+import { shellQuote } from '../../completion/shell-quote.ts';
 import { dataFolder } from '../../local-platform.ts';
 import { formatNumber } from '../../number-format.ts';
 import { topologyOf } from '../../target.ts';
@@ -14,8 +15,8 @@ interface Options {
   json?: true;
 }
 
-const NEEDS_KEYS =
-  'A backup has no personal keys. The keys in the data folder stay as they are. If the folder lacks them, run `tradewind personal-data restore-keys`.';
+const sayHowToGetKeys = (data: string) =>
+  `A backup has no personal keys. The keys in the data folder stay as they are. If the folder lacks them, run \`tradewind personal-data restore-keys FILE --data ${shellQuote(data)}\`.`;
 
 /** Copies the data of an embedded platform into a new folder. */
 export function backUpFolder(folder: string, command: Command, context: CommandContext): Promise<void> {
@@ -40,8 +41,10 @@ export function restoreFolder(folder: string, command: Command, context: Command
     const lines = [
       `${options.data} has ${made.system} as of ${made.takenAt}.`,
       ...(made.replaced ? [`Its former data is in ${made.replaced}; remove that when you no longer need it.`] : []),
-      ...(replace ? [] : ['It starts with paused workers, so that a trial calls no provider.']),
-      ...(made.needsKeys ? [NEEDS_KEYS] : []),
+      replace
+        ? 'Its workers run as soon as it starts.'
+        : 'It starts with paused workers, so that a trial calls no provider.',
+      ...(made.needsKeys ? [sayHowToGetKeys(options.data)] : []),
     ];
     return () => writeResult(context, json, { folder: options.data, ...made }, () => lines.join('\n'));
   });
