@@ -3,6 +3,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { z } from 'zod';
 import { isObject, sortKeys, type Json, type JsonObject } from '../json.ts';
 import { withoutProse } from './prose.ts';
+import { digestAsRecorded, PATTERN_FORMATS, spellAsRecorded } from './spelling.ts';
 
 /** A JSON Schema as zod writes it for input, with three keywords for what JSON Schema cannot say. */
 export interface Schema extends JsonObject {
@@ -32,7 +33,6 @@ type Definition = Record<string, unknown>;
 
 const DESCRIBED_CHECKS =
   /^(less_than|greater_than|multiple_of|number_format|(min|max)_length|length_equals|string_format|describe|meta)$/;
-const PATTERN_FORMATS = /^(regex|starts_with|ends_with|includes|lowercase|uppercase)$/;
 const FORMAT_OPTIONS = ['protocol', 'hostname', 'normalize', 'alg', 'position', 'fn'];
 
 /** Describes a schema so that equal schemas have equal JSON, whatever their descriptions and default values are. */
@@ -44,6 +44,7 @@ export function describeSchema(schema: z.ZodType): Schema {
       const node = jsonSchema as Schema;
       const definition: Definition = { ...zodSchema._zod.def };
       const checks = checksOf(definition);
+      spellAsRecorded(node, checks);
       const found = { 'x-formats': checks.flatMap(formatOf), 'x-code': codeOf(definition, checks) };
       for (const keyword of ['x-formats', 'x-code'] as const) mark(node, keyword, found[keyword]);
       for (const each of Object.values(found).flat()) marks.add(each);
@@ -95,7 +96,10 @@ function codeOf(definition: Definition, checks: Definition[]): string[] {
   if (type === 'catch' || type === 'intersection') return [...own, `transform ${type}`];
   if (type !== 'pipe') return own;
   const sides = [definition.in, definition.out].map((side) =>
-    z.toJSONSchema(side as z.ZodType, { unrepresentable: 'any' }),
+    z.toJSONSchema(side as z.ZodType, {
+      unrepresentable: 'any',
+      override: ({ jsonSchema }) => spellAsRecorded(jsonSchema as Schema),
+    }),
   );
   const functions = [definition.in, definition.out].map(
     (side) => asRecord((side as z.ZodType)._zod.def).transform ?? '',
@@ -114,5 +118,7 @@ const LAYOUT = /(["'`])((?:\\.|(?!\1)[^\\])*)\1|[\s,;]/g;
 
 /** Hashes a function's source, ignoring formatting outside of strings. */
 function digest(source: unknown): string {
-  return createHash('sha256').update(String(source).replaceAll(LAYOUT, '$2')).digest('hex').slice(0, 8);
+  return digestAsRecorded(
+    createHash('sha256').update(String(source).replaceAll(LAYOUT, '$2')).digest('hex').slice(0, 8),
+  );
 }

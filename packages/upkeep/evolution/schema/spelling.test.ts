@@ -1,0 +1,62 @@
+import { createHash } from 'node:crypto';
+import { expect, test } from '@jest/globals';
+import { z } from 'zod';
+import { describeSchema } from './describe.ts';
+
+// Each digest is that of the description which release 0.8.0 records. If one differs after an upgrade of zod, extend spelling.ts.
+test.each<[string, z.ZodType]>([
+  ['b9c05c8b', z.string().trim()],
+  ['4d06ab50', z.string().toLowerCase()],
+  ['60437941', z.string().toUpperCase()],
+  ['3c0b6c88', z.string().normalize()],
+  ['bc786b04', z.string().slugify()],
+  ['9e512b23', z.string().startsWith('a')],
+  ['16b5ff56', z.string().endsWith('a')],
+  ['32007039', z.string().includes('a')],
+  ['9126e7cd', z.email().endsWith('.org')],
+  ['922fd11f', z.string().startsWith('a').regex(/b/)],
+  ['954abb95', z.email()],
+  ['bb3ce03a', z.url()],
+  ['a8900b01', z.httpUrl()],
+  ['48b356dc', z.uuid()],
+  ['4ee47674', z.uuidv4()],
+  ['89a349dc', z.guid()],
+  ['b060d080', z.uuid().transform(String)],
+  ['031a257a', z.uuid().refine(Boolean)],
+  ['1e2abe38', z.record(z.uuid(), z.int())],
+  ['9d2c0d22', z.iso.datetime()],
+  ['190af0bc', z.iso.datetime({ offset: true })],
+  ['69af953b', z.iso.date()],
+  ['cfcfdced', z.iso.time()],
+  ['3ccc3e4b', z.iso.duration()],
+  ['821ea2a0', z.base64()],
+  ['d88c5936', z.base64url()],
+  ['3aeeefd9', z.e164()],
+  ['47a4ba78', z.ipv4()],
+  ['e93527d7', z.ipv6()],
+  ['95a4ca04', z.cidrv4()],
+  ['8d320bb8', z.cidrv6()],
+  ['aaf65bcf', z.mac()],
+  ['8cd9f22b', z.hostname()],
+  ['33b194ae', z.hex()],
+  ['b036e6cd', z.hash('sha256')],
+  ['1dbad056', z.ulid()],
+  ['cd8cbcef', z.cuid2()],
+  ['e84b6e84', z.nanoid()],
+  ['1cc3a8a7', z.jwt()],
+  ['79af0728', z.emoji()],
+  ['278eaeab', z.coerce.number().int()],
+  ['a9f23f89', z.stringbool()],
+  ['8fa3225c', z.string().lowercase()],
+  ['01b0d19c', z.email().uppercase()],
+  ['72aaa839', z.string().regex(/a/).email()],
+  ['0a20a044', z.templateLiteral(['a', z.uuid()])],
+  ['1093e70f', z.uuid().regex(/a/)],
+  ['4ddb7112', z.json()],
+  ['a62724e0', z.templateLiteral(['a', z.int()])],
+  ['174e29b8', z.string().nullable()],
+  ['f3d8cd73', z.tuple([z.string(), z.int()])],
+])('a schema keeps its recorded description %s', (recorded, schema) => {
+  const description = JSON.stringify(describeSchema(schema));
+  expect(createHash('sha256').update(description).digest('hex').slice(0, 8)).toBe(recorded);
+});
