@@ -91,4 +91,6 @@ export default {
   },
   ignore: ['site/**'],
   ignoreWorkspaces: ['bench'],
+  // The `imports` of package.json serve the installed package, in which platform/library is no workspace.
+  exclude: ['subpaths'],
 };

@@ -22,12 +22,10 @@ import { hotelHistory } from './hotel/history.ts';
 import { hotel } from './hotel/hotel.ts';
 import { hotelPartitions } from './hotel/partitions.ts';
 import { hotelQuiet } from './hotel/quiet.ts';
-import { hotelRoutes } from './hotel/routes.ts';
 import { hotelServices } from './hotel/services.ts';
 import { hotelSlowFlushes } from './hotel/slow-flushes.ts';
 import { hotelUpgrade } from './hotel/upgrade.ts';
 import { importing } from './import/import.ts';
-import { ledger } from './ledger/ledger.ts';
 import { observability } from './observability.ts';
 import { installed } from './package/package.ts';
 import { idle } from './scaling/idle.ts';
@@ -68,12 +66,10 @@ export const benchmarks: Record<string, Benchmark> = {
   'hotel/history': hotelHistory,
   'hotel/partitions': hotelPartitions,
   'hotel/quiet': hotelQuiet,
-  'hotel/routes': hotelRoutes,
   'hotel/services': hotelServices,
   'hotel/slow-flushes': hotelSlowFlushes,
   'hotel/upgrade': hotelUpgrade,
   import: importing,
-  ledger,
   observability,
   package: installed,
   'scaling/cycles': cycles,

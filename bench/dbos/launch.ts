@@ -4,7 +4,7 @@ import type { Step } from '../hotel/peers/hotel.ts';
 export const step: Step = (name, work) => DBOS.runStep(work, { name });
 
 /** Starts DBOS with the settings that README.md explains. The workflows must be registered before. */
-export async function launchDbos(name: string, url: string, config: DBOSConfig = {}): Promise<void> {
+export async function launchDbos(name: string, url: string, config: Partial<DBOSConfig> = {}): Promise<void> {
   DBOS.setConfig({
     name,
     systemDatabaseUrl: url,

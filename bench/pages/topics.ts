@@ -12,7 +12,7 @@ export interface Topic {
 const ORDERS: Topic = {
   file: 'orders',
   title: 'What an order costs',
-  benchmarks: ['hotel', 'hotel/quiet', 'hotel/routes', 'hotel/services', 'hotel/slow-flushes', 'observability'],
+  benchmarks: ['hotel', 'hotel/quiet', 'hotel/services', 'hotel/slow-flushes', 'observability'],
 };
 
 const inBalancing = (...names: string[]) => names.map((name) => `balancing/${name}`);
@@ -28,7 +28,6 @@ const TOPICS: Topic[] = [
       'hotel/partitions',
       'hotel/history',
       'hotel/upgrade',
-      'ledger',
       'views',
       'import',
       'export',

@@ -7,11 +7,12 @@ const TITLES: Record<ScalerName, string> = {
   keda: 'KEDA, by lag',
   hpa: 'HorizontalPodAutoscaler, by CPU',
 };
+const scale = { domain: Object.values(TITLES), range: [COLOURS.ours, COLOURS.first, COLOURS.second] };
 const colour = {
   field: 'scaler',
   type: 'nominal',
   title: null,
-  scale: { domain: Object.values(TITLES), range: [COLOURS.ours, COLOURS.first, COLOURS.second] },
+  scale,
   legend: null,
 } as const;
 
