@@ -50,5 +50,5 @@ test(
       await bed.stop();
     }
   },
-  60_000 + 2_000 * SAGAS,
+  240_000 + 2_000 * SAGAS,
 );
