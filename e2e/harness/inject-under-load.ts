@@ -1,5 +1,6 @@
 import { expect } from '@jest/globals';
 import { formatCheckResult } from '@tradewind/upkeep/ledger/format.ts';
+import { startCpuWatch } from './cpu-watch.ts';
 import { FaultExperiment, findProblems, type FaultInjection } from './experiment.ts';
 import { formatRow } from './results-page.ts';
 import type { FaultRow } from './row.ts';
@@ -26,10 +27,12 @@ export async function injectUnderLoad(
 ): Promise<FaultRow> {
   const before = deaths();
   const experiment = await FaultExperiment.start(testBed, run, { perSecond: load, warmMs });
+  const idleSince = startCpuWatch();
   const fault = await experiment.injectFault(blow, withinMs).catch(async (error: unknown) => {
     process.stdout.write(`${formatCheckResult((await experiment.end()).ledger)}\n`);
     throw error;
   });
+  const idle = idleSince();
   const outcome = await experiment.end();
   const { counts, delivered, givenUp, resends, reads } = outcome;
   const row: FaultRow = {
@@ -42,6 +45,7 @@ export async function injectUnderLoad(
     resends,
     ...(reads.sent > 0 && { reads }),
     deaths: deaths() - before,
+    idle,
   };
   process.stdout.write(`${formatRow(row)}\n`);
   expect(findProblems(outcome)).toEqual([]);

@@ -51,12 +51,14 @@ test('orders that timed out are told before the tables', () => {
 
 test('what clients notice that do not try again has a table of its own', () => {
   const reads = { sent: 1_500, slowest: 420, failed: { 'GET /sagas: 503': 2, 'GET /orders: ECONNRESET': 1 } };
-  const pod: FaultRow = { ...row, victim: 'orders', how: 'pod hung', reads, lastRequest: 640 };
+  const pod: FaultRow = { ...row, victim: 'orders', how: 'pod hung', reads, lastRequest: 640, idle: 31 };
   const page = (...rows: FaultRow[]) => renderResultsPage([{ name: 'kind', machine: '', at: '', load: 10, rows }]);
-  expect(page(row, pod)).toContain('| orders | pod hung | 0.6 s | 1,500 (3 failed) | 0.4 s | 1,204 (55 failed) |');
+  expect(page(row, pod)).toContain(
+    '| orders | pod hung | 0.6 s | 1,500 (3 failed) | 0.4 s | 1,204 (55 failed) | 31 % |',
+  );
   expect(page(row)).not.toContain('last request');
   expect(formatSingleTries(pod)).toBe(
-    'orders pod hung, for clients that do not try again: last request to it after 640 ms; reads 1,500, slowest 420 ms, failed 2 × GET /sagas: 503, 1 × GET /orders: ECONNRESET; orders 1,204, failed 40 × ECONNRESET, 1 × 503 service-unavailable, 14 × given up',
+    'orders pod hung, for clients that do not try again: 31 % of the CPU idle; last request to it after 640 ms; reads 1,500, slowest 420 ms, failed 2 × GET /sagas: 503, 1 × GET /orders: ECONNRESET; orders 1,204, failed 40 × ECONNRESET, 1 × 503 service-unavailable, 14 × given up',
   );
 });
 

@@ -70,6 +70,7 @@ Beside the orders, ${readsPerSecond} reads a second go to the services in turn, 
 | reads | reads that were sent, and how many of them got an error or no answer |
 | slowest read | longest time until an answer |
 | orders | orders that were sent, and how many requests for them failed. An order is sent again until it is answered, so it can fail many times |
+| CPU idle | the share of the machine's CPU that was idle, from the fault until the recovery |
 | goal | some faults have this goal: no request fails, and the last request comes within 1 s, or 2 s for a node. A miss fails the test |
 
 Callers use the name of a Service only while no pod that they know can take a request, as when the remaining pod stalls.
@@ -101,7 +102,7 @@ function summariseTimeouts(rows: FaultRow[]): string {
 /** Renders the section on reads without retries, for the faults during which there were reads. */
 function singleTries(rows: FaultRow[]): string[] {
   const lines = rows.flatMap((row) => {
-    const { victim, how, lastRequest, reads, attempted, resends, unknown } = row;
+    const { victim, how, lastRequest, reads, attempted, resends, unknown, idle } = row;
     if (!reads) return [];
     const cells = [
       victim,
@@ -110,14 +111,15 @@ function singleTries(rows: FaultRow[]): string[] {
       `${whole(reads.sent)} (${whole(sum(reads.failed))} failed)`,
       seconds(reads.slowest),
       `${whole(attempted)} (${whole(sum(resends) + unknown)} failed)`,
+      idle === undefined ? '' : `${idle} %`,
       verdictOf(row),
     ];
     return `| ${cells.join(' | ')} |`;
   });
   if (lines.length === 0) return [];
-  const head = '| what | how | last request | reads | slowest read | orders | goal |';
+  const head = '| what | how | last request | reads | slowest read | orders | CPU idle | goal |';
   const rates = [...new Set(rows.flatMap(({ readsPerSecond }) => readsPerSecond ?? []))].join(' or ');
-  return [describeSingleTries(rates), head, '| --- | --- | --: | --: | --: | --: | --- |', ...lines, ''];
+  return [describeSingleTries(rates), head, '| --- | --- | --: | --: | --: | --: | --: | --- |', ...lines, ''];
 }
 
 function verdictOf({ goal, lastRequest = 0, reads, resends, unknown, refused }: FaultRow): string {
@@ -191,9 +193,11 @@ export function formatRow({
 }
 
 /** Formats, for a terminal, what clients that never retry noticed of a fault. */
-export function formatSingleTries({ victim, how, lastRequest, reads, attempted, resends, unknown }: FaultRow): string {
+export function formatSingleTries(row: FaultRow): string {
+  const { victim, how, lastRequest, reads, attempted, resends, unknown, idle } = row;
   return [
     `${victim} ${how}, for clients that do not try again:`,
+    idle === undefined ? '' : `${idle} % of the CPU idle;`,
     lastRequest === undefined ? '' : `last request to it after ${lastRequest} ms;`,
     reads ? `reads ${whole(reads.sent)}, slowest ${reads.slowest} ms, failed ${describeCounts(reads.failed)};` : '',
     `orders ${whole(attempted)}, failed ${describeCounts({ ...resends, ...(unknown && { 'given up': unknown }) })}`,

@@ -13,6 +13,8 @@ export interface FaultRow extends AttemptCounts, ClientImpact {
   givenUp: number;
   /** The number of processes that the fault ended, and that were restarted. */
   deaths: number;
+  /** The share of the machine's CPU that was idle from the fault until the recovery, in percent. */
+  idle?: number;
   /** The number of clients' retries, by the preceding error or status. */
   resends: Readonly<Record<string, number>>;
   /** The outcomes of reads without retries, if there were any. */

@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import Ajv from 'ajv-draft-04';
+import addFormats from 'ajv-formats';
 import { parse } from 'yaml';
 
 interface Definition {
@@ -18,7 +19,7 @@ const closeObjects = (_: string, value: unknown) =>
 const { spec: crd } = JSON.parse(read('charts/operator/crds/resilientservices.json'), closeObjects) as Definition;
 const [version] = crd.versions;
 // Kubernetes writes its schemas in the fourth draft of JSON Schema.
-const ajv = new Ajv.default({ validateSchema: false, validateFormats: false, strict: false });
+const ajv = addFormats.default(new Ajv.default({ validateSchema: false, strict: false }));
 const validate = ajv.compile({
   ...version.schema.openAPIV3Schema,
   additionalProperties: true,

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describeFailures, type Answer } from '../../../test/bed/client.ts';
 import { judgeLedger, report } from '../../../test/bed/experiment.ts';
 import { startLoad } from '../../../test/bed/load.ts';
 import { readNumber } from '../../../test/bed/settings.ts';
+import { startCpuWatch } from '../../harness/cpu-watch.ts';
 import { longestPause } from '../cloudnative-pg/failover.ts';
 import { seconds } from '../cloudnative-pg/stage.ts';
 import type { Stage } from '../own-system/scenes.ts';
@@ -50,15 +50,4 @@ export async function measure({ client, hotel }: Stage, name: string, goals: Goa
   const { items } = await client.call<{ items: unknown[] }>('/bookings?status=cancelled');
   report('  cancelled', { holds: items.length === 0, says: `${items.length} of ${accepted.length} bookings` });
   return pause;
-}
-
-/** @returns a function that gives the machine's idle share since this call, in percent */
-function startCpuWatch(): () => number {
-  const read = () => {
-    const all = cpus().map(({ times }) => times);
-    const sum = (values: number[]) => values.reduce((total, each) => total + each, 0);
-    return { idle: sum(all.map(({ idle }) => idle)), all: sum(all.flatMap((times) => Object.values(times))) };
-  };
-  const before = read();
-  return () => Math.round((100 * (read().idle - before.idle)) / (read().all - before.all));
 }

@@ -4,7 +4,7 @@ import { findDependency, parseDependency } from '@tradewind/deploy/new-project/d
 import { findManager } from '@tradewind/deploy/new-project/manager.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../command-help.ts';
-import { shellQuote } from '../completion/shell-quote.ts';
+import { quoteIfNeeded } from '@tradewind/run/os/shell-quote.ts';
 import { writeResult, type CommandContext } from '../terminal.ts';
 
 interface Options {
@@ -34,7 +34,7 @@ export function newProject(program: Command, context: CommandContext): void {
       const dependency = from === undefined ? findDependency(ROOT) : parseDependency(from);
       const manager = findManager(context.env['npm_config_user_agent']);
       const project = createProject(folder, dependency, name, manager);
-      const place = /^\w[\w./-]*$/.test(folder) ? folder : shellQuote(project.folder);
+      const place = quoteIfNeeded(folder.startsWith('-') ? project.folder : folder);
       writeResult(context, json, project, () =>
         [
           `Wrote the system ${project.name}, which takes Tradewind from ${project.tradewind}. Next:`,

@@ -5,7 +5,7 @@ import { createProgress } from '@tradewind/client/progress.ts';
 import type { OldVersion } from '@tradewind/simulator/old-version.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
-import { shellQuote } from '../completion/shell-quote.ts';
+import { quoteIfNeeded } from '@tradewind/run/os/shell-quote.ts';
 import { chooseSystemFile, findSystemFile } from '../system-file.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
@@ -111,8 +111,8 @@ async function play(given: string | undefined, options: Options, context: Comman
     context.edition.system.file;
   const flags = [
     restores && '--restores',
-    against !== undefined && `--against ${toWord(against)}`,
-    order.length > 0 && `--order ${toWord(order.join())}`,
+    against !== undefined && `--against ${quoteIfNeeded(against)}`,
+    order.length > 0 && `--order ${quoteIfNeeded(order.join())}`,
     !rollback && '--no-rollback',
   ];
   const run = (old?: OldVersion) =>
@@ -156,9 +156,5 @@ function checkWritable(file: string): void {
 /** Formats the system's file as a shell argument; empty if it is the file that is used by default. */
 function toArgument(file: string | undefined): string {
   if (file === undefined || path.resolve(file) === findSystemFile('.')) return '';
-  return toWord(file.startsWith('-') ? `./${file}` : file);
-}
-
-function toWord(text: string): string {
-  return /^[\w.,/-]+$/.test(text) ? text : shellQuote(text);
+  return quoteIfNeeded(file.startsWith('-') ? `./${file}` : file);
 }

@@ -1,4 +1,4 @@
-import { shellQuote } from './shell-quote.ts';
+import { shellQuote } from '@tradewind/run/os/shell-quote.ts';
 import type { CompletionPoint } from './completion-points.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { shellQuote } from './shell-quote.ts';
+import { shellQuote } from '@tradewind/run/os/shell-quote.ts';
 import type { CompletionPoint, CompletionWord } from './completion-points.ts';
 
 /** Generates a completion script for zsh, with a description of each candidate. */

@@ -1,3 +1,4 @@
+import { quoteIfNeeded } from '@tradewind/run/os/shell-quote.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { APP } from './development.ts';
 
@@ -20,8 +21,7 @@ const CONTEXT = '--context "$SKAFFOLD_KUBE_CONTEXT"';
 const SAY_CONSOLE = `echo 'The console is at http://127.0.0.1:8080/console, or at the port that skaffold names below'`;
 
 const onHost = (line: string) => ({ host: { command: ['sh', '-c', line] } });
-const quote = (word: string) => (/^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-const systemFileOf = (project: Project) => quote(pathInProject(project, project.system.file));
+const systemFileOf = (project: Project) => quoteIfNeeded(pathInProject(project, project.system.file));
 
 /** An image's `sync` for skaffold. */
 export interface Sync {
@@ -60,7 +60,7 @@ export function deployHooks(
   namespace: string,
   hasConsole: boolean,
 ): Record<'before' | 'after', object[]> {
-  const values = project.development.moreValues.map((file) => ` --values ${quote(file)}`).join('');
+  const values = project.development.moreValues.map((file) => ` --values ${quoteIfNeeded(file)}`).join('');
   const prepare = `${TRADEWIND} cluster prepare ${systemFileOf(project)} ${CONTEXT} --namespace ${namespace}${values}`;
   return {
     before: [onHost(`${prepare} --output ${CLUSTER_VALUES}`)],

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import type { Manifest, PublicRoute } from '@tradewind/core/systems/runtime/manifest.ts';
+import { quoteIfNeeded } from '../os/shell-quote.ts';
 import { consoleLink } from '../running-system/console-secret.ts';
 
 /** Of more routes than this, only the first are listed, so that the console's link stays in view. */
@@ -28,7 +29,7 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = 
   const { name, services } = manifest;
   const generated = manifest.routes.filter((route) => isForOperators(route, manifest));
   const routes = manifest.routes.filter((route) => !generated.includes(route));
-  const data = folder === path.resolve('.tradewind') ? '' : ` --data ${quote(folder)}`;
+  const data = folder === path.resolve('.tradewind') ? '' : ` --data ${quoteIfNeeded(folder)}`;
   const asCaller = `${manifest.tenants ? ' --tenant TENANT' : ''}${data}`;
   // A webhook takes only what its provider has signed.
   const hooks = routes.filter(({ webhook }) => webhook).map((route) => route.path);
@@ -98,8 +99,4 @@ function samplePath(routes: PublicRoute[]): string {
 /** Replaces a path's parameters with placeholders in capitals, for the user to fill in. */
 function withPlaceholders(template: string): string {
   return template.replaceAll(/\{\W*(\w+)\W*?\}/g, (_, name: string) => name.toUpperCase());
-}
-
-function quote(word: string): string {
-  return /^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -4,6 +4,7 @@ import { encode } from '@tradewind/messages/codec.ts';
 import { contract, type CommandType } from '@tradewind/messages/contract.ts';
 import { versions } from '@tradewind/messages/versions.ts';
 import { Ajv } from 'ajv';
+import addFormats from 'ajv-formats';
 import { z } from 'zod';
 import { part } from '../../parts/custom.ts';
 import { service } from '../../services/service.ts';
@@ -119,7 +120,7 @@ test("the document is valid by AsyncAPI's own schema", () => {
 });
 
 test('the payload of a message accepts an event with any id and nested data, and refuses wrong data', () => {
-  const ajv = new Ajv({ validateSchema: false, validateFormats: false, strict: false }).addSchema(document, 'document');
+  const ajv = addFormats.default(new Ajv({ validateSchema: false, strict: false })).addSchema(document, 'document');
   const validate = ajv.compile({ $ref: 'document#/components/messages/Sorted2.v1/payload' });
   const id = 'Straße 7: ' + 'x'.repeat(100);
   const attributes = { id: '1', source: '/tradewind/shelves2', partitionkey: id, correlationid: id, causationid: '0' };
@@ -129,6 +130,7 @@ test('the payload of a message accepts an event with any id and nested data, and
   });
   expect(validate(event({ at: [1, 'a'], below: [{ at: [2, 'b'], below: [] }] }))).toBe(true);
   expect(validate(event({ at: [1, 'a'], below: [{ at: ['b', 2], below: [] }] }))).toBe(false);
+  expect(validate({ ...event({ at: [1, 'a'], below: [] }), time: 'yesterday' })).toBe(false);
 });
 
 test('a topic names its servers with their login, and an event the key and header of its record', () => {

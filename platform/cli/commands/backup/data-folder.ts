@@ -2,7 +2,7 @@ import path from 'node:path';
 import { createProgress, progressBlocks } from '@tradewind/client/progress.ts';
 import type { BackupOptions } from '@tradewind/run/start/backup/back-up.ts';
 import type { Command } from 'commander';
-import { shellQuote } from '../../completion/shell-quote.ts';
+import { shellQuote } from '@tradewind/run/os/shell-quote.ts';
 import { dataFolder } from '../../local-platform.ts';
 import { formatNumber } from '../../number-format.ts';
 import { topologyOf } from '../../target.ts';

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { accessOf } from '@tradewind/core/services/access.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { writeFileAtomically } from '../../os/atomic-write.ts';
+import { quoteIfNeeded } from '../../os/shell-quote.ts';
 import type { ServerAccess } from './access.ts';
 import { userNamesOf, NAMES_OF_SERVERS, type Listener } from './accounts.ts';
 
@@ -45,13 +46,8 @@ export function writeListenerFiles(folder: string, listeners: readonly Listener[
       KAFKA_TOPICS: topics.join(','),
       KAFKA_CA_FILE: access.caFile,
     };
-    const lines = Object.entries(variables).map(([variable, value]) => `${variable}=${quote(value)}\n`);
+    const lines = Object.entries(variables).map(([variable, value]) => `${variable}=${quoteIfNeeded(value)}\n`);
     mkdirSync(own, { recursive: true });
     writeFileAtomically(path.join(own, `${name}.env`), lines.join(''), 0o600);
   }
-}
-
-/** Quotes a value for a shell if it has special characters. Of the values written here, only a path can have any. */
-function quote(value: string): string {
-  return /^[\w.,:/-]*$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`;
 }
