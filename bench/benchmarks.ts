@@ -34,11 +34,6 @@ import { reaction } from './scaling/reaction.ts';
 import { cycles } from './scaling/whole-cycles.ts';
 import { cost } from './topologies/cost.ts';
 import { errors } from './topologies/errors.ts';
-import { reads } from './topologies/reads.ts';
-import { staleness } from './topologies/staleness.ts';
-import { deployment } from './topologies/kind/deployment.ts';
-import { readReplicas } from './topologies/kind/read-replicas.ts';
-import { scale } from './topologies/kind/scale.ts';
 import { viewQueries } from './views/queries.ts';
 
 /** All benchmarks, by the name that `ONLY=` takes. */
@@ -78,20 +73,5 @@ export const benchmarks: Record<string, Benchmark> = {
   'scaling/reaction': reaction,
   'topologies/cost': cost,
   'topologies/errors': errors,
-  'topologies/reads': reads,
-  'topologies/staleness': staleness,
-  'topologies/scale': scale,
-  'topologies/read-replicas': readReplicas,
-  'topologies/deployment': deployment,
   views: viewQueries,
-};
-
-/** The benchmark that runs in the place of each former one. */
-export const successors: Record<string, string> = {
-  compose: 'hotel/services',
-  embedded: 'hotel',
-  growth: 'hotel/history',
-  released: 'hotel',
-  replicas: 'hotel/services',
-  'slow-disk': 'hotel/slow-flushes',
 };

@@ -1,5 +1,5 @@
 import manifest from '../package.json' with { type: 'json' };
-import { benchmarks, successors } from './benchmarks.ts';
+import { benchmarks } from './benchmarks.ts';
 import { writePages } from './pages/files.ts';
 import { headlineTable } from './pages/overview.ts';
 import { section } from './pages/section.ts';
@@ -8,8 +8,7 @@ import { machine, readAll, write } from './result.ts';
 
 /** `make bench`: measures all, or `ONLY=name`. `BENCH_SHORT=1` only checks that they work, and writes nothing. */
 const say = (line: string) => void process.stderr.write(`${line}\n`);
-const { ONLY: asked = '', BENCH_SHORT: short, BENCH_LONG: long } = process.env;
-const only = successors[asked] ?? asked;
+const { ONLY: only = '', BENCH_SHORT: short, BENCH_LONG: long } = process.env;
 const inFolder = Object.keys(benchmarks).filter((name) => !only || name.startsWith(`${only}/`));
 const names = only && Object.hasOwn(benchmarks, only) ? [only] : inFolder;
 if (names.length === 0) {

@@ -10,7 +10,6 @@ const SERVER_CORES = 32;
 const SERVERS: Record<string, string> = { postgres: 'PostgreSQL', kafka: 'Kafka', rabbitmq: 'RabbitMQ' };
 /** The services whose pods share the partitions of topics. */
 const LOG_READERS = ['orders', 'order-history'];
-const SCALING_ROW = 'Rate of 4 pods ÷ that of one';
 const RELAY_REMEDIES = {
   kafkajs: '`KAFKA_CLIENT=platformatic`.',
   platformatic:
@@ -58,9 +57,8 @@ export function calculatedCapacity(results: BenchmarkResult[]): string | undefin
     '**These figures are calculated, not measured.** `make docs` multiplies what an order cost each part [at full load in the compose',
     `topology](/bench/reports/monolith-or-services.md#services-cost-more) (${cost.at.slice(0, 10)} · ${cost.machine}). A pod of Node is counted as`,
     `one core, and every core as ${100 * UTILISATION} % busy. The cost of an order is taken as constant. Larger batches would lower it; replicas of the`,
-    'brokers, more partitions, a real network and [more pods of a service](/bench/reports/monolith-or-services.md#parts-scale-alone) would raise it.',
+    'brokers, more partitions, a real network and [more pods of a service](/bench/reports/orders.md#the-hotel-as-services) would raise it.',
     'So each limit below assumes that four pods carry four times as much as one.',
-    ...describeScaling(results),
     'Read the result as an order of magnitude.',
     '',
     tableRow([
@@ -89,13 +87,6 @@ export function calculatedCapacity(results: BenchmarkResult[]): string | undefin
     'PostgreSQL and the lock on a product that all orders want are not calculated, and may come earlier.',
     '',
   ].join('\n');
-}
-
-function describeScaling(results: BenchmarkResult[]): string[] {
-  return results
-    .flatMap(({ rows }) => rows)
-    .filter(({ what }) => what === SCALING_ROW)
-    .map(({ ours }) => `On two shared cores, they carried ${figure(ours.min)} to ${figure(ours.max)} times as much.`);
 }
 
 /** Returns the limits that more pods do not lift, the lowest first. @param relayed events a second of one relay */

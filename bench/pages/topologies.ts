@@ -6,10 +6,6 @@ import { anchorOf, provenance, tables } from './section.ts';
 const CLAIMS: [claim: string, experiments: string[]][] = [
   ['Services cost more', ['cost']],
   ['One error ends a monolith', ['errors']],
-  ['Parts scale alone', ['scale']],
-  ['Reads and writes scale apart', ['read-replicas', 'reads']],
-  ['A small change is a small deployment', ['deployment']],
-  ['Consistency is eventual', ['staleness']],
 ];
 
 const INTRODUCTION = `# Monolith or services
@@ -18,7 +14,7 @@ Tradewind runs the same code as one process and as services, so it can test what
 is the shop in one process, with one PostgreSQL that also serves as log and work queue. The *services* are a process for each of
 six services and the gateway, with PostgreSQL, Kafka and RabbitMQ. Each experiment says where it differs from that.
 
-\`make bench ONLY=topologies\` plays the experiments and writes this page. It needs Docker, and for some of them a cluster of kind
+\`make bench ONLY=topologies\` plays the experiments and writes this page. It needs Docker
 ([bench/topologies](/bench/topologies/README.md)). A figure is the median of its turns. The brackets, and the lines in the bars, reach from
 the least turn to the greatest. A ratio's brackets pair the worst turn of one side with the best of the other.
 A ratio above 1 favours the services ([how to read the tables](/docs/evidence/benchmarks.md#how-to-read-the-tables)).`;

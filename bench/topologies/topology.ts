@@ -2,7 +2,7 @@ import path from 'node:path';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { ServiceProcess } from '@tradewind/run/compose/fleet/service-process.ts';
-import { startCompose, type ComposePlatform } from '@tradewind/run/compose/platform.ts';
+import { startCompose } from '@tradewind/run/compose/platform.ts';
 import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import type { ConnectionInfo } from '@tradewind/run/running-system/connection-info.ts';
 import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
@@ -27,7 +27,7 @@ export interface Topology extends Pick<Platform, 'origin' | 'token' | 'checkLedg
 }
 
 /** Starts a topology on an empty bed. */
-export type StartTopology<Started extends Topology = Topology> = (bed: Bed) => Promise<Started>;
+export type StartTopology = (bed: Bed) => Promise<Topology>;
 
 export const MONOLITH = 'monolith';
 const quiet = () => undefined;
@@ -69,7 +69,7 @@ export const startMonolith: StartTopology = async (bed) => {
 };
 
 /** Starts the compose topology. */
-export const startAsServices: StartTopology<Topology & ComposePlatform> = async (bed) => {
+export const startAsServices: StartTopology = async (bed) => {
   const { folder } = bed;
   const options = await prepareShopOnCompose('bench', folder);
   const platform = await startCompose({ ...options, system: await loadShop(), atEnd: 'remove-all', logLevel: 'error' });

@@ -17,8 +17,8 @@ export const FULL_LOAD = { window: 80 };
 export const SMALL_ORDER: NewOrder = { customerId: 'ada', productId: 'lantern', paymentMethod: 'card-ok' };
 
 /** One side of an experiment: a running topology and its clients. */
-export interface Trial<Started extends Topology = Topology> extends BenchmarkOptions {
-  topology: Started;
+export interface Trial extends BenchmarkOptions {
+  topology: Topology;
   token: string;
   client: RetryingClient;
   /** Clients that place `SMALL_ORDER`, and try again until it is accepted. */
@@ -27,7 +27,7 @@ export interface Trial<Started extends Topology = Topology> extends BenchmarkOpt
    * Registers products and customers for the load of the other benchmarks. The clients in `orders` must be stopped
    * while that load runs.
    */
-  prepareLoad(onPlaced?: (orderId: string) => void): Promise<ClosedLoopLoad>;
+  prepareLoad(): Promise<ClosedLoopLoad>;
   /** Waits until the first `count` acknowledged orders have settled. By default it waits for all. */
   settle(count?: number): Promise<void>;
   acknowledged: () => string[];
@@ -72,10 +72,10 @@ export async function onBoth<Value>(
  * Starts a topology without data, measures it, asks its ledger, and removes it.
  * @throws Error if the ledger has a breach. The data folder stays after any error, with the logs.
  */
-export function runTrial<Started extends Topology, Value>(
-  start: StartTopology<Started>,
+function runTrial<Value>(
+  start: StartTopology,
   options: BenchmarkOptions,
-  measure: (trial: Trial<Started>) => Promise<Value>,
+  measure: (trial: Trial) => Promise<Value>,
 ): Promise<Checked<Value>> {
   return withBed('trial', async (bed) => {
     // Both sides restart with a compile cache, as they do under the command line and in images.
@@ -93,10 +93,7 @@ export function runTrial<Started extends Topology, Value>(
   });
 }
 
-async function openTrial<Started extends Topology>(
-  topology: Started,
-  options: BenchmarkOptions,
-): Promise<Trial<Started>> {
+async function openTrial(topology: Topology, options: BenchmarkOptions): Promise<Trial> {
   const token = await topology.token({ operator: 'bench' });
   const client = openClient({ origin: topology.origin, token });
   const orders = new Orders(topology.origin, token);
@@ -109,16 +106,7 @@ async function openTrial<Started extends Topology>(
     client,
     orders,
     acknowledged,
-    prepareLoad: (onPlaced) =>
-      prepareLoad({
-        ...SHOP,
-        client,
-        run: RUN,
-        onPlaced(orderId) {
-          ofLoad.push(orderId);
-          onPlaced?.(orderId);
-        },
-      }),
+    prepareLoad: () => prepareLoad({ ...SHOP, client, run: RUN, onPlaced: (orderId) => void ofLoad.push(orderId) }),
     settle: (count = acknowledged().length) =>
       waitUntil('the orders settle', async () => (await countSettledOrders(client).catch(() => 0)) >= count),
   };
