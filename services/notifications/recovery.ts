@@ -7,7 +7,7 @@ import { keyOf, streamOf, type Notification } from './domain/notification.ts';
 import { renderOutcome, renderRefund } from './domain/templates.ts';
 import { toUnsentWrites } from './unsent-writes.ts';
 
-/** A notification may be stored this long after its event. */
+/** Most notifications are stored within this time after their event. */
 const MARGIN_MS = 3_600_000;
 /** A recovery that compares everything looks this far back for notifications whose events are lost. */
 const RECENT_MS = 30 * 24 * MARGIN_MS;
@@ -48,10 +48,15 @@ async function findMissing({ store }: PartContext, due: Notification[]): Promise
 
 async function reportUntrue(review: Review, since: number, due: Set<string>): Promise<void> {
   const isJudged = ({ at }: Notification) => Date.parse(at) >= since && Date.parse(at) <= review.settledBefore;
+  const doubted = new Map<string, Notification>();
   for await (const page of review.events('notifications', since))
     for (const each of readNotifications(page).filter(isJudged))
-      if (!due.has(keyOf(each)))
-        review.disagrees(streamName.order(each.orderId), `The customer was told ${each.kind}, but that event is lost.`);
+      if (!due.has(keyOf(each))) doubted.set(keyOf(each), each);
+  // A notification that has waited, as behind a pause, may be of an event of any age.
+  for await (const page of doubted.size > 0 ? review.events('orders') : [])
+    for (const each of page.flatMap((event) => dueAfter(event) ?? [])) doubted.delete(keyOf(each));
+  for (const { orderId, kind } of doubted.values())
+    review.disagrees(streamName.order(orderId), `The customer was told ${kind}, but that event is lost.`);
 }
 
 function readNotifications(events: Envelope[]): Notification[] {

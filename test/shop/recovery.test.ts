@@ -400,6 +400,23 @@ describe('the shop', () => {
     expect(Object.keys(await bed.settle())).toEqual(['provider-book-agrees']);
   });
 
+  test('a notification that was sent long after its event is no loss', async () => {
+    await open();
+    await bed.stop();
+    bed.down = ['notifications'];
+    await bed.open();
+    await bed.place('late', { mug: 1 });
+    await bed.clock.sleep(10_000);
+    await bed.stop();
+    await bed.clock.sleep(31 * 86_400_000);
+    bed.down = [];
+    await bed.open();
+    await bed.clock.sleep(60_000);
+    expect(bed.stored('notifications').filter(({ data }) => JSON.stringify(data).includes('late'))).not.toEqual([]);
+    expect(losses(await recoverDatabases(bed.options({ dryRun: true })))).toEqual([]);
+    expect(await bed.settle()).toEqual({});
+  });
+
   test.each(['orders', 'notifications'])('a backlog that %s is working off is nothing to recover', async (late) => {
     await open();
     const restart = async (...down: string[]) => {

@@ -52,3 +52,10 @@ test('a start lists each refusal of the declaration and of the variables at once
     rmSync(folder, { recursive: true });
   }
 }, 30_000);
+
+test('a missing key store is named together with a missing database', () => {
+  const command = [path.join(ROOT, 'services/shop/cli.ts'), 'serve', 'examples/tickets/system.ts'];
+  const { stderr } = spawnSync(process.execPath, command, { cwd: ROOT, env: {}, encoding: 'utf8' });
+  expect(stderr).toMatch(/^ {2}DATABASE_URL: /m);
+  expect(stderr).toMatch(/^ {2}PERSONAL_KEYS_URL: is missing/m);
+}, 30_000);

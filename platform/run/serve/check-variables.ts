@@ -17,7 +17,8 @@ import { readSystemConfig } from './run-system.ts';
 export function checkVariables(system: System, env: Environment): void {
   checkEach(
     () => readConfig(serveSchema, env),
-    () => placeKeys(system, readOneDatabaseConfig(system, env), env),
+    () => readOneDatabaseConfig(system, env),
+    () => placeKeys(system, env),
     ...system.services.map((each) => () => readSettings(each, env)),
     () => readSystemConfig(system, env),
     () => namesProvider(env) && readAudience(readConfig(z.object(identityConfig), env)),

@@ -3,7 +3,6 @@ import { splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
 import { KEYS_VARIABLE } from '@tradewind/core/privacy/keys/port.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import type { Environment } from '../running-system/local-config.ts';
-import type { OneDatabaseConfig } from '../running-system/one-database/config.ts';
 import type { KeysLocation } from '../running-system/one-database/open.ts';
 
 const ACCEPT = 'or accept that with PERSONAL_KEYS_IN_DATABASE=true';
@@ -13,12 +12,12 @@ const RISK = "an erased person's key would stay in the backups of their data";
  * Decides where the keys of personal fields are kept. They stay out of the data's backups, unless a setting accepts that.
  * @throws CodedError `config-invalid`
  */
-export function placeKeys({ services }: System, config: OneDatabaseConfig, env: Environment): KeysLocation {
+export function placeKeys({ services }: System, env: Environment): KeysLocation {
   const url = env[KEYS_VARIABLE] || undefined;
   const refuse = (text: string): never => {
     throw configErrors.error('config-invalid', `${KEYS_VARIABLE}: ${text}`);
   };
-  if (config.PERSONAL_KEYS_IN_DATABASE === 'true')
+  if (env['PERSONAL_KEYS_IN_DATABASE'] === 'true')
     return url === undefined ? 'in-database' : refuse('must not be set with PERSONAL_KEYS_IN_DATABASE=true');
   const sealing = services.find(({ personal }) =>
     personal?.fields.some(({ setting }) => setting === undefined || env[setting] === 'true'),
@@ -27,7 +26,7 @@ export function placeKeys({ services }: System, config: OneDatabaseConfig, env: 
     refuse(
       `is missing, and ${sealing.name} has personal fields. In the same database, ${RISK}: name another server, ${ACCEPT}`,
     );
-  const own = [config.DATABASE_URL, config.DATABASE_DIRECT_URL].flatMap(serversOf);
+  const own = [env['DATABASE_URL'], env['DATABASE_DIRECT_URL']].flatMap(serversOf);
   if (serversOf(url).some((server) => own.includes(server)))
     refuse(`is on the server of DATABASE_URL, so ${RISK}: name another server, ${ACCEPT}`);
   return { url };

@@ -25,7 +25,7 @@ export async function migrateSystem(system: System, env: Environment, signal: Ab
   const { LOG_LEVEL, START_WITHIN_MS } = readConfig(serveSchema, env);
   const logger = systemLogger({ level: LOG_LEVEL });
   const retryWindow = { clock, logger, signal, until: clock.elapsed() + START_WITHIN_MS };
-  const database = await openForServing(system, { config, keys: placeKeys(system, config, env), retryWindow });
+  const database = await openForServing(system, { config, keys: placeKeys(system, env), retryWindow });
   const urlOf = (name = '') => requireDatabaseUrl(database.reach.databases, name);
   try {
     await migrateLog(urlOf('brokers'));

@@ -92,7 +92,7 @@ export function readSystemConfig(system: System, env: Environment) {
   readLogLayout(env);
   readStartLimits(system, env);
   for (const each of system.services) readSettings(each, env);
-  return { config, keys: placeKeys(system, config, env), startWithinMs, stopWithinMs, waits };
+  return { config, keys: placeKeys(system, env), startWithinMs, stopWithinMs, waits };
 }
 
 /**
