@@ -4,6 +4,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { ServiceProcess } from '@tradewind/run/compose/fleet/service-process.ts';
 import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { embeddedDatabasesOf } from '@tradewind/run/running-system/databases.ts';
+import { localKeysUrl } from '@tradewind/run/running-system/personal-keys.ts';
 import { acknowledgedOrders } from '@tradewind/shop/load/load-run.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
@@ -113,6 +114,7 @@ async function checkLedger(): Promise<CheckResult> {
   const reach = {
     topology: 'embedded',
     databases: Object.fromEntries(databases.map((name) => [name, databaseUrl(name)])),
+    personalKeys: localKeysUrl(bed.folder, {}),
   };
   const ids = path.join(bed.folder, 'acknowledged.json');
   writeFileSync(ids, JSON.stringify([...acknowledgedOrders(load)]));

@@ -56,6 +56,7 @@ test('a view that has missed a write while the log was lost is whole after the r
 test.each([
   ["a worker's call that outlasts a restore stores no second answer", 'parcels/shipping', 57],
   ['a recovery reports a charge that is lost with its saga, and refunded', 'parcels/shipping', 102],
+  ['a service without work notices that a recovery holds it', 'hotel', 50],
   ['a recovery starts no saga for an unpublished event, which the next restore loses', 'parcels/billing', 195],
 ])(
   '%s',

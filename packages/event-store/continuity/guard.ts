@@ -136,9 +136,10 @@ export class ContinuityGuard {
   }
 
   #checkLater(): void {
-    const [{ clock }, intervalMs] = [this.#runtime, this.#interval()];
-    const usualMs = this.#ports.continuity.checkEveryMs ?? USUAL_INTERVAL_MS;
-    this.#cancelNext = (intervalMs ? clock : jobOf(clock)).after(intervalMs ?? usualMs, () => void this.#check());
+    const { clock } = this.#runtime;
+    // Only the usual check is a job. A pod would let a quicker one rest, and then not notice that a recovery holds it.
+    const soonerMs = this.#interval() ?? this.#ports.continuity.checkEveryMs;
+    this.#cancelNext = (soonerMs ? clock : jobOf(clock)).after(soonerMs ?? USUAL_INTERVAL_MS, () => void this.#check());
   }
 
   #conclude(examination: Examination, beganAt: number): void {
