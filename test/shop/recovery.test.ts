@@ -266,6 +266,27 @@ describe('the shop', () => {
     expect([repairs(report), losses(report)]).toEqual([[], ['not-undone saga-lost', 'outside order-lost']]);
   });
 
+  test.each([false, true])(
+    'a later run still tells of a restore, as the report of the first may be lost (full: %s)',
+    async (full) => {
+      await open();
+      const putBack = bed.save('inventory');
+      await bed.call('POST /products/mug/stock', { quantity: 1 });
+      await bed.settle();
+      await putBack();
+      const recover = async () => formatReport(await recoverSystem({ ...bed.options(), full, onProgress: undefined }));
+      const isAboutLoss = (line: string) => line.includes('lost and cannot be listed');
+      expect((await recover()).filter(isAboutLoss)).toEqual([
+        expect.stringContaining('has the writes of inventory up to'),
+      ]);
+      expect((await recover()).filter(isAboutLoss)).toEqual([
+        expect.stringContaining('of inventory was last replaced'),
+      ]);
+      await bed.open();
+      expect(await bed.settle()).toEqual({});
+    },
+  );
+
   test('a loss that a finished recovery has reported is only counted later, and hides no new one', async () => {
     const ended = () => bed.stored('orders').filter(is('ended')).length;
     const lose = async (id: string) => {

@@ -15,7 +15,7 @@ import {
   listReplaced,
   noteLostReceipts,
   queuesOfSagas,
-  redateReplacement,
+  dateReplacement,
 } from '../system/replacements.ts';
 import type { SystemReport } from '../system/report.ts';
 import { isRestored, type DiagnosedStore } from './diagnose.ts';
@@ -102,7 +102,7 @@ class ShortRecovery {
       rewound.map((each) => this.#toReplay(each)),
     );
     await noteLostReceipts(this.#restored, this.#options);
-    for (const each of this.#restored) if (each.replacedAt === undefined) await redateReplacement(each, this.#now());
+    for (const each of this.#restored) if (each.replacedAt === undefined) await dateReplacement(each, this.#now());
     for (const [each, marks] of ends) await release(each, marks, this.#now());
     this.#say(`The hold of ${held.join(', ')} has ended.`);
     return withReplayed(report, replayed);

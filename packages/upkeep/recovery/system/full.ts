@@ -32,7 +32,7 @@ import {
   listReplaced,
   noteLostReceipts,
   noteReplacements,
-  redateReplacement,
+  dateReplacement,
 } from './replacements.ts';
 import type { SystemReport } from './report.ts';
 import { findShrinkingFolds } from './shrinking.ts';
@@ -174,7 +174,7 @@ class FullRecovery {
     await noteLostReceipts(free.filter(isRestored), this.#options);
     await noteReplacements(free, found.newlyReplaced);
     for (const each of free)
-      if (found.held.get(each.service) === 'store-behind-log') await redateReplacement(each, stoppedAt);
+      if (found.held.get(each.service) === 'store-behind-log') await dateReplacement(each, stoppedAt);
     for (const each of free) await endRefill(each, this.#clock.now());
     for (const each of free) await endRecovery(each);
     const replaced = await listReplaced(publishers);

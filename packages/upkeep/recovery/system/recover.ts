@@ -6,6 +6,7 @@ import { requireOneHistory } from './history.ts';
 import { openMembers, type Members } from './members.ts';
 import type { SystemRecoveryOptions } from './options.ts';
 import { requireRaisable } from './plan-raises.ts';
+import { listReplaced } from './replacements.ts';
 import type { SystemReport } from './report.ts';
 
 export type { SystemRecoveryOptions };
@@ -19,6 +20,7 @@ export async function recoverSystem(given: SystemRecoveryOptions): Promise<Syste
   requireRaisable(members, given);
   await requireOneHistory(given, members);
   await given.onAdmitted?.();
+  const earlier = await listReplaced(members.publishers);
   const report = await recover({ ...given, portsOf: members.portsOf }, members);
   const [first] = members.publishers;
   // If the losses cannot be noted, the next run reports them as new.
@@ -26,7 +28,11 @@ export async function recoverSystem(given: SystemRecoveryOptions): Promise<Syste
     await noteReported(first.store, report, report.extent === 'full').catch((err: unknown) =>
       given.runtime.logger.warn({ err }, 'the reported losses cannot be noted'),
     );
-  return report;
+  // For a first replacement, the report of the database says more exactly what may be lost.
+  const isTold = (name: string) =>
+    !earlier.some(({ service }) => service === name) &&
+    report.databases.some(({ service, knownUntil }) => service === name && knownUntil !== undefined);
+  return { ...report, replaced: report.replaced.filter(({ service }) => !isTold(service)) };
 }
 
 async function recover(options: SystemRecoveryOptions, members: Members): Promise<SystemReport> {

@@ -29,9 +29,11 @@ export async function noteReplacements(publishers: Publisher[], replaced = new M
     await replacementLevel.replace(store, { at: replaced.get(service) });
 }
 
-/** A backup brings back the time of an earlier replacement, and a service that refuses work does not note the new one. */
-export async function redateReplacement({ store }: Publisher, at: number): Promise<void> {
-  if ((await findReplacement(store)) === undefined) return;
+/**
+ * Notes a replacement, which a service that refuses work does not do itself. So a later run still tells of it, also if this one is
+ * killed before its report.
+ */
+export async function dateReplacement({ store }: Publisher, at: number): Promise<void> {
   await replacementLevel.replace(store, { at });
   await changeCheckpoint(store, (checkpoint) => ({ ...checkpoint, replacedAt: at }));
 }

@@ -12,8 +12,8 @@ export interface SystemReport extends RecoveryReport {
   /** The services that had stopped taking writes. */
   held: string[];
   /**
-   * The services that found their database restored or replaced, and kept serving since it had all that the log has.
-   * `at` is when they found that.
+   * The services whose database was restored or replaced, and may have had unpublished writes then.
+   * `at` is when the service or a recovery found that.
    */
   replaced: { service: string; at: string }[];
   /** What a person should know besides, in sentences. */
