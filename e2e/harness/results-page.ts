@@ -44,6 +44,10 @@ Kafka, RabbitMQ and PostgreSQL run in a container each, and each service is a pr
 \`make e2e SYSTEM=hotel\` installs [the hotel](/examples/hotel/README.md) from the tarball outside of the checkout, and runs it by
 \`tradewind deploy --topology compose\`. It has only declared parts: an aggregate, a saga, two workers and a view. An order is a
 booking here, and every fourth asks for the room of the one before. The installed command checks the ledger.`,
+  'kind-small': `## kind, with single servers
+
+The shop, with two pods a service on three workers. Kafka, RabbitMQ and PostgreSQL have [one pod each](/e2e/kind/single-servers.yaml), on the control plane.
+That leaves CPU for the faults that start many pods. Clients behave as [in the next section](#kind).`,
   kind: `## kind
 
 The shop, in a cluster with two pods a service, three brokers of Kafka, three nodes of RabbitMQ and one PostgreSQL.
@@ -81,7 +85,7 @@ Callers use the name of a Service only while no pod that they know can take a re
 export function renderResultsPage(results: FaultResults[]): string {
   const byTopology = Map.groupBy(
     results,
-    ({ name }) => (['kind', 'hotel'] as const).find((each) => name.startsWith(each)) ?? 'compose',
+    ({ name }) => (['kind-small', 'kind', 'hotel'] as const).find((each) => name.startsWith(each)) ?? 'compose',
   );
   const sections = [...byTopology].map(([topology, all]) => `${SECTIONS[topology]}\n\n${tables(all)}`);
   const all = results.flatMap(({ rows }) => rows);

@@ -6,6 +6,7 @@ import type { FaultRow } from '../../harness/row.ts';
 import { injectUnderLoad } from '../../harness/inject-under-load.ts';
 import type { FaultInjection } from '../../harness/experiment.ts';
 import type { KindTestBed } from './kind-test-bed.ts';
+import { podsOf } from './pods.ts';
 
 const WARM_UP_MS = 8_000;
 /** All pods of a killed node start at once, which takes many minutes on two slow cores. */
@@ -54,7 +55,8 @@ export async function injectUnderKindLoad(
     ...(lastRequest && { lastRequest: await lastRequest() }),
   };
   process.stdout.write(`${formatSingleTries(row)}\n`);
-  if (keep) saveRow('kind', load, row);
+  const hasSingleServers = (await podsOf(testBed.cluster, 'rabbitmq')).length === 1;
+  if (keep) saveRow(hasSingleServers ? 'kind-small' : 'kind', load, row);
   const { resends, unknown, refused, reads } = row;
   if (unfailing && assertsGoals)
     expect({ resends, unknown, refused, failed: reads?.failed }).toEqual({
