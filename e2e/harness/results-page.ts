@@ -47,7 +47,8 @@ booking here, and every fourth asks for the room of the one before. The installe
   'kind-small': `## kind, with single servers
 
 The shop, with two pods a service on three workers. Kafka, RabbitMQ and PostgreSQL have [one pod each](/e2e/kind/single-servers.yaml), on the control plane.
-That leaves CPU for the faults that start many pods. Clients behave as [in the next section](#kind).`,
+Without load, this leaves about 70 % of the CPU idle, which the pods that start during a fault then take.
+Clients behave as [in the next section](#kind).`,
   kind: `## kind
 
 The shop, in a cluster with two pods a service, three brokers of Kafka, three nodes of RabbitMQ and one PostgreSQL.
@@ -59,8 +60,8 @@ The shop, in a cluster with two pods a service, three brokers of Kafka, three no
 - While services are rolled, a node is drained, or the release is upgraded, no request may fail. In these tests, clients wait 5 s
   and 20 s, since they know the gateway's deadline.
 - All four nodes share the cores of one machine, and the idle cluster takes about one of the two cores. That is why the load is low, and Prometheus is off.
-- The load fills the other core, so a pod gets no more than its share by CPU requests. When many pods start at once, they take minutes,
-  and running pods can miss their probes. Requests then fail, and orders can time out, so leave your nodes spare CPU for a drain or a rollout.`,
+- The load fills the other core. When many pods start at once, they then take minutes, and requests fail: in a drain, 3 of 335 reads and 18 requests
+  for 167 orders did. So drains and rollouts are measured [with single servers](#kind-with-single-servers). Leave your own nodes spare CPU for them.`,
 };
 
 const describeSingleTries = (readsPerSecond: string) => `### Clients that do not try again
@@ -74,7 +75,7 @@ Beside the orders, ${readsPerSecond} reads a second go to the services in turn, 
 | reads | reads that were sent, and how many of them got an error or no answer |
 | slowest read | longest time until an answer |
 | orders | orders that were sent, and how many requests for them failed. An order is sent again until it is answered, so it can fail many times |
-| CPU idle | the share of the machine's CPU that was idle, from the fault until the recovery |
+| CPU idle | the share of the machine's CPU that was idle, from the fault until the recovery. Only the faults with single servers have it |
 | goal | some faults have this goal: no request fails, and the last request comes within 1 s, or 2 s for a node. A miss fails the test |
 
 Callers use the name of a Service only while no pod that they know can take a request, as when the remaining pod stalls.
