@@ -10620,8 +10620,8 @@ declare module 'tradewind/internal/upkeep/recovery/system/report.ts' {
     /** The services that had stopped taking writes. */
     held: string[];
     /**
-     * The services that found their database restored or replaced, and kept serving since it had all that the log has.
-     * `at` is when they found that.
+     * The services whose database was restored or replaced, and may have had unpublished writes then.
+     * `at` is when the service or a recovery found that.
      */
     replaced: {
       service: string;
