@@ -55,8 +55,7 @@ export async function injectUnderKindLoad(
     ...(lastRequest && { lastRequest: await lastRequest() }),
   };
   process.stdout.write(`${formatSingleTries(row)}\n`);
-  const hasSingleServers = (await podsOf(testBed.cluster, 'rabbitmq')).length === 1;
-  if (keep) saveRow(hasSingleServers ? 'kind-small' : 'kind', load, row);
+  if (keep) saveRow(await chooseTable(testBed), load, row);
   const { resends, unknown, refused, reads } = row;
   if (unfailing && assertsGoals)
     expect({ resends, unknown, refused, failed: reads?.failed }).toEqual({
@@ -68,4 +67,9 @@ export async function injectUnderKindLoad(
   if (lastRequestWithinMs !== undefined && assertsGoals)
     expect(row.lastRequest).toBeLessThanOrEqual(lastRequestWithinMs);
   return row;
+}
+
+/** A platform with single servers has results of its own. */
+async function chooseTable({ cluster }: KindTestBed): Promise<string> {
+  return (await podsOf(cluster, 'rabbitmq')).length === 1 ? 'kind-small' : 'kind';
 }
