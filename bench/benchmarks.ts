@@ -9,10 +9,8 @@ import { malformed } from './balancing/malformed.ts';
 import { overload } from './balancing/overload.ts';
 import { pair } from './balancing/pair.ts';
 import { policies } from './balancing/policies.ts';
-import { restarted } from './balancing/restarted.ts';
 import { broken } from './balancing/broken.ts';
 import { slow } from './balancing/slow.ts';
-import { spread } from './balancing/spread.ts';
 import { storm } from './balancing/storm.ts';
 import { throughput } from './balancing/throughput.ts';
 import { brokers } from './brokers.ts';
@@ -20,7 +18,6 @@ import { eventStore } from './event-store.ts';
 import { exporting } from './export/export.ts';
 import { hotelHistory } from './hotel/history.ts';
 import { hotel } from './hotel/hotel.ts';
-import { hotelPartitions } from './hotel/partitions.ts';
 import { hotelQuiet } from './hotel/quiet.ts';
 import { hotelServices } from './hotel/services.ts';
 import { hotelSlowFlushes } from './hotel/slow-flushes.ts';
@@ -48,10 +45,8 @@ export const benchmarks: Record<string, Benchmark> = {
   'balancing/overload': overload,
   'balancing/pair': pair,
   'balancing/policies': policies,
-  'balancing/restarted': restarted,
   'balancing/slow': slow,
   'balancing/broken': broken,
-  'balancing/spread': spread,
   'balancing/storm': storm,
   'balancing/throughput': throughput,
   brokers,
@@ -59,7 +54,6 @@ export const benchmarks: Record<string, Benchmark> = {
   export: exporting,
   hotel,
   'hotel/history': hotelHistory,
-  'hotel/partitions': hotelPartitions,
   'hotel/quiet': hotelQuiet,
   'hotel/services': hotelServices,
   'hotel/slow-flushes': hotelSlowFlushes,

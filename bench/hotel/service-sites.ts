@@ -31,7 +31,7 @@ const COUNTS = `
   from pg_stat_statements`;
 
 /** Returns the id of a container's first process. */
-export const pidOf = (id: string) => Number(execFileSync('docker', ['inspect', '--format', '{{.State.Pid}}', id]));
+const pidOf = (id: string) => Number(execFileSync('docker', ['inspect', '--format', '{{.State.Pid}}', id]));
 
 export async function openOurs(
   installed: Project,

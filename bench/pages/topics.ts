@@ -22,22 +22,12 @@ const TOPICS: Topic[] = [
   {
     file: 'storage',
     title: 'The event store and the brokers',
-    benchmarks: [
-      'event-store',
-      'brokers',
-      'hotel/partitions',
-      'hotel/history',
-      'hotel/upgrade',
-      'views',
-      'import',
-      'export',
-      'backlog/',
-    ],
+    benchmarks: ['event-store', 'brokers', 'hotel/history', 'hotel/upgrade', 'views', 'import', 'export', 'backlog/'],
   },
   {
     file: 'gateway',
     title: 'The gateway and load balancing',
-    benchmarks: inBalancing('throughput', 'spread', 'killed', 'broken', 'slow', 'restarted', 'pair', ''),
+    benchmarks: inBalancing('throughput', 'killed', 'broken', 'slow', 'pair', ''),
   },
   {
     file: 'resilience',
