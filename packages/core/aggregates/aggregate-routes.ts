@@ -32,7 +32,14 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
 /** Declares the `POST` route that hands a command to its aggregate, and responds with the resulting events. */
 export function commandRoute(command: CommandType, route: RouteSpec): Part<undefined, never> {
   const takes = Object.keys(asRecord(asRecord(command.definition.schema)['shape']));
-  checkExposure(route, { method: 'POST', reach: `whatever ${nameOf(command)} names`, takes, shows: [] });
+  const reach = `whatever ${nameOf(command)} names`;
+  checkExposure(route, {
+    method: 'POST',
+    reach,
+    takes,
+    shows: [],
+    shownOf: `the events that ${nameOf(command)} causes`,
+  });
   return {
     kind: 'route',
     serves: { action: 'send', target: command, route },

@@ -12,6 +12,8 @@ interface Exposure {
   takes?: readonly string[];
   /** The fields of the answer, if no schema of the route's own chooses them. An empty list stands for unknown ones. */
   shows?: readonly string[];
+  /** What has the unknown fields of the answer. Default: `its answer`. */
+  shownOf?: string;
   /** The options that can bind a caller to their own data. Default: `owner` and `allow`. */
   guards?: string;
   /** For a route with code of its own: whether it says that this code keeps each caller to their data. */
@@ -71,9 +73,12 @@ function missingTakes(route: Exposed, { takes }: Exposure): string | undefined {
   return `which fields a caller may set: add takes: ${toList(open)} without those that are not theirs to set, or takes: 'all'`;
 }
 
-function missingShows(route: Exposed, { shows }: Exposure): string | undefined {
+function missingShows(route: Exposed, { shows, shownOf = 'its answer' }: Exposure): string | undefined {
   if (!shows || route.shows !== undefined) return undefined;
-  const list = shows.length > 0 ? `${toList(shows)} without those that are not theirs to see` : `['FIELD', …]`;
+  const list =
+    shows.length > 0
+      ? `${toList(shows)} without those that are not theirs to see`
+      : `['FIELD', …] with fields of ${shownOf}`;
   return `which fields a caller may see: add shows: ${list}, or shows: 'all'`;
 }
 

@@ -98,6 +98,12 @@ test.each<[string, (options: object) => Part, object]>([
   expect(() => declare({ owner: 'riderId', shared: true })).toThrow('choose one');
 });
 
+test("the refusal of a command's route says whose fields `shows` lists", () => {
+  expect(() => post('/loans', shed.Lend, { owner: 'riderId', takes: 'all' })).toThrow(
+    "add shows: ['FIELD', …] with fields of the events that shed.Lend causes, or shows: 'all'",
+  );
+});
+
 test.each<[string, (options: object) => Part]>([
   ['router', (options) => router('/loans', () => () => undefined, options)],
   [
