@@ -1,3 +1,5 @@
+import { shellQuote } from '@tradewind/run/os/shell-quote.ts';
+
 const LONGEST = 80;
 
 /** Quotes a text of the file for a message: shortened, and without characters that could control a terminal. */
@@ -17,7 +19,7 @@ export function flag(name: string, key: string, value: string): string {
 export function shellWord(text: string): string {
   if (/^[\p{L}\p{N}_.-]*$/u.test(text)) return text;
   const visible = text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, ' ');
-  return /["$`\\!]/.test(visible) ? `'${visible.replaceAll("'", String.raw`'\''`)}'` : `"${visible}"`;
+  return /["$`\\!]/.test(visible) ? shellQuote(visible) : `"${visible}"`;
 }
 
 /** The most column names that a message lists, which is more than any export has. */
