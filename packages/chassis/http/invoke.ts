@@ -58,7 +58,7 @@ export async function invoke(
     query: route.query
       ? validate(route.query, parseQuery(query, (route.query as Partial<z.ZodObject>).shape), 'query')
       : {},
-    body: route.body ? validate(route.body, json, 'body') : undefined,
+    ...validateBody(route, json, 'idempotency' in idempotency),
     headers: raw.headers,
     caller,
     deadline,
@@ -66,6 +66,19 @@ export async function invoke(
     ...(route.raw ? { raw: withNativeSignal(raw) } : readVersionCheck(route, raw.headers)),
     ...idempotency,
   });
+}
+
+function validateBody(
+  { body, takesUnfit }: Route,
+  json: unknown,
+  isKeyed: boolean,
+): Pick<RouteRequest, 'body' | 'unfit'> {
+  try {
+    return { body: body && validate(body, json, 'body') };
+  } catch (error) {
+    if (takesUnfit && isKeyed && error instanceof Problem) return { body: undefined, unfit: error };
+    throw error;
+  }
 }
 
 function call(route: Route, request: RouteRequest): Promise<Invoked> {

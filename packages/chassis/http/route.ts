@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 import type { z } from 'zod';
 import type { VersionCheck } from './preconditions.ts';
-import type { ProblemKinds } from './problem.ts';
+import type { Problem, ProblemKinds } from './problem.ts';
 import type { RawRequest } from './raw.ts';
 
 /**
@@ -53,6 +53,8 @@ export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown>
    * not look that up by the key.
    */
   accepted?: RouteResponse;
+  /** On a route with `takesUnfit`: why the body of a request with a key does not fit the schema. `body` is then undefined. */
+  unfit?: Problem;
   /** The unparsed request. It is set on routes with `raw: true`. */
   raw?: RawRequest;
   /** The request's id, which becomes the causation id of the events and messages that it leads to. */
@@ -126,6 +128,8 @@ export interface Route<
   idempotent?: boolean;
   /** Whether the route takes that header without requiring it. The gateway repeats only the requests that have it. */
   keyOptional?: boolean;
+  /** Whether `handle` also gets a request with a key whose body does not fit, and refuses it itself. The runtime sets this. */
+  takesUnfit?: boolean;
   /**
    * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
    */

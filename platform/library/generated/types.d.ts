@@ -945,7 +945,7 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
   import type { Readable } from 'node:stream';
   import type { z } from 'zod';
   import type { VersionCheck } from 'tradewind/internal/chassis/http/preconditions.ts';
-  import type { ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
+  import type { Problem, ProblemKinds } from 'tradewind/internal/chassis/http/problem.ts';
   import type { RawRequest } from 'tradewind/internal/chassis/http/raw.ts';
   /**
    * The identity of a request's sender. `service` is another service of the platform; `listener` is a program that reads
@@ -1006,6 +1006,8 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
      * not look that up by the key.
      */
     accepted?: RouteResponse;
+    /** On a route with `takesUnfit`: why the body of a request with a key does not fit the schema. `body` is then undefined. */
+    unfit?: Problem;
     /** The unparsed request. It is set on routes with `raw: true`. */
     raw?: RawRequest;
     /** The request's id, which becomes the causation id of the events and messages that it leads to. */
@@ -1069,6 +1071,8 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
     idempotent?: boolean;
     /** Whether the route takes that header without requiring it. The gateway repeats only the requests that have it. */
     keyOptional?: boolean;
+    /** Whether `handle` also gets a request with a key whose body does not fit, and refuses it itself. The runtime sets this. */
+    takesUnfit?: boolean;
     /**
      * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
      */

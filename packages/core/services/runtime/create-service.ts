@@ -17,6 +17,7 @@ import { z } from 'zod';
 import { CommandWithdrawn } from '../../commands/withdrawal.ts';
 import { createFeed } from '../../feed/route.ts';
 import { attributeRoute } from '../../http/runtime/attribution.ts';
+import { recognizeUnfitRepeats } from '../../http/runtime/unfit-repeats.ts';
 import { createChangesRoute } from '../../http/runtime/live/changes-route.ts';
 import { joinEngine } from '../../parts/engine.ts';
 import type { CreatedPart, Part, PartContext } from '../../parts/part.ts';
@@ -84,7 +85,8 @@ export function createService(
   const partsOf = derivedEventsOf(created);
   const routes = created
     .flatMap((each) => each.routes ?? [])
-    .map((route) => scopeRoute(attributeRoute(completeRoute(route)), declared.tenants, wrapped.gate))
+    .map((route) => recognizeUnfitRepeats(completeRoute(route), declared.needs.store ? store : undefined))
+    .map((route) => scopeRoute(attributeRoute(route), declared.tenants, wrapped.gate))
     .map((route) => (wrapped.sealing ? hideInErrors(route, wrapped.sealing.known) : route));
   const doubts = routes.flatMap(reviewRoute);
   const running: Stoppable[] = [];

@@ -21,6 +21,7 @@ const OPTIONS: KnownOptions<Route> = {
   priority: 'plain',
   idempotent: 'guard',
   keyOptional: 'plain',
+  takesUnfit: 'plain',
   conditional: 'guard',
   raw: 'plain',
   rawBody: 'plain',
