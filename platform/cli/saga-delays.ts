@@ -94,7 +94,7 @@ function describeFailing({ worker, status, waiting, lastError }: WorkerReport, n
     return undefined;
   const subject = count === 1 ? `1 command of ${worker} keeps` : `${formatNumber(count)} commands of ${worker} keep`;
   return escapeControls(
-    `${subject} failing, for up to ${ageOf(waiting.since, now)}${lastError ? ` (${lastError})` : ''}.`,
+    `${subject} failing${lastError ? ` (${lastError})` : ''}. The longest wait is ${ageOf(waiting.since, now)}.`,
   );
 }
 

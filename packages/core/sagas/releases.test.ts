@@ -414,6 +414,6 @@ describe('a release that lacks a step', () => {
     ],
   ])('is refused if that step %s', async (_, flow) => {
     await runThenStop(flow);
-    await expect(bed.start(former)).rejects.toThrow('2 of the saga job have not ended, and may need the step notify');
+    await expect(bed.start(former)).rejects.toThrow('2 sagas of job have not ended, and may need the step notify');
   });
 });

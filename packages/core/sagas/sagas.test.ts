@@ -410,7 +410,7 @@ test('alone, such a process refuses to start and names the cure, which works', a
   await book('t1');
   await api.stop();
   await expect(bed.start(plain)).rejects.toThrow(
-    '1 of the saga trip has not ended, and may need the step screen: keep it, with retired: true',
+    '1 saga of trip has not ended, and may need the step screen: keep it, with retired: true',
   );
   api = await bed.start(screened(true));
   await book('t2');

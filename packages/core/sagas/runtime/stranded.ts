@@ -23,7 +23,7 @@ export async function findStranded(abilities: Abilities, sources: Sources): Prom
     const own = abilities[saga];
     const open = (some: typeof kinds) => {
       const count = some.reduce((sum, { sagas }) => sum + sagas, 0);
-      return `${count} of the saga ${saga} ${count === 1 ? 'has' : 'have'} not ended`;
+      return count === 1 ? `1 saga of ${saga} has not ended` : `${count} sagas of ${saga} have not ended`;
     };
     if (!own) return `${open(kinds)}: keep the saga until then`;
     const newer = kinds.filter(({ inputVersion }) => inputVersion > own.inputVersion);
