@@ -61,9 +61,10 @@ export interface Needs {
   awaits?: readonly { command: CommandType; answer: EventType }[];
   /**
    * The part's consumer groups, each named `SERVICE` or `SERVICE.SUFFIX`. With `parks`, the service gets a parking lot.
-   * With `topics`, a position that another release has left in any other topic does not count as lag.
+   * With `topics`, a position that another release has left in any other topic does not count as lag. The service keeps its right
+   * to the group in `replaces`, since the earlier release reads with that until it is gone.
    */
-  groups?: readonly { name: string; parks?: boolean; topics?: readonly string[] }[];
+  groups?: readonly { name: string; parks?: boolean; topics?: readonly string[]; replaces?: string }[];
   /** Set if the part uses no personal field of the events that it reads, so that its service needs no keys for them. */
   leavesSealed?: boolean;
   /** The type of a saga's input. Events in the part's streams embed the input, with its personal fields encrypted. */

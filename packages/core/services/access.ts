@@ -30,7 +30,7 @@ export function accessOf(declared: DeclaredService): ServiceAccess {
       topicOf(service),
     ),
   );
-  const groups = needs.groups.some((group) => group.name === name)
+  const groups = needs.groups.some((group) => group.name === name || group.replaces === name)
     ? [name]
     : needs.groups.slice(0, 1).map(() => `${name}.`);
   const publishes = unique(needs.sends.map(({ exchange }) => exchange.name)).sort();

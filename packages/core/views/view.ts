@@ -116,7 +116,7 @@ export function view(name: string, definition: AnyDefinition): View {
       return {
         reads: fold.events,
         personalRows: fold.personal,
-        groups: [{ name: groupOf(service, declared), parks: true }],
+        groups: [{ name: groupOf(service, declared), parks: true, ...(replaces && { replaces: replaces.group }) }],
       };
     },
     warnings: () => doubts,

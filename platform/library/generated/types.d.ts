@@ -2390,12 +2390,14 @@ declare module 'tradewind/internal/core/parts/part.ts' {
     }[];
     /**
      * The part's consumer groups, each named `SERVICE` or `SERVICE.SUFFIX`. With `parks`, the service gets a parking lot.
-     * With `topics`, a position that another release has left in any other topic does not count as lag.
+     * With `topics`, a position that another release has left in any other topic does not count as lag. The service keeps its right
+     * to the group in `replaces`, since the earlier release reads with that until it is gone.
      */
     groups?: readonly {
       name: string;
       parks?: boolean;
       topics?: readonly string[];
+      replaces?: string;
     }[];
     /** Set if the part uses no personal field of the events that it reads, so that its service needs no keys for them. */
     leavesSealed?: boolean;
