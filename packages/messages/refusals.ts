@@ -21,6 +21,13 @@ export function joinRefusals(first: CodedError, others: readonly Error[]): Error
   return all.length > 1 ? new Refusals(all as [CodedError, ...Error[]]) : first;
 }
 
+/** Writes the lines of several refusals under a heading. */
+export const toRefusalList = (lines: string[]): string =>
+  [`${lines.length} things must change:`, ...lines].join('\n  ');
+
+/** Whether a text is such a list. Only its text tells that once it has come from another thread. */
+export const isRefusalList = (text: string): boolean => /^.*\d things must change:\n/.test(text);
+
 /** The lists of the gatherings under way. A declaration runs while its module is imported, so none can be passed to it. */
 const gatherings = new Set<CodedError[]>();
 

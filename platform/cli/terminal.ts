@@ -2,7 +2,7 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Screen } from '@tradewind/client/progress.ts';
 import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { Refusals } from '@tradewind/messages/refusals.ts';
+import { isRefusalList, Refusals } from '@tradewind/messages/refusals.ts';
 import type { SystemNames } from './system-names.ts';
 
 /** The output streams, environment and signals that a command uses. */
@@ -95,7 +95,8 @@ export function firstLine(error: unknown): string {
 export function linesOf(error: unknown): string[] {
   const isList = (each: unknown, depth: number): boolean =>
     each instanceof Refusals || (depth > 0 && each instanceof Error && isList(each.cause, depth - 1));
-  return isList(error, 2) ? errorMessage(error).split('\n') : [firstLine(error)];
+  const message = errorMessage(error);
+  return isRefusalList(message) || isList(error, 2) ? message.split('\n') : [firstLine(error)];
 }
 
 /** Waits for the output. @throws UserError where it cannot be written, such as to a full disk. */

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -52,6 +52,29 @@ test('a start lists each refusal of the declaration and of the variables at once
     rmSync(folder, { recursive: true });
   }
 }, 30_000);
+
+const SOUND = `import { contract, service, system } from '${ROOT}/platform/library/index.ts';
+export default system('old', { services: [service(contract('jobs'), [])] });
+`;
+
+test.each(['outline', 'simulate', 'simulate --against sound', '--topology database rehearse --against sound'])(
+  '`%s` lists each refusal too',
+  (line) => {
+    const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-refusals-'));
+    try {
+      mkdirSync(path.join(folder, 'sound'));
+      writeFileSync(path.join(folder, 'sound/system.ts'), SOUND);
+      writeFileSync(path.join(folder, 'system.ts'), SYSTEM);
+      const command = [path.join(ROOT, 'services/shop/cli.ts'), ...line.split(' '), 'system.ts'];
+      const { status, stderr } = spawnSync(process.execPath, command, { cwd: folder, env: {}, encoding: 'utf8' });
+      expect(stderr).toMatch(/^tradewind: 7 things must change:\n( {2}system.ts:\d+: .+\n){7}$/);
+      expect(status).toBe(2);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  },
+  30_000,
+);
 
 test('a missing key store is named together with a missing database', () => {
   const command = [path.join(ROOT, 'services/shop/cli.ts'), 'serve', 'examples/tickets/system.ts'];

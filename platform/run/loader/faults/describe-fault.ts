@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { errorMessage, isErrorLike } from '@tradewind/chassis/error-message.ts';
-import { Refusals } from '@tradewind/messages/refusals.ts';
+import { isRefusalList, Refusals, toRefusalList } from '@tradewind/messages/refusals.ts';
 import { cureOf } from './cure.ts';
 import { findLocation, findPossibleLocations, findSyntaxError } from './find-location.ts';
 
@@ -27,7 +27,7 @@ function describeRefusals({ all }: Refusals): string {
   const ofCode = all.filter((each) => !isOfVariables(each)).map(describeFault);
   const ofVariables = all.filter(isOfVariables).flatMap(({ message }) => message.split('\n'));
   const lines = [...new Set([...ofCode.sort(new Intl.Collator('en', { numeric: true }).compare), ...ofVariables])];
-  return lines.length === 1 ? lines.join() : [`${lines.length} things must change:`, ...lines].join('\n  ');
+  return lines.length === 1 ? lines.join() : toRefusalList(lines);
 }
 
 /** Formats an error as its location, its first line and its cure, with paths relative to the current folder. */
@@ -55,6 +55,7 @@ function summarise(error: unknown): string {
   if (!isErrorLike(error)) return `throws ${message.split('\n')[0]}`;
   // All wrong variables are named at once, since each attempt may cost a deployment.
   if (isConfigInvalid(error)) return message.replaceAll('\n', '; ');
+  if (isRefusalList(message)) return message;
   // The message of a ZodError is indented JSON, whose first line says nothing.
   if (/^[[{]\n/.test(message)) return message.replaceAll(/\s+/g, ' ').slice(0, MAX_JSON_LENGTH);
   return message.split('\n')[0] || error.name;
