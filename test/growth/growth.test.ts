@@ -51,8 +51,9 @@ async function expectGrowth(
       .filter(([table, rows]) => rows - (small?.get(table) ?? 0) > toleranceOf(table))
       .map(([table, rows]) => `${table}: ${small?.get(table)} rows, then ${rows}`),
   );
-  if (growsWith !== 'history') expect(byHistory).toEqual([]);
-  if (growsWith === 'nothing') expect(byOpen).toEqual([]);
+  // An ended saga has no timer. How often the open ones' timers are read is chance, since gauges use a slow count again.
+  if (growsWith === 'open sagas') expect(byHistory.filter((line) => !line.includes('.timers:'))).toEqual([]);
+  if (growsWith === 'nothing') expect([...byHistory, ...byOpen]).toEqual([]);
   // Growth that is expected must be seen, so the list stays true and the counter is known to work.
   else if (!isLimited) expect(growsWith === 'history' ? byHistory : byOpen).not.toEqual([]);
 }
