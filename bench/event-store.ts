@@ -55,7 +55,7 @@ const method =
   'compared with the live ones, row by row, and switched to.';
 
 const limits =
-  'CPU, on this machine: its disk takes a flush in some ten microseconds, so that an append costs what Node and ' +
+  'CPU, on this machine: its disk flushes quickly, so that an append costs what Node and ' +
   'PostgreSQL spend on it; on a disk that takes a millisecond, what counts is commits, and groups save those. A lone writer ' +
   'pays for two more index entries than the INSERT has. A rebuild waits for PostgreSQL, which spends more CPU on it than Node does. ' +
   "Emmett's consumer reads only what is older than every " +

@@ -27,7 +27,6 @@ export const killed: Benchmark = ({ short, say }) =>
             what: `killed ${runs.kills} times: failed requests`,
             label: `Failed GETs when a replica is killed under load, ${runs.kills} times`,
             peers: ['HAProxy'],
-            readme: true,
           },
         ],
         method: method(runs),

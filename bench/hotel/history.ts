@@ -76,4 +76,4 @@ const method = [
 ].join('\n\n');
 
 const limits =
-  'A start parses the timer of each open saga, to check that it knows their steps. The commands that were cut off read every event, and their estimates were not checked by a whole run. Other work kept both cores busy, so times and latencies are higher than on a quiet machine, and CPU time says more. Each command’s time includes the start of Node.';
+  'A start parses the timer of each open saga, to check that it knows their steps. The commands that were cut off read every event, and their estimates were not checked by a whole run. A rehearsal needs a sample at this size, and still reads every event. Each command’s time includes the start of Node.';

@@ -145,5 +145,5 @@ const method =
   `A takeover lasts from \`kill -9\` of one process until the view shows ${PARTITIONS} bookings that the other has taken since. The ledger is checked afterwards.`;
 
 const limits =
-  'A booking with its view and its hints takes about 15 statements when it shares none with another. Of the rest, 8 a second look for dead processes, 2 keep the sessions of the queues, ' +
-  '2 look for work, and about 4 compare the two busy stores with the log. Fewer of those would make takeovers slower. The look for work is one statement, but it still visits each service’s tables.';
+  'A booking with its view and its hints takes about 13 statements when it shares none with another. Of the rest, 8 a second look for dead processes, 2 keep the sessions of the queues, ' +
+  '2 look for work, 1 keeps the groups’ members, and about 2 compare the two busy stores with the log. Fewer of those would make takeovers slower. The look for work is one statement, but it still visits each service’s tables.';

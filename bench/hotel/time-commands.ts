@@ -30,7 +30,7 @@ const COMMANDS = [
   'storage show',
   'ledger acknowledgements',
   'ledger check --allow-in-flight',
-  'rehearse --against ../empty',
+  'rehearse --against ../empty --sample 5',
   'recover',
   'recover --full --dry-run',
   'projections list',

@@ -10,7 +10,7 @@ import { installProjects, TSC, type Projects } from './projects.ts';
 import { timeSaves } from './saving.ts';
 import { COMMAND, timeProgram, timeServe, type Timing } from './timing.ts';
 
-type Side = Record<'load' | 'help' | 'serve' | 'call' | 'types' | 'hotel' | 'tickets', Timing>;
+type Side = Record<'load' | 'help' | 'serve' | 'call' | 'types' | 'hotel', Timing>;
 type Turn = { ours: Side; released: Side; dbos: Timing };
 
 const RELEASE = '0.5.0';
@@ -38,7 +38,7 @@ export const installed: Benchmark = async ({ short, say }) => {
       title: 'The installed package',
       method:
         `Each side is installed from its tarball into a project with the system that \`tradewind new\` of ${RELEASE} writes, and the \`tsconfig.json\` that its own \`new\` writes. ` +
-        'Both simulate the examples of that release, on one thread. ' +
+        'Both simulate the hotel of that release, on one thread. ' +
         'The sides take turns, after one turn that migrates the database and fills the caches. Each time includes the start of Node.js. ' +
         'A save is timed until a route answers with the new code, under `start --watch` and under `node --watch`. ' +
         'A size is the space that `node_modules` takes on the disk, as `du -m` counts it.',
@@ -46,7 +46,6 @@ export const installed: Benchmark = async ({ short, say }) => {
       rows: [...timeRows(turns.slice(1)), saves, ...sizes],
       limits:
         'Node.js loads each module by itself. The import loads about 150 of ours and 95 of zod. A call adds those of pg, jose and undici, and `serve` the engine. ' +
-        '`tsc` spends about half of its time on itself and on the types of Node.js. ' +
         'Other work on the machine lengthens the wall time more than the CPU time.',
     };
   } finally {
@@ -70,13 +69,10 @@ async function takeTurn(projects: Projects, DATABASE_URL: string): Promise<Turn>
     const shell = { cwd: projects[name], env: { ...env, DATABASE_SCHEMA: name } };
     const load = timeImport(shell.cwd, 'tradewind');
     const types = timeProgram(shell, process.execPath, ...TSC);
-    const simulate = (example: string) =>
-      timeProgram(shell, COMMAND, 'simulate', `.examples/${example}`, '--seeds', String(SEEDS), '--threads', '1');
     return {
       load,
       types,
-      hotel: simulate('hotel'),
-      tickets: simulate('tickets'),
+      hotel: timeProgram(shell, COMMAND, 'simulate', '.hotel', '--seeds', String(SEEDS), '--threads', '1'),
       help: timeProgram(shell, COMMAND, '--help'),
       ...(await timeServe(shell)),
     };
@@ -105,7 +101,6 @@ function timeRows(turns: Turn[]): BenchmarkRow[] {
     ...compare('`serve` until ready', 'serve', RELEASE, 1.5),
     ...compare('`tsc`', 'types', RELEASE),
     ...compare(`${SEEDS} seeds of the hotel`, 'hotel', RELEASE, 1),
-    ...compare(`${SEEDS} seeds of the tickets`, 'tickets', RELEASE, 1),
   ];
 }
 

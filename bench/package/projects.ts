@@ -3,7 +3,6 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { exportRelease } from '../../compat/checkout.ts';
 import type { Release } from '../../compat/releases.ts';
-import root from '../../package.json' with { type: 'json' };
 import { packRelease } from '../../scripts/package/pack-release.ts';
 
 /** The folders of the projects that are compared. Those of Tradewind all have the system that the release's `new` writes. */
@@ -39,17 +38,8 @@ export async function installProjects(top: string, release: Release): Promise<Pr
       path.join(folder, 'tsconfig.json'),
     );
     npm(folder, 'install', '--prefer-offline', '--ignore-scripts', '--no-audit');
-    // The examples are in a hidden folder, so that `tsc` leaves them out.
-    cpSync(path.join(source, 'examples'), path.join(folder, '.examples'), { recursive: true });
-    npm(
-      folder,
-      'install',
-      '--prefix',
-      '.examples',
-      '--prefer-offline',
-      '--no-audit',
-      `drizzle-orm@${root.devDependencies['drizzle-orm']}`,
-    );
+    // The hotel is in a hidden folder, so that `tsc` leaves it out.
+    cpSync(path.join(source, 'examples/hotel'), path.join(folder, '.hotel'), { recursive: true });
     return folder;
   };
   const { full, runtime } = packRelease(top);

@@ -114,4 +114,4 @@ const method =
 const limits =
   'The difference is that of the whole topology: the services also have Kafka, RabbitMQ and TLS, which the monolith does without. ' +
   'Docker’s own processes and the services’ console are not counted. The load shares the cores, and all calls stay on one machine. ' +
-  'The phases are short, and Kafka’s JVM may still be compiling: [the benchmarks](/bench/reports/orders.md) run each topology by itself.';
+  'The phases are short, and Kafka’s JVM may still be compiling.';
