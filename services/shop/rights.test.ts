@@ -21,6 +21,19 @@ test('each topic is written by its owner only', () => {
   );
 });
 
+test('a service may read with its own groups, and not with those of a service whose name begins alike', () => {
+  const readersOf = (group: string) =>
+    kafkaAcls
+      .filter(
+        ({ resource, name, prefix }) => resource === 'group' && (prefix ? group.startsWith(name) : group === name),
+      )
+      .map(({ user }) => user);
+  expect(readersOf('order-history')).toEqual(['order-history']);
+  expect(readersOf('order-history.view')).toEqual(['order-history']);
+  expect(readersOf('order-history-archive')).toEqual([]);
+  expect(readersOf('order-history-archive.view')).toEqual([]);
+});
+
 test('commands are sent by orders only, and each queue is read and filled by its own service only', () => {
   const may = (kind: 'configure' | 'write' | 'read', name: string) =>
     shop.services.filter((each) => new RegExp(rabbitPermissions(each)[kind]).test(name)).map((each) => each.name);

@@ -94,8 +94,8 @@ const releasedRights: Record<string, ServiceAccess> = {
   },
   'order-history': {
     databases: { DATABASE_URL: 'order_history' },
-    // The prefix has no dot, since the views replace the group `order-history`, which 0.8.0 reads with during an upgrade.
-    log: { writes: [], reads: allTopics, groups: ['order-history'] },
+    // The views replace the group `order-history`, which 0.8.0 reads with during an upgrade.
+    log: { writes: [], reads: allTopics, groups: ['order-history', 'order-history.'] },
     calls: ['orders'],
   },
   orders: {

@@ -14,7 +14,7 @@ import type { DeclaredService } from './service.ts';
 export interface ServiceAccess {
   /** The service's database names, keyed by the environment variable that holds each URL. */
   databases: Record<string, string>;
-  /** The log topics that the service writes and reads, and the name prefixes of its consumer groups. */
+  /** The log topics that the service writes and reads, and its consumer groups. A group that ends with a dot is a prefix. */
   log?: { writes: string[]; reads: string[]; groups: string[] };
   /** `queues` is the name prefix of the service's own queues. `publishes` and `binds` list exchanges. */
   tasks?: { queues: string; publishes: string[]; binds: string[] };
@@ -31,7 +31,7 @@ export function accessOf(declared: DeclaredService): ServiceAccess {
     ),
   );
   const groups = needs.groups.some((group) => group.name === name || group.replaces === name)
-    ? [name]
+    ? [name, `${name}.`]
     : needs.groups.slice(0, 1).map(() => `${name}.`);
   const publishes = unique(needs.sends.map(({ exchange }) => exchange.name)).sort();
   const binds = unique(needs.handles.map(({ exchange }) => exchange.name));

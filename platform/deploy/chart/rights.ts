@@ -5,7 +5,7 @@ import { recoveryCronJobOf, retentionCronJobOf } from '@tradewind/kubernetes/rel
 import { SEGMENT_LIMIT, topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { postgresRole } from '@tradewind/run/compose/servers/accounts.ts';
-import { kafkaAclsOf, type KafkaAcl } from '@tradewind/run/compose/servers/kafka.ts';
+import { groupAcls, kafkaAclsOf, type KafkaAcl } from '@tradewind/run/compose/servers/kafka.ts';
 import { externalQueues, rabbitDefinitions } from '@tradewind/run/compose/servers/rabbitmq.ts';
 import { databasesOf } from '@tradewind/run/running-system/databases.ts';
 import { workloadNameOf } from '../programs.ts';
@@ -52,9 +52,7 @@ function recoveryAcls(system: System, topics: string[]): KafkaAcl[] {
   return [
     { user, resource: 'topic', name: 'tradewind.', prefix: true, operations: ['read', 'describe'] },
     ...topics.map((name): KafkaAcl => ({ user, resource: 'topic', name, operations: ['write', 'delete'] })),
-    ...system.services
-      .flatMap((each) => accessOf(each).log?.groups ?? [])
-      .map((name): KafkaAcl => ({ user, resource: 'group', name, prefix: true, operations: ['read', 'describe'] })),
+    ...system.services.flatMap((each) => groupAcls(user, accessOf(each).log?.groups ?? [])),
   ];
 }
 

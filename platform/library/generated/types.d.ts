@@ -5044,7 +5044,7 @@ declare module 'tradewind/internal/core/services/access.ts' {
   export interface ServiceAccess {
     /** The service's database names, keyed by the environment variable that holds each URL. */
     databases: Record<string, string>;
-    /** The log topics that the service writes and reads, and the name prefixes of its consumer groups. */
+    /** The log topics that the service writes and reads, and its consumer groups. A group that ends with a dot is a prefix. */
     log?: {
       writes: string[];
       reads: string[];

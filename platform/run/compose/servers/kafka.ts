@@ -53,12 +53,21 @@ const TOOL_ACLS: KafkaAcl[] = [
   { user: 'ledger', resource: 'group', name: '*', operations: ['describe'] },
 ];
 
+/** Lets a user read with these groups. Only a name that ends with a dot is a prefix, so `orders` does not reach `orders-archive`. */
+export function groupAcls(user: string, groups: string[]): KafkaAcl[] {
+  return groups.map((name) => ({
+    user,
+    resource: 'group',
+    name,
+    ...(name.endsWith('.') && { prefix: true }),
+    operations: ['read', 'describe'],
+  }));
+}
+
 function listenerAcls({ name: user, topics }: Listener): KafkaAcl[] {
-  const operations: KafkaAcl['operations'] = ['read', 'describe'];
   return [
-    ...topics.map((name): KafkaAcl => ({ user, resource: 'topic', name, operations })),
-    { user, resource: 'group', name: user, operations },
-    { user, resource: 'group', name: `${user}.`, prefix: true, operations },
+    ...topics.map((name): KafkaAcl => ({ user, resource: 'topic', name, operations: ['read', 'describe'] })),
+    ...groupAcls(user, [user, `${user}.`]),
   ];
 }
 
@@ -79,12 +88,6 @@ function serviceAcls(declared: DeclaredService): KafkaAcl[] {
       name,
       operations: ['read', 'describe', 'describe-configs'],
     })),
-    ...log.groups.map((name): KafkaAcl => ({
-      user: service,
-      resource: 'group',
-      name,
-      prefix: true,
-      operations: ['read', 'describe'],
-    })),
+    ...groupAcls(service, log.groups),
   ];
 }
