@@ -53,28 +53,44 @@ test('a start lists each refusal of the declaration and of the variables at once
   }
 }, 30_000);
 
-const SOUND = `import { contract, service, system } from '${ROOT}/platform/library/index.ts';
-export default system('old', { services: [service(contract('jobs'), [])] });
+const SOUND = `import { contract, id, post, saga, service, system, worker, z } from '${ROOT}/platform/library/index.ts';
+const job = z.object({ jobId: id });
+const jobs = contract('jobs', { commands: { Run: job }, events: { Ran: job } });
+const running = saga(jobs, 'job', { input: job, id: 'jobId' }).step(jobs.Run, { done: jobs.Ran, mayStay: true });
+const parts = [worker(jobs.Run, { run: (data) => jobs.Ran(data) }), post('/jobs', running)];
+export default system('old', { services: [service(jobs, parts)] });
 `;
+
+/** Runs a command in a project with a refused system.ts. The folders `sound` and `refused` hold further versions. */
+function runInProject(line: string) {
+  const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-refusals-'));
+  try {
+    for (const [name, text] of Object.entries({ '.': SYSTEM, sound: SOUND, refused: SYSTEM })) {
+      mkdirSync(path.join(folder, name), { recursive: true });
+      writeFileSync(path.join(folder, name, 'system.ts'), text);
+    }
+    const command = [path.join(ROOT, 'services/shop/cli.ts'), ...line.split(' ')];
+    return spawnSync(process.execPath, command, { cwd: folder, env: {}, encoding: 'utf8' });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
 
 test.each(['outline', 'simulate', 'simulate --against sound', '--topology database rehearse --against sound'])(
   '`%s` lists each refusal too',
   (line) => {
-    const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-refusals-'));
-    try {
-      mkdirSync(path.join(folder, 'sound'));
-      writeFileSync(path.join(folder, 'sound/system.ts'), SOUND);
-      writeFileSync(path.join(folder, 'system.ts'), SYSTEM);
-      const command = [path.join(ROOT, 'services/shop/cli.ts'), ...line.split(' '), 'system.ts'];
-      const { status, stderr } = spawnSync(process.execPath, command, { cwd: folder, env: {}, encoding: 'utf8' });
-      expect(stderr).toMatch(/^tradewind: 7 things must change:\n( {2}system.ts:\d+: .+\n){7}$/);
-      expect(status).toBe(2);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    const { status, stderr } = runInProject(`${line} system.ts`);
+    expect(stderr).toMatch(/^tradewind: 7 things must change:\n( {2}system.ts:\d+: .+\n){7}$/);
+    expect(status).toBe(2);
   },
   30_000,
 );
+
+test('the refusals of an old version are listed as those of the old version', () => {
+  const { status, stderr } = runInProject('simulate --against refused sound/system.ts');
+  expect(stderr).toMatch(/^tradewind: the old version: 7 things must change:\n( {2}\S*system.ts:\d+: .+\n){7}$/);
+  expect(status).toBe(2);
+}, 30_000);
 
 test('a missing key store is named together with a missing database', () => {
   const command = [path.join(ROOT, 'services/shop/cli.ts'), 'serve', 'examples/tickets/system.ts'];
