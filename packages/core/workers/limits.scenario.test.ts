@@ -33,7 +33,8 @@ test('two hosts on one PostgreSQL share the limits of a worker', async () => {
   });
   const services = [service(mails, [send, post('/mails', mailing)])];
   const mailer = assembleSystem(system('mailer', { services }), services);
-  const hosts = [await bed.serve(mailer), await bed.serve(mailer)];
+  // A host takes two commands at most, so three calls at once need both hosts.
+  const hosts = [await bed.serve(mailer, { PREFETCH: '2' }), await bed.serve(mailer, { PREFETCH: '2' })];
   await Promise.all(
     Array.from({ length: 60 }, (_, n) =>
       bed.request(hosts[n % 2]!, 'POST /mails', { mailId: `m${n}`, tenant: n % 3 ? 'big' : 'small' }),
