@@ -100,4 +100,4 @@ const method = ({ kills, hangs }: typeof FULL) =>
 
 const limits =
   'When the process dies, the kernel closes its connections, the newest first, and the clock starts with that one. The gateway knows as soon as its event loop comes to the first of its own, busy or idle. A replica that hangs ' +
-  'is known by its probes: up to 250 ms until the next one, and 500 ms for the answer.';
+  'gets no more requests once it has answered nothing for 200 ms, while others do answer.';

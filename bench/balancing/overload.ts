@@ -63,7 +63,13 @@ export const overload: Benchmark = ({ short, say }) =>
         ...compare({ what: `${during}: answered`, unit: '1/s', better: 'higher' }, found.goodput),
         ...compare({ what: `${during}: p99 of what was answered`, unit: 'ms', better: 'lower' }, found.p99),
         ...compare(
-          { what: 'time until all is normal again', unit: 'ms', better: 'lower', goal: { atMost: 1_000 } },
+          {
+            what: 'time until all is normal again',
+            unit: 'ms',
+            better: 'lower',
+            goal: { atMost: 1_000 },
+            noRatio: 'A side that is normal at once has a time near zero.',
+          },
           found.calm,
         ),
       ],

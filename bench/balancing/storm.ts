@@ -57,7 +57,7 @@ export const storm: Benchmark = ({ short }) =>
           reference: { value: CAPACITY, label: 'capacity' },
         }),
       ],
-      limits: `The budget: each request earns a fifth of a retry, and 50 may be spent at once. Without it, each request is sent up to ${ATTEMPTS} times.`,
+      limits: `The budget: each request earns a fifth of a retry, and 50 may be spent at once. That reserve is why the goal is missed. Without the budget, each request is sent up to ${ATTEMPTS} times.`,
     };
   });
 

@@ -26,9 +26,6 @@ export const reaction: Benchmark = ({ short, say }) =>
     const times = { unit: 'ms', better: 'lower' } as const;
     return {
       title: 'Scaling by what waits: the reaction',
-      headlines: [
-        { what: 'the same, median', label: 'From a burst of work until the operator has scaled, median', peers: [] },
-      ],
       method,
       runs: ours.length,
       rows: [

@@ -1,5 +1,6 @@
-import { topics } from '@tradewind/contracts/topology.ts';
+import { accessOf } from '@tradewind/core/services/access.ts';
 import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
 import { sql } from '../../test/harness/database.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 import type { Topology } from './topology.ts';
@@ -50,7 +51,8 @@ export async function readStored({ reach }: Topology): Promise<Record<string, nu
     databases.push(...(await sql<(typeof databases)[number]>(url, SIZES)));
   const brokers = await openBrokers(reach, 'ledger');
   const lengthOf = async (topic: string) => sum((await brokers.log.ends(topic)).map(({ next }) => next));
-  const lengths = await Promise.all(Object.values(topics).map(lengthOf)).finally(() => brokers.close());
+  const topics = shop.services.flatMap((each) => accessOf(each).log?.writes ?? []);
+  const lengths = await Promise.all(topics.map(lengthOf)).finally(() => brokers.close());
   return {
     wal: Math.max(...databases.map(({ wal }) => wal)),
     databases: sum(databases.map(({ size }) => size)),
