@@ -19,7 +19,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak test-orms e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-programs compat-images compat-data compat-rollout lint docs schemas bench figures clean
+.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak test-orms e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-programs compat-images compat-data compat-rollout lint docs schemas bench budget check figures clean
 
 COMMON := demo|start|up|down|up-compose|simulate|test|lint|docs|e2e|bench|help-all
 LIST = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -225,6 +225,10 @@ schemas: ## copy the JSON schemas of the charts' resource kinds from the running
 bench: ## run the benchmarks against comparable projects (ONLY=name; `brokers` needs Docker); writes bench/results and docs/evidence/benchmarks.md
 	@./scripts/install production
 	@cd bench && npm ci --no-audit --no-fund --loglevel=error >/dev/null && ../$(NODE) run.ts
+
+budget: ## count the work of each feature, and compare it with its table: bench/budget/README.md (needs Docker, unless TOPOLOGY=serve; ONLY=feature FULL=1 WRITE=1 WHY=reason)
+	@./scripts/install complete
+	@$(NODE) bench/budget/main.ts
 
 figures: ## plot the dashboards' queries while a replica and a gateway fail, into docs/images (needs prometheus)
 	@./scripts/install complete

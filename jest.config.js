@@ -21,7 +21,7 @@ export default {
   // This workspace has the root package's name, and Jest would warn of the two.
   modulePathIgnorePatterns: ['<rootDir>/platform/library/declare/package.json'],
   testMatch: [
-    '<rootDir>/{packages,services,platform,examples,operator,charts,scripts,site,bench/pages,bench/embedded,test,e2e/harness,e2e/restore,e2e/kind/harness}/**/*.test.ts',
+    '<rootDir>/{packages,services,platform,examples,operator,charts,scripts,site,bench/budget,bench/pages,bench/embedded,test,e2e/harness,e2e/restore,e2e/kind/harness}/**/*.test.ts',
   ],
   testPathIgnorePatterns: [
     '/node_modules/',

@@ -1,6 +1,5 @@
 import type { Benchmark } from './benchmark.ts';
 import { draining } from './backlog/drain.ts';
-import { waiting } from './backlog/waiting.ts';
 import { breaker } from './balancing/breaker.ts';
 import { fullLoad } from './balancing/full-load.ts';
 import { hung } from './balancing/hung.ts';
@@ -36,7 +35,6 @@ import { viewQueries } from './views/queries.ts';
 /** All benchmarks, by the name that `ONLY=` takes. */
 export const benchmarks: Record<string, Benchmark> = {
   'backlog/drain': draining,
-  'backlog/waiting': waiting,
   'balancing/breaker': breaker,
   'balancing/full-load': fullLoad,
   'balancing/hung': hung,

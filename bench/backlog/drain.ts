@@ -61,11 +61,11 @@ export const draining: Benchmark = ({ short, say }) =>
 
 function ours(installations: string): Side {
   return async (bed, databaseUrl, count) => {
-    const office = await openOffice(bed, { databaseUrl, situation: 'pause', processes: 1, installations });
+    const office = await openOffice(bed, { databaseUrl, installations });
     await office.fill(count);
     await office.resume();
     await office.drained();
-    const ms = Date.now() - (await office.calledAt('busy'));
+    const ms = Date.now() - (await office.calledAt());
     if (!(await office.project.checkLedger()).holds) throw new Error('the ledger does not hold');
     return ms;
   };

@@ -10,40 +10,31 @@ const WORKER = 'jobs.on-job-added';
 const BATCH = 500;
 const POLLING = { everyMs: 100, withinMs: 1_800_000 };
 
-export type Situation = 'pause' | 'limit' | 'dead provider';
-export type Office = Awaited<ReturnType<typeof openOffice>>;
-
 interface OfficeOptions {
   databaseUrl: string;
-  situation: Situation;
-  processes: number;
   /** The folder of the installations that all offices share. */
   installations: string;
 }
 
-/** Serves system.ts from the installed package, with something that keeps its worker's commands waiting. */
-export async function openOffice(bed: Bed, { databaseUrl, situation, processes, installations }: OfficeOptions) {
+/** Serves system.ts from the installed package, with its worker paused. */
+export async function openOffice(bed: Bed, { databaseUrl, installations }: OfficeOptions) {
   const installed = await installProject(bed, { system: new URL('system.ts', import.meta.url), installations });
-  const project = installed.with({ SITUATION: situation, LOG_LEVEL: 'silent' });
-  const system = await launch(project, 'serve', { databaseUrl, processes });
-  const client = await system.connect();
-  if (situation === 'pause') await project.tradewind('workers', 'pause', WORKER, '--reason', 'a benchmark');
+  const project = installed.with({ LOG_LEVEL: 'silent' });
+  const client = await (await launch(project, 'serve', { databaseUrl })).connect();
+  await project.tradewind('workers', 'pause', WORKER, '--reason', 'a benchmark');
   const holds = (condition: string) => waitForSql(databaseUrl, condition);
-  const add = (customer: string, count: number) => client.call('/jobs', { batchId: randomUUID(), customer, count });
   return {
-    system,
     project,
-    add,
-    /** Adds commands for one customer, and waits until they have their rows. A limit lets a few of them run. */
+    /** Adds commands, and waits until they have their rows. */
     async fill(count: number) {
-      for (let left = count; left > 0; left -= BATCH) await add('busy', Math.min(BATCH, left));
-      const rows = 'select sum(value::int) from tradewind_jobs.backlog_queues, jsonb_each_text(counts)';
-      await holds(`(${rows}) >= ${situation === 'limit' ? Math.floor(0.995 * count) - 5 : count}`);
+      for (let left = count; left > 0; left -= BATCH)
+        await client.call('/jobs', { batchId: randomUUID(), customer: 'busy', count: Math.min(BATCH, left) });
+      await holds(`(select sum(value::int) from tradewind_jobs.backlog_queues, jsonb_each_text(counts)) >= ${count}`);
     },
     resume: () => project.tradewind('workers', 'resume', WORKER),
     drained: () => holds(`not exists (select from tradewind_jobs.backlog)`),
-    /** Returns the epoch time of a customer's first call. */
-    calledAt: (customer: string) => poll('a call', () => readTime(project.path(`${customer}.call`)), POLLING),
+    /** Returns the epoch time of the first call. */
+    calledAt: () => poll('a call', () => readTime(project.path('first.call')), POLLING),
   };
 }
 

@@ -1,8 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { aggregate, contract, id, on, post, service, system, z } from 'tradewind';
 
-const { SITUATION } = process.env;
 const jobs = contract('jobs', {
   commands: { AddJobs: z.object({ batchId: id, customer: id, count: z.int() }) },
   events: { JobAdded: z.object({ batchId: id, customer: id, number: z.int() }) },
@@ -17,17 +15,12 @@ const batch = aggregate(jobs, 'batch', {
   },
 });
 
-const called = new Set<string>();
+let isCalled = false;
 
-// A file with the customer's name tells the benchmark when this process first called for that customer.
-const call = on(jobs.JobAdded).run(
-  async ({ customer }) => {
-    if (!called.has(customer)) writeFileSync(`${customer}.call`, String(Date.now()));
-    called.add(customer);
-    if (SITUATION === 'limit') await sleep(10_000);
-    if (SITUATION === 'dead provider') throw new Error('The provider answers 503.');
-  },
-  SITUATION === 'limit' ? { limits: { each: { by: 'customer', atOnce: 1 } } } : {},
-);
+// A file tells the benchmark when the first call was made.
+const call = on(jobs.JobAdded).run(async () => {
+  if (!isCalled) writeFileSync('first.call', String(Date.now()));
+  isCalled = true;
+});
 
 export default system('office', { services: [service(jobs, [batch, call, post('/jobs', jobs.AddJobs)])] });

@@ -5,7 +5,7 @@ import { launch } from '../../test/bed/launch.ts';
 import { startDatabaseServer } from '../../test/bed/postgres.ts';
 import type { Project } from '../../test/bed/project.ts';
 import { ServingProcess } from '../../test/bed/serving-process.ts';
-import { poll } from '../../test/harness/wait-until.ts';
+import { sql } from '../../test/harness/database.ts';
 import { listBreaches } from '../embedded/measured-program.ts';
 import { startRestate } from '../restate/server.ts';
 import { buildPeer } from './peers/build.ts';
@@ -22,12 +22,11 @@ export interface ServiceSite {
   check(): Promise<string[]>;
 }
 
-const PSQL = 'PGPASSWORD="$(cat "$POSTGRES_PASSWORD_FILE")" psql -U postgres -Atc "$0"';
 const COUNTS = `
   select json_build_object(
     'transactions', (select sum(xact_commit + xact_rollback) from pg_stat_database),
     'statements', sum(calls),
-    'loads of streams', sum(calls) filter (where query like '%join snapshots%'))
+    'loads of streams', sum(calls) filter (where query like '%join snapshots%')) as counts
   from pg_stat_statements`;
 
 /** Returns the id of a container's first process. */
@@ -40,13 +39,8 @@ export async function openOurs(
 ): Promise<ServiceSite> {
   const project = installed.with({ RATE_PER_SECOND: '100000', RATE_BURST: '100000' });
   const system = await launch(project, 'compose', { processes });
-  const postgres = system.containers.find(({ name }) => name === 'postgres');
-  const query = async (sql: string) => String(await postgres?.exec('sh', '-c', PSQL, sql));
-  for (const [name, value] of Object.entries({ ...settings, shared_preload_libraries: 'pg_stat_statements' }))
-    await query(`alter system set ${name} = '${value}'`);
-  await postgres?.kill().then(postgres.start);
-  await poll('PostgreSQL', () => query('create extension pg_stat_statements').catch(() => undefined));
-  for (const service of system.services) await service.waitUntilReady(60_000);
+  await system.restartPostgres({ ...settings, shared_preload_libraries: 'pg_stat_statements' });
+  await sql(system.superuserUrl(), 'create extension pg_stat_statements');
   const servers = system.containers.map(({ name, id }) => ({ name, pid: pidOf(id) }));
   const brokers = servers.filter(({ name }) => name !== 'postgres');
   return {
@@ -54,7 +48,7 @@ export async function openOurs(
     token: await project.tradewind('token', '--role', 'operator'),
     pids: [system.launched.child.pid ?? 0, ...servers.map(({ pid }) => pid)],
     count: async () => ({
-      ...(JSON.parse(await query(COUNTS)) as object),
+      ...(await sql<{ counts: object }>(system.superuserUrl(), COUNTS))[0]?.counts,
       ...Object.fromEntries(brokers.map(({ name, pid }) => [`packets to ${name}`, packetsTo(pid)])),
     }),
     check: async () => listBreaches(await project.checkLedger()),

@@ -21,7 +21,7 @@ export interface RequestOptions {
   /** The idempotency key of a POST. Default: a new one. */
   key?: string;
   headers?: Record<string, string>;
-  /** These take the place of the client's own. */
+  /** These take the place of the client's own. An empty token sends none. */
   token?: string;
   origin?: string;
   retryForMs?: number;
@@ -82,7 +82,7 @@ export class Client {
   open(path: string, body?: object | null, options: RequestOptions = {}) {
     const { origin = this.options.origin(), token = this.options.token, key = randomUUID(), signal } = options;
     const headers = {
-      authorization: `Bearer ${token}`,
+      ...(token && { authorization: `Bearer ${token}` }),
       ...(body !== undefined && { 'idempotency-key': key }),
       ...(body && { 'content-type': 'application/json' }),
       ...options.headers,

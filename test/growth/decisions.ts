@@ -28,7 +28,6 @@ const COMPARES = history('It compares all rows of two generations.');
 
 export const PROCESS = {
   start: open('It checks that it knows each step that an open saga may need, by one statement over the timers.'),
-  idleMinute: FLAT,
   scrape: open('Its gauges count the timers. A slow count is used again, for up to four minutes.'),
 };
 

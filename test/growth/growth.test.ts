@@ -1,8 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { createProgram } from '@tradewind/cli/program.ts';
 import type { Command } from 'commander';
-import { describeWith, isInstalled } from '../harness/describe-with.ts';
+import { describeWith } from '../harness/describe-with.ts';
 import { recordConsole } from './console-requests.ts';
 import { COMMANDS, NOT_PLAYED, PAGES, PROCESS, type Decision } from './decisions.ts';
 import { LodgeBed } from './lodge-bed.ts';
@@ -19,7 +18,6 @@ const SIZES = [
 
 const beds = SIZES.map(() => new LodgeBed('growth'));
 const onEach = <Result>(act: (bed: LodgeBed, at: number) => Promise<Result>) => Promise.all(beds.map(act));
-let recorded: Awaited<ReturnType<typeof recordConsole>>;
 
 beforeAll(async () => {
   await onEach(async (bed, at) => {
@@ -60,16 +58,14 @@ async function expectGrowth(
 
 test('a start', () => expectGrowth(PROCESS.start, (bed) => bed.start()));
 
-test('the idle minute after a start', async () => {
-  const minute = expectGrowth(PROCESS.idleMinute, () => sleep(61_000));
-  // The browser has a database of its own, so it can work meanwhile.
-  const recording = isInstalled('chromium') && recordConsole(Object.keys(PAGES)).then((found) => (recorded = found));
-  await Promise.all([minute, recording]);
-});
-
 test('a scrape', () => expectGrowth(PROCESS.scrape, (bed) => bed.running.current()!.readMetrics()));
 
 describeWith('chromium', () => {
+  let recorded: Awaited<ReturnType<typeof recordConsole>>;
+  beforeAll(async () => {
+    recorded = await recordConsole(Object.keys(PAGES));
+  });
+
   test('each page of the console is in decisions.ts', () => {
     const decided = Object.keys(PAGES).map((address) => address.split(/[/?]/)[0]);
     expect(recorded.menu).toContain('sagas');

@@ -1,7 +1,7 @@
 import { createHook } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { Socket } from 'node:net';
-import { GCProfiler, getHeapStatistics } from 'node:v8';
+import { countAllocations } from '../../allocations.ts';
 
 /**
  * A message to this module, which is preloaded into a proxy: a counter's name starts counting, and `stop` ends it.
@@ -20,18 +20,8 @@ const RESOURCES: Record<string, string> = {
 };
 
 function countBytes(): () => Counts {
-  const profiler = new GCProfiler();
-  const before = getHeapStatistics().used_heap_size;
-  profiler.start();
-  return () => {
-    const grown = getHeapStatistics().used_heap_size - before;
-    const collected = profiler
-      .stop()
-      .statistics.map(
-        ({ beforeGC, afterGC }) => beforeGC.heapStatistics.usedHeapSize - afterGC.heapStatistics.usedHeapSize,
-      );
-    return { 'KB allocated': collected.reduce((sum, each) => sum + each, grown) / 1_024 };
-  };
+  const endCount = countAllocations();
+  return () => ({ 'KB allocated': endCount() / 1_024 });
 }
 
 function countObjects(): () => Counts {

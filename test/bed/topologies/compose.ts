@@ -5,6 +5,7 @@ import type { ServiceProcess } from '@tradewind/run/compose/fleet/service-proces
 import { findContainers, type ComposeContainer } from '@tradewind/run/compose/servers/containers.ts';
 import {
   composeDown,
+  docker,
   portVariables,
   type ComposeProject,
   type ServerPorts,
@@ -15,7 +16,8 @@ import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { isProcessAlive } from '@tradewind/run/os/process-alive.ts';
 import { requireDatabaseUrl } from '@tradewind/run/running-system/brokers.ts';
 import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
-import { waitUntil } from '../../harness/wait-until.ts';
+import { configure, sql } from '../../harness/database.ts';
+import { poll, waitUntil } from '../../harness/wait-until.ts';
 import { isReady } from '../client.ts';
 import type { Project } from '../project.ts';
 import { OVERLAP_MS, RunningSystem } from '../running-system.ts';
@@ -65,6 +67,23 @@ export class ComposeSystem extends RunningSystem {
 
   databaseUrl(name: string): string {
     return requireDatabaseUrl(readAnnouncement(this.project.env.DATA!)!.databases, name);
+  }
+
+  /** Returns the URL with which PostgreSQL's superuser reaches a database. */
+  superuserUrl(database = 'postgres'): string {
+    const { DATA = '', POSTGRES_PORT } = this.project.env;
+    const url = new URL(`postgres://postgres@127.0.0.1:${POSTGRES_PORT}/${database}?sslmode=verify-full`);
+    url.password = this.project.read(path.join(DATA, 'compose/postgres-password')).trim();
+    url.searchParams.set('sslrootcert', path.join(DATA, 'compose/ca.pem'));
+    return url.href;
+  }
+
+  /** Starts PostgreSQL again with further settings, and waits until the services are ready. */
+  async restartPostgres(settings: Record<string, string>): Promise<void> {
+    for (const [name, value] of Object.entries(settings)) await configure(this.superuserUrl(), name, value);
+    await docker('restart', this.containers.find(({ name }) => name === 'postgres')!.id);
+    await poll('PostgreSQL answers', () => sql(this.superuserUrl(), 'select').catch(() => undefined));
+    await this.#untilReady();
   }
 
   async kill(service: string, replica = 0): Promise<void> {

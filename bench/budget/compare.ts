@@ -1,0 +1,73 @@
+import { COLUMNS, type Column, type Counts } from './counts.ts';
+import type { Cell, Row, RowKey } from './table.ts';
+
+/** By how much a count may differ from the table, as a share of it. A slow machine batches more, so a fall has more room. */
+const TOLERANCE = { rise: 0.1, fall: 0.2, timed: 0.35 };
+/** A smaller difference is not written to the table, which would otherwise change with each run. */
+const NOISE = 0.03;
+
+/** What a call may differ by in any case. Heartbeats and leases add that much to a call that does next to nothing. */
+const SLACK: Record<Column, number> = {
+  statements: 0.6,
+  rows: 1.5,
+  wal: 0.5,
+  buffers: 8,
+  allocated: 0,
+  promises: 0,
+  requests: 0.6,
+  published: 0.4,
+  fetched: 0.6,
+  messages: 0.4,
+};
+
+export interface Measured {
+  counts: Counts;
+  /** How many of the row's things a call has. */
+  things: number;
+}
+
+export interface Deviation {
+  column: Column;
+  allowed: number;
+  measured: number;
+}
+
+export const isRise = ({ allowed, measured }: Deviation) => measured > allowed;
+
+/** Lists the counts that are too far from a row. @param holdsTimed whether the counts with a tilde are compared too */
+export function findDeviations(row: Row, { counts, things }: Measured, holdsTimed: boolean): Deviation[] {
+  return COLUMNS.flatMap((column) => {
+    const { count: allowed, isTimed } = row.cells[column] ?? { count: 0, isTimed: false };
+    if (isTimed && !holdsTimed) return [];
+    const deviation = { column, allowed, measured: counts[column] ?? 0 };
+    const share = TOLERANCE[isTimed ? 'timed' : isRise(deviation) ? 'rise' : 'fall'];
+    return Math.abs(deviation.measured - allowed) > Math.max(share * allowed, SLACK[column] / things)
+      ? [deviation]
+      : [];
+  });
+}
+
+/**
+ * Returns a row with the measured counts. A count that fell is always taken. One that rose is taken only with a reason,
+ * so that many small rises cannot add up unseen.
+ */
+export function updateRow(row: Row, measured: Measured, why: string): Row {
+  const cells: Row['cells'] = {};
+  let hasRisen = false;
+  for (const column of COLUMNS) {
+    const cell = row.cells[column];
+    const count = measured.counts[column];
+    if (count === undefined) continue;
+    const change = cell ? count - cell.count : 0;
+    const isNoise = cell && Math.abs(change) <= Math.max(NOISE * cell.count, SLACK[column] / measured.things / 2);
+    const isKept = isNoise || (change > 0 && !why);
+    cells[column] = isKept ? cell : ({ count, isTimed: cell?.isTimed ?? false } satisfies Cell);
+    hasRisen ||= !isKept && change > 0;
+  }
+  return { ...row, cells, why: hasRisen ? why : row.why };
+}
+
+/** Returns the row of a feature that the table does not have yet. */
+export function emptyRow(key: RowKey): Row {
+  return { ...key, cells: {}, why: '' };
+}

@@ -1,0 +1,4 @@
+import { system } from 'tradewind';
+import { shopWith } from 'tradewind/shop';
+
+export default system('shop', shopWith({}));
