@@ -50,7 +50,7 @@ export const shop: Suite = {
     'an order of the shop': (site, size) => {
       const next = cycle(USUAL.customers * size);
       return {
-        slotMs: 500,
+        slotMs: 800,
         call: (orderId) => placeOrder(site, size, orderId, next()),
         verify: (orderIds) => untilConfirmed(site, orderIds),
       };

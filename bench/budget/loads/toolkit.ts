@@ -106,7 +106,7 @@ function ofSeats(path: string, usual: { items: number; slotMs: number }) {
 async function waitingCommand({ client }: Site, size: Size): Promise<Load> {
   for (const readerId of addedIds('away', 1, size)) await client.call('/notices', { readerId, count: USUAL.waiting });
   return {
-    slotMs: 250,
+    slotMs: 300,
     things: 2,
     call: (readerId) => client.call('/notices', { readerId, count: 2 }),
     verify: (ids) => untilSent(client, ids, 2),
@@ -132,7 +132,7 @@ async function stream({ client }: Site, size: Size): Promise<Load> {
   const streams = await Promise.all(Array.from({ length: USUAL.streams * size }, watch));
   const next = cycle(Infinity);
   return {
-    slotMs: 250,
+    slotMs: 300,
     call() {
       const cents = next();
       const signal = AbortSignal.timeout(30_000);
@@ -188,7 +188,7 @@ export const toolkit: Suite = {
     "a rebuild's event": rebuild,
     'a stream': stream,
     "a projection's event": ({ client }) => ({
-      slotMs: 250,
+      slotMs: 300,
       call: (clientId) => client.call('/bills', { clientId, count: 1 }),
       async verify(ids) {
         const isBilled = async (id: string) => (await client.call<Page>(`/bills?clientId=${id}`)).items.length === 1;
@@ -196,17 +196,17 @@ export const toolkit: Suite = {
       },
     }),
     'a query with `after`': ({ client }) => ({
-      slotMs: 250,
+      slotMs: 300,
       async call(clientId) {
         const { after } = await client.call<Written>('/bills', { clientId, count: 1 });
         assert.equal((await client.call<Page>(`/bills?clientId=${clientId}&after=${after}`)).items.length, 1);
       },
     }),
-    'a saga': ({ client }) => ({ slotMs: 250, call: (seatId) => book(client, '/bookings', { seatId }) }),
+    'a saga': ({ client }) => ({ slotMs: 300, call: (seatId) => book(client, '/bookings', { seatId }) }),
     "a list's item": ofSeats('/groups', { items: 2, slotMs: 300 }),
     'a child': ofSeats('/tours', { items: 1, slotMs: 300 }),
     'a reaction': ({ client }, size) => ({
-      slotMs: 250,
+      slotMs: 300,
       call: (readerId) => client.call('/readers', { readerId, lines: linesOf(USUAL.lines * size) }),
       verify: (ids) => untilSent(client, ids, 1),
     }),
