@@ -1,10 +1,10 @@
-# Written by `tradewind generate` (2ca0da88). Put your changes into a file of values.
+# Written by `tradewind generate` (eb07611c). Put your changes into a file of values.
 apiVersion: v2
 name: platform
 description: "All of Tradewind, on PostgreSQL, RabbitMQ and a Kafka of Strimzi's."
 type: application
-version: 0.9.0
-appVersion: 0.9.0
+version: 0.10.0
+appVersion: 0.10.0
 kubeVersion: ">=1.30.0-0"
 dependencies:
   - { name: service, alias: gateway, condition: runAs.services, version: ">=0.1.0", repository: "file://../service" }

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (e1306dfb). Once you edit it, it is left alone.
+# Written by `tradewind generate` (61100ed0). Once you edit it, it is left alone.
 # A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
 # docs/operate/kubernetes.md lists the values that you must set yourself.
 gateway:
@@ -71,4 +71,4 @@ global:
   topologySpreadConstraints: [{ topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway }]
   image:
     # registry: registry.example.org/
-    tag: 0.9.0
+    tag: 0.10.0

@@ -4,7 +4,7 @@ import { shopObjectives } from './objectives.ts';
 
 export default system('tradewind-shop', {
   title: 'Tradewind',
-  version: '0.9.0',
+  version: '0.10.0',
   description: 'Orders, customers, products and notifications.',
   counts: '/history/counts',
   console: './console/pages.tsx',
