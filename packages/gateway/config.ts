@@ -1,7 +1,6 @@
 import { defaultClaims, LISTENER_ROLE, TENANT_CLAIM } from '@tradewind/chassis/auth/claims.ts';
 import { count } from '@tradewind/chassis/config.ts';
 import { DEFAULT_UNFINISHED_BYTES } from '@tradewind/chassis/http/node/unfinished-bodies.ts';
-import { removedConfig } from '@tradewind/core/services/removed-settings.ts';
 import { addressesOf, databaseConfig, peersConfig, peerVariable, processConfig } from '@tradewind/host/config.ts';
 import { z } from 'zod';
 import { isProxyList } from './http/client-address.ts';
@@ -145,7 +144,6 @@ export const admissionConfig = {
     .describe(
       'How long a read, or a write with an idempotency key, [waits for a database that fails over](/docs/operate/failover.md#requests-wait-for-the-new-primary). Default: 35000, or 0 if `DEADLINE_MS` is set',
     ),
-  ...removedConfig,
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),
   RATE_BURST: count.default(4_000).describe('Burst of requests that one caller may send'),
   IN_FLIGHT: count.default(1_000).describe('Concurrent requests of all callers'),

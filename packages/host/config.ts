@@ -3,7 +3,6 @@ import { strategyNames } from '@tradewind/balancer/strategies/strategy.ts';
 import { configErrors, count, readConfig } from '@tradewind/chassis/config.ts';
 import { KEEP_ALIVE_TIMEOUT_MS } from '@tradewind/chassis/http/express/listen.ts';
 import { isPostgresUrl } from '@tradewind/chassis/postgres/hosts.ts';
-import { removedConfig } from '@tradewind/core/services/removed-settings.ts';
 import { kafkaConfig } from '@tradewind/log/kafka/config.ts';
 import { PARTITIONS, toVariable } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
@@ -105,7 +104,6 @@ export const processConfig = {
     .describe(
       'A further secret whose proofs count, while `CALLERS_SECRET` [is rotated](/docs/operate/secrets.md#the-secret-of-callers)',
     ),
-  ...removedConfig,
   TRADEWIND_CANARY: z
     .enum(['true', 'false'])
     .default('false')

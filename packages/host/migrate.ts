@@ -2,7 +2,6 @@ import { readConfig } from '@tradewind/chassis/config.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { databaseVariable, hasParkingLot } from '@tradewind/core/services/access.ts';
-import { checkRemovedVariables } from '@tradewind/core/services/removed-settings.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { migrate as migrateStore } from '@tradewind/event-store/postgres/migrate.ts';
 import { migrate as migrateParking } from '@tradewind/log/parking/postgres/migrate.ts';
@@ -33,7 +32,6 @@ export async function runMigration(
 ): Promise<void> {
   const { name } = declared;
   try {
-    checkRemovedVariables(declared.settings, env);
     const databases = readConfig(z.object(databasesConfigOf(declared)), env);
     const settings = readConfig(settingsSchema, env);
     const logger = systemLogger({ service: name, level: settings.LOG_LEVEL });

@@ -59,7 +59,6 @@ interface Property {
   description?: string;
   default?: unknown;
   enum?: unknown[];
-  isRemoved?: true;
 }
 
 /** Renders docs/reference/configuration.md: the toolkit's variables, and then those that the shop's processes add. */
@@ -114,7 +113,7 @@ function rows(config: z.ZodObject, wanted: (variable: string) => boolean = () =>
     required?: string[];
   };
   const lines = Object.entries(properties)
-    .filter(([variable, { isRemoved }]) => wanted(variable) && !isRemoved)
+    .filter(([variable]) => wanted(variable))
     .map(
       ([variable, property]) =>
         `| \`${variable}\` | ${cell(property.description)} | ${valueOf(property, required.includes(variable))} |`,

@@ -2,7 +2,6 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
-import { isRemoved } from '@tradewind/core/services/removed-settings.ts';
 import { catalogues, problems } from './catalogues.ts';
 import { configurationPage } from './configuration.ts';
 import { configurations } from './configurations.ts';
@@ -89,7 +88,7 @@ test('every service that is a process is configured, and each of its variables i
   expect(Object.keys(configurations)).toEqual(expect.arrayContaining(services));
   const page = configurationPage(configurations);
   for (const { shape } of Object.values(configurations))
-    for (const variable of Object.keys(shape).filter((name) => !isRemoved(shape[name])))
+    for (const variable of Object.keys(shape))
       expect(page).toMatch(new RegExp(`^\\| \`${variable}\` \\| \\S.* \\| .* \\|$`, 'm'));
 });
 

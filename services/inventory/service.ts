@@ -1,5 +1,4 @@
 import { inventory } from '@tradewind/contracts/inventory.ts';
-import { removedSettings } from '@tradewind/contracts/removed-settings.ts';
 import { handler, service } from 'tradewind';
 import { change, receive, register, writeOff } from './http/product-commands.ts';
 import { get, list } from './http/product-queries.ts';
@@ -21,4 +20,4 @@ const reservations = handler(
  * The service that holds products and their stock, which an order's saga reserves, sells and releases, and a refund
  * returns.
  */
-export default service(inventory, [reservations, list, get, register, receive, change, writeOff, removedSettings]);
+export default service(inventory, [reservations, list, get, register, receive, change, writeOff]);

@@ -1,5 +1,4 @@
 import { orders } from '@tradewind/contracts/orders.ts';
-import { removedSettings } from '@tradewind/contracts/removed-settings.ts';
 import { counter, service } from 'tradewind';
 import { cancel, place } from './http/order-routes.ts';
 import { streamRoute } from './http/stream-route.ts';
@@ -17,6 +16,6 @@ const counters = [
 /** The service of orders, with the saga that confirms or cancels each, and the saga of a refund. */
 export default service(
   orders,
-  [orderSaga, refundSaga, place, cancel, refund, listRefunds, notifier, streamRoute, removedSettings, ...counters],
+  [orderSaga, refundSaga, place, cancel, refund, listRefunds, notifier, streamRoute, ...counters],
   { correlatedBy: 'orderId' },
 );

@@ -25,7 +25,6 @@ import { checkTenants, type Tenants } from '../tenants/tenants.ts';
 import type { Limits } from '../workers/limits.ts';
 import type { Retries } from '../workers/retries.ts';
 import { checkMarks } from './check-marks.ts';
-import { removedConfig } from './removed-settings.ts';
 
 /** The needs of all parts of a service, merged without duplicates. */
 export type ServiceNeeds = Required<
@@ -142,7 +141,6 @@ function warningsOfMessages({ warnings = [] }: Contract, personal: PersonalMessa
 
 function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {
   const ofRuntime = [
-    removedConfig,
     needs.store && { ...pruningConfig, ...continuityConfig, ...orphansConfig },
     personal && personalSettings(personal),
   ];

@@ -13,7 +13,6 @@ import { warnOfOutlived, warnOfOwnFolds } from '../retention/outlived.ts';
 import { findDoubtsOfPeriod, checkSamePeriod } from '../retention/period.ts';
 import { accessOf } from '../services/access.ts';
 import type { Objective } from '../services/objective.ts';
-import { checkRemovedOptions } from '../services/removed-settings.ts';
 import type { DeclaredService } from '../services/service.ts';
 import { checkSameTenants, type Tenants } from '../tenants/tenants.ts';
 import type { StandIn } from './stand-in.ts';
@@ -34,8 +33,6 @@ export interface SystemDefinition {
    * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
    */
   services: readonly (string | DeclaredService)[];
-  /** @deprecated This option has no effect. Remove it. */
-  defaults?: '0.8';
   /** The existing HTTP services that stand behind the gateway, each made by `upstream(…)`. */
   upstreams?: readonly Upstream[];
   invariants?: readonly SystemInvariant[];
@@ -47,8 +44,6 @@ export interface SystemDefinition {
   retention?: Duration;
   /** The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Required with `tenants`. */
   platformRole?: string;
-  /** @deprecated This option has no effect, since tables are strict by default. Remove it. */
-  strictTables?: true;
   /**
    * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
    * from the routes' schemas.
@@ -109,14 +104,12 @@ export interface System extends Omit<SystemDeclaration, 'services'> {
 
 const OPTIONS: KnownOptions<SystemDefinition> = {
   services: 'plain',
-  defaults: 'guard',
   upstreams: 'plain',
   invariants: 'guard',
   roles: 'plain',
   tenants: 'guard',
   retention: 'guard',
   platformRole: 'guard',
-  strictTables: 'guard',
   workload: 'plain',
   title: 'plain',
   version: 'plain',
@@ -158,7 +151,6 @@ export function system(name: string, definition: SystemDefinition): SystemDeclar
     ...[invariants, upstreams].flat().flatMap((each) => each?.warnings ?? []),
   ];
   checkPlatformRole(name, definition);
-  checkRemovedOptions(`the system ${name}`, definition);
   checkErrorShape(name, definition.errors);
   return { ...definition, kind: 'system', name, warnings };
 }

@@ -140,10 +140,8 @@ describe('a saga', () => {
       .thenStatus('ended');
   });
 
-  test('only a step that declares a limit gives up, and the deprecated withDefaults changes nothing', () => {
-    given(trip, mine).whenTimePasses('1d').thenWaitsFor('hold');
+  test('only a step that declares a limit gives up', () => {
     given(trip, mine)
-      .withDefaults('0.8')
       .whenTimePasses('1d')
       .thenWaitsFor('hold')
       .when(seats.Held(mine))

@@ -12,7 +12,6 @@ import {
 import { answersTo, eventsReadBy } from '@tradewind/core/sagas/needs.ts';
 import { hasKey } from '@tradewind/core/sagas/runtime/inputs.ts';
 import type { Saga } from '@tradewind/core/sagas/saga.ts';
-import { checkRemovedOptions } from '@tradewind/core/services/removed-settings.ts';
 import type { CommandType, DataOf, EventType, Named } from '@tradewind/messages/contract.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import { apply, beginRun, deliver, pass, start, type SagaRun, type SentCommand } from './saga-run.ts';
@@ -48,12 +47,6 @@ export class SagaScenario<Input = unknown> {
   static of({ name, definition }: Saga): SagaScenario {
     const run = beginRun(definition);
     return new SagaScenario({ run, before: run, story: new Story(`the saga ${name}`) });
-  }
-
-  /** @deprecated This method has no effect. Remove the call. */
-  withDefaults(defaults: '0.8'): this {
-    checkRemovedOptions('withDefaults(…)', { defaults });
-    return this;
   }
 
   /** Starts the saga, as a request to its route would. */

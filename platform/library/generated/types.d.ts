@@ -5396,8 +5396,6 @@ declare module 'tradewind/internal/core/systems/system.ts' {
      * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
      */
     services: readonly (string | DeclaredService)[];
-    /** @deprecated This option has no effect. Remove it. */
-    defaults?: '0.8';
     /** The existing HTTP services that stand behind the gateway, each made by `upstream(…)`. */
     upstreams?: readonly Upstream[];
     invariants?: readonly SystemInvariant[];
@@ -5409,8 +5407,6 @@ declare module 'tradewind/internal/core/systems/system.ts' {
     retention?: Duration;
     /** The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Required with `tenants`. */
     platformRole?: string;
-    /** @deprecated This option has no effect, since tables are strict by default. Remove it. */
-    strictTables?: true;
     /**
      * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
      * from the routes' schemas.
@@ -9015,8 +9011,6 @@ declare module 'tradewind/internal/simulation/given/saga-scenario.ts' {
     #private;
     private constructor();
     static of({ name, definition }: Saga): SagaScenario;
-    /** @deprecated This method has no effect. Remove the call. */
-    withDefaults(defaults: '0.8'): this;
     /** Starts the saga, as a request to its route would. */
     whenStarted(input: Input): SagaScenario<Input>;
     /** Delivers an event to the saga: the answer to a command, or an event for `waitFor`, `startOn` or `cancelOn`. */

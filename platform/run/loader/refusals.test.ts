@@ -17,7 +17,7 @@ const parts = [one, run,
   get('/jobs/{jobId}', one, { roles: ['customer'] }),
   counter('opened', jobs.Opened),
 ];
-export default system('old', { defaults: '0.7', services: [service(jobs, parts)] });
+export default system('old', { services: [service(jobs, parts)] });
 `;
 
 test('a start lists each refusal of the declaration and of the variables at once, before it connects', () => {
@@ -26,14 +26,13 @@ test('a start lists each refusal of the declaration and of the variables at once
     writeFileSync(path.join(folder, 'system.ts'), SYSTEM);
     const env = {
       DATABASE_URL: 'postgres://database.invalid/old',
-      RECEIPTS: 'copy',
       TOKENS_ISSUER: 'https://login.invalid/',
       TOKENS_JWKS_URL: 'https://login.invalid/keys',
     };
     const command = [path.join(ROOT, 'services/shop/cli.ts'), 'serve', 'system.ts'];
     const { status, stderr } = spawnSync(process.execPath, command, { cwd: folder, env, encoding: 'utf8' });
     expect(stderr.trimEnd().split('\n')).toEqual([
-      'tradewind: 10 things must change:',
+      'tradewind: 8 things must change:',
       ...[
         /^ {2}system.ts:4: the aggregate job has .*: use plain objects/,
         /^ {2}system.ts:6: the step open .* has no undo.*mayStay: true/,
@@ -41,8 +40,6 @@ test('a start lists each refusal of the declaration and of the variables at once
         /^ {2}system.ts:9: POST \/jobs is open to the role customer.*takes: 'all'/,
         /^ {2}system.ts:10: GET \/jobs\/{jobId} is open to the role customer.*shows: 'all'/,
         /^ {2}system.ts:11: the counter opened .*: opened_total/,
-        /^ {2}system.ts:13: the option defaults of the system old is gone/,
-        /^ {2}RECEIPTS: is gone, so remove it/,
         /^ {2}TOKENS_AUDIENCE: is missing/,
         /^ {2}DATABASE_URL: .* add sslmode=verify-full/,
       ].map((line) => expect.stringMatching(line)),
@@ -80,7 +77,7 @@ test.each(['outline', 'simulate', 'simulate --against sound', '--topology databa
   '`%s` lists each refusal too',
   (line) => {
     const { status, stderr } = runInProject(`${line} system.ts`);
-    expect(stderr).toMatch(/^tradewind: 7 things must change:\n( {2}system.ts:\d+: .+\n){7}$/);
+    expect(stderr).toMatch(/^tradewind: 6 things must change:\n( {2}system.ts:\d+: .+\n){6}$/);
     expect(status).toBe(2);
   },
   30_000,
@@ -88,7 +85,7 @@ test.each(['outline', 'simulate', 'simulate --against sound', '--topology databa
 
 test('the refusals of an old version are listed as those of the old version', () => {
   const { status, stderr } = runInProject('simulate --against refused sound/system.ts');
-  expect(stderr).toMatch(/^tradewind: the old version: 7 things must change:\n( {2}\S*system.ts:\d+: .+\n){7}$/);
+  expect(stderr).toMatch(/^tradewind: the old version: 6 things must change:\n( {2}\S*system.ts:\d+: .+\n){6}$/);
   expect(status).toBe(2);
 }, 30_000);
 

@@ -3,7 +3,6 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { openKeyStore } from '@tradewind/core/privacy/keys/open.ts';
 import { accessOf } from '@tradewind/core/services/access.ts';
-import { checkRemovedVariables } from '@tradewind/core/services/removed-settings.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { migrateService } from '@tradewind/host/migrate.ts';
 import { migrate as migrateLog } from '@tradewind/log/postgres/migrate.ts';
@@ -20,7 +19,6 @@ import { openForServing } from './open-database.ts';
  * @throws CodedError, with one line for a user
  */
 export async function migrateSystem(system: System, env: Environment, signal: AbortSignal): Promise<void> {
-  for (const { settings } of system.services) checkRemovedVariables(settings, env);
   const config = readOneDatabaseConfig(system, env);
   const { LOG_LEVEL, START_WITHIN_MS } = readConfig(serveSchema, env);
   const logger = systemLogger({ level: LOG_LEVEL });
