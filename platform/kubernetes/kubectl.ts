@@ -11,7 +11,17 @@ export interface Cluster {
 const MAX_OUTPUT_BYTES = 64_000_000;
 
 /**
+ * The defaults of kubectl that the `kuberc` in Kubernetes' manual changes, by verb. An interactive `delete` without an answer
+ * deletes nothing, and ends with 0. `KUBERC=off` would also drop the user's policy for credential plugins.
+ */
+const OWN_DEFAULTS = new Map([
+  ['delete', { flag: '--interactive', value: 'false' }],
+  ['apply', { flag: '--server-side', value: 'false' }],
+]);
+
+/**
  * Runs kubectl, which must be on the PATH.
+ * @param args begin with the verb.
  * @param input for its standard input.
  * @returns what it printed.
  * @throws Error in one line
@@ -20,7 +30,7 @@ export function kubectl(cluster: Cluster, args: string[], input?: string): Promi
   return new Promise((resolve, reject) => {
     const child = execFile(
       'kubectl',
-      [...targetFlags(cluster), ...args],
+      toArguments(cluster, args),
       { maxBuffer: MAX_OUTPUT_BYTES, env: process.env },
       (error, stdout, stderr) => {
         if (error) reject(new Error(summarizeKubectlError(error, stderr), { cause: error }));
@@ -70,7 +80,15 @@ async function* completeLines(stream: Readable): AsyncGenerator<string> {
 
 /** Starts kubectl; the caller reads its output as it comes. */
 export function kubectlProcess(cluster: Cluster, args: string[]): ChildProcess {
-  return spawn('kubectl', [...targetFlags(cluster), ...args], { stdio: ['ignore', 'pipe', 'pipe'], env: process.env });
+  return spawn('kubectl', toArguments(cluster, args), { stdio: ['ignore', 'pipe', 'pipe'], env: process.env });
+}
+
+/** Adds the cluster to a command, and each default that the user's preferences must not change. */
+function toArguments(cluster: Cluster, args: string[]): string[] {
+  const all = [...targetFlags(cluster), ...args];
+  const own = OWN_DEFAULTS.get(args[0] ?? '');
+  if (!own || args.some((word) => word.split('=')[0] === own.flag)) return all;
+  return [...all, `${own.flag}=${own.value}`];
 }
 
 export function targetFlags({ context, namespace }: Cluster): string[] {
