@@ -18,11 +18,14 @@ interface Operator {
   patch?: { deployment: string; file: string };
 }
 
+/** The version that is installed, and the earliest that is accepted. Before it, a failover can lose acknowledged writes. */
+const SAFE_VERSION = '1.30.3';
+
 const CLOUDNATIVE_PG: Operator = {
   title: "CloudNativePG's operator",
   namespace: 'cnpg-system',
   kind: 'clusters.postgresql.cnpg.io',
-  manifest: 'https://raw.githubusercontent.com/cloudnative-pg/cloudnative-pg/release-1.30/releases/cnpg-1.30.2.yaml',
+  manifest: `https://raw.githubusercontent.com/cloudnative-pg/cloudnative-pg/release-1.30/releases/cnpg-${SAFE_VERSION}.yaml`,
   variable: 'CLOUDNATIVE_PG_MANIFEST',
   patch: { deployment: 'cnpg-controller-manager', file: 'cloudnative-pg-operator.yaml' },
 };
@@ -81,7 +84,7 @@ async function apply(cluster: Cluster, file: string): Promise<string> {
 }
 
 /** Checks that a cluster has the operator and the plugin that the values need. @throws Error in one line */
-export async function requireCloudNativePG(cluster: TargetCluster, valueAt: ValueReader): Promise<void> {
+export async function requireCloudNativePG(cluster: TargetCluster, valueAt: ValueReader, say: Say): Promise<void> {
   if (!usesCloudNativePG(valueAt)) return;
   const cure =
     cluster.kind === undefined
@@ -89,10 +92,38 @@ export async function requireCloudNativePG(cluster: TargetCluster, valueAt: Valu
       : 'run `tradewind cluster up --cloudnative-pg`';
   if (!(await hasKind(cluster, DATABASE_ROLES)))
     throw new Error(
-      `${cluster.context} has no CloudNativePG 1.30 or later, which global.postgres.cloudNativePG needs: ${cure}`,
+      `${cluster.context} has no CloudNativePG ${SAFE_VERSION} or later, which global.postgres.cloudNativePG needs: ${cure}`,
     );
   if (valueAt('postgres', 'backups', 'bucket') && !(await hasKind(cluster, BARMAN_CLOUD.kind)))
     throw new Error(`${cluster.context} has no Barman Cloud plugin, which postgres.backups needs: ${cure}`);
+  await requireSafeOperator(cluster, valueAt, say);
+}
+
+/** Refuses an operator whose failover can lose writes. The user may lack the right to see its version, and is then told. */
+async function requireSafeOperator(cluster: TargetCluster, valueAt: ValueReader, say: Say): Promise<void> {
+  const named = valueAt('postgres', 'cloudNativePG', 'operatorNamespace');
+  const namespace = typeof named === 'string' ? named : CLOUDNATIVE_PG.namespace;
+  const versions = await readOperatorVersions({ ...cluster, namespace });
+  const unsafe = versions.find((version) => version.localeCompare(SAFE_VERSION, 'en', { numeric: true }) < 0);
+  if (unsafe !== undefined)
+    throw new Error(
+      `${cluster.context} has CloudNativePG ${unsafe}, whose failover can lose acknowledged writes: upgrade it to ${SAFE_VERSION}, as docs/operate/postgresql.md says`,
+    );
+  if (versions.length === 0)
+    say(
+      `The version of CloudNativePG in ${namespace} cannot be read. Check that it is at least ${SAFE_VERSION}, or a failover can lose acknowledged writes`,
+    );
+}
+
+/** Reads the versions from the tags of the operator's images. Its manifests and its chart give it the same label and container. */
+async function readOperatorVersions(cluster: Cluster): Promise<string[]> {
+  const images = await kubectl(cluster, [
+    'get',
+    'deployments',
+    '--selector=app.kubernetes.io/name=cloudnative-pg',
+    '--output=jsonpath={.items[*].spec.template.spec.containers[?(@.name=="manager")].image}',
+  ]).catch(() => '');
+  return images.split(' ').flatMap((image) => /:v?(\d+\.\d+\.\d+)[^/]*$/.exec(image)?.[1] ?? []);
 }
 
 /** Asks by a list in the namespace, since the user's rights may end there. */

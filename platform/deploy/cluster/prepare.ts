@@ -17,7 +17,7 @@ export async function prepareCluster(
   { cluster, valueAt, say }: { cluster: TargetCluster; valueAt: ValueReader; say: Say },
 ): Promise<object> {
   await checkNamespace(project, cluster);
-  await requireCloudNativePG(cluster, valueAt);
+  await requireCloudNativePG(cluster, valueAt, say);
   const present = await findAddons(cluster);
   if (!present.includes(STRIMZI) && runsServices(valueAt) && valueAt('kafka', 'enabled') !== false)
     await installStrimzi(cluster, say);
