@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (eb07611c). Put your changes into a file of values.
+# Written by `tradewind generate` (a5fe8258). Put your changes into a file of values.
 apiVersion: v2
 name: platform
 description: "All of Tradewind, on PostgreSQL, RabbitMQ and a Kafka of Strimzi's."
@@ -19,6 +19,6 @@ dependencies:
   - { name: service, alias: operator, condition: runAs.services, version: ">=0.1.0", repository: "file://../service" }
   - { name: service, alias: recover, condition: runAs.services, version: ">=0.1.0", repository: "file://../service" }
   - { name: operator, alias: tradewind-operator, condition: resilience.enabled, version: ">=0.1.0", repository: "file://../operator" }
-  - { name: service, alias: oneDatabase, condition: "runAs.oneDatabase,oneDatabase.development", version: ">=0.1.0", repository: "file://../service" }
-  - { name: service, alias: oneDatabaseLedger, condition: "runAs.oneDatabase,oneDatabaseLedger.development", version: ">=0.1.0", repository: "file://../service" }
+  - { name: service, alias: oneDatabase, condition: runAs.oneDatabase, version: ">=0.1.0", repository: "file://../service" }
+  - { name: service, alias: oneDatabaseLedger, condition: runAs.oneDatabase, version: ">=0.1.0", repository: "file://../service" }
   - { name: system, version: ">=0.1.0", repository: "file://../system" }

@@ -22,11 +22,6 @@ describeWith('helm', () => {
     expect(ok).toBe(true);
   });
 
-  test('values from before `runAs` existed install the services, and not the one Deployment beside them', () => {
-    const names = renderManifests([], '--set', 'runAs=null').map(({ metadata }) => metadata.name);
-    expect([names.includes('gateway'), names.includes('serve')]).toEqual([true, false]);
-  });
-
   test.each([
     ['runAs.oneDatabase=false', 'there is nothing to install'],
     ['listeners.audit.topics={a}', 'they need runAs.services'],

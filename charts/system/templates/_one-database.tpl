@@ -1,4 +1,4 @@
-{{/* Whether each service has pods of its own. Values that were written before `runAs` existed say yes. */}}
+{{/* Whether each service has pods of its own. The chart of a system that is part of another has no `runAs`, and says yes. */}}
 {{- define "platform.runsServices" -}}
 {{- if dig "services" true (.Values.runAs | default dict) }}yes{{ end -}}
 {{- end }}

@@ -3,7 +3,7 @@ import type { GeneratedFile } from '../files/decide.ts';
 import { hostedProgramsOf, workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';
 import { readTemplate, toJsonFile, VERSION } from '../toolkit.ts';
-import { oneDatabaseWorkloadsOf, workloadsOf, type Workload } from '../workloads.ts';
+import { oneDatabaseWorkloadsOf, workloadsOf } from '../workloads.ts';
 import { chartRules, objectiveAlerts } from './objectives.ts';
 import { serverRights } from './rights.ts';
 import { scalingValues } from './scaling.ts';
@@ -61,20 +61,15 @@ function takenPaths({ declared }: Project): string[] {
   return [...new Set([...served.map(({ path: each }) => each.split('/')[1] ?? ''), ...PATHS_OF_THE_GATEWAY])];
 }
 
-function conditionOf(kind: Workload['kind'], { system }: Project): string {
-  if (system.partOf === undefined) return 'condition: runAs.services, ';
-  // After `helm upgrade --reuse-values` from a chart without the ledger, that has no values, and must be left out.
-  return kind === 'job' ? 'condition: ledger.checksLedger, ' : '';
-}
-
 function chartDefinition(project: Project): string {
   const { chart, release, system } = project;
   const dependency = (name: string, more = '') =>
     `  - { name: ${name}, ${more}version: ">=0.1.0", repository: ${JSON.stringify(repositoryOf(project, name))} }`;
-  const workloads = workloadsOf(project).map(({ name, kind }) =>
+  const condition = system.partOf === undefined ? 'condition: runAs.services, ' : '';
+  const workloads = workloadsOf(project).map(({ name }) =>
     name === 'tradewind-operator'
       ? dependency('operator', `alias: ${name}, condition: resilience.enabled, `)
-      : dependency('service', `alias: ${name}, ${conditionOf(kind, project)}`),
+      : dependency('service', `alias: ${name}, ${condition}`),
   );
   const servers =
     system.partOf === undefined ? "on PostgreSQL, RabbitMQ and a Kafka of Strimzi's" : `as a part of ${system.partOf}`;
@@ -89,10 +84,8 @@ function chartDefinition(project: Project): string {
     'dependencies:',
     ...workloads,
     ...hostedProgramsOf(project).map((each) => dependency('service', `alias: ${workloadNameOf(each)}, `)),
-    // After `helm upgrade --reuse-values` from an older chart `runAs` is missing, and Helm installs a dependency whose
-    // condition is missing. The second condition is a value that is false by default.
     ...oneDatabaseWorkloadsOf(project).map(({ name }) =>
-      dependency('service', `alias: ${name}, condition: "runAs.oneDatabase,${name}.development", `),
+      dependency('service', `alias: ${name}, condition: runAs.oneDatabase, `),
     ),
     dependency('system'),
     '',

@@ -8,7 +8,6 @@
 {{- if and (not $isWanted) (or $global.ownClusters ($global.next).ownClusters) }}{{ fail "global.postgres.ownClusters needs global.postgres.cloudNativePG" }}{{ end }}
 {{- if last . }}
 {{- if not $postgres.enabled }}{{ fail "postgres.enabled is false: set global.postgres.cloudNativePG to false too, or name your server in global.postgres.host" }}{{ end }}
-{{- if not (and ($postgres.cloudNativePG).image ($postgres.backups).keys) }}{{ fail "the values of the last release lack the defaults for CloudNativePG: use --reset-then-reuse-values in place of --reuse-values" }}{{ end }}
 {{- include "platform.checkClusters" . }}
 {{- else if ($postgres.backups).bucket }}
 {{- fail "postgres.backups.bucket: this release has no database on CloudNativePG, so nothing would be backed up" }}
