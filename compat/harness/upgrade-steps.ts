@@ -6,7 +6,7 @@ import { createFolder } from '../../test/bed/bed.ts';
 export type Edits = Record<string, [text: string, replacement: string][]>;
 
 /** @throws if a file lacks a text, so that no edit outlives its reason */
-export function applyEdits(folder: string, edits: Edits): void {
+function applyEdits(folder: string, edits: Edits): void {
   for (const [name, replacements] of Object.entries(edits)) {
     const file = path.join(folder, name);
     for (const [text, replacement] of replacements) {

@@ -5,9 +5,7 @@ import { Project } from '../../test/bed/project.ts';
 import { commandOf } from '../../test/bed/versions.ts';
 import { InstallFolder } from '../../test/packages/install-folder.ts';
 import { applyEdit, instructionsIn } from '../../test/packages/page.ts';
-import { applyEdits } from '../harness/upgrade-steps.ts';
 import { released } from './release.ts';
-import { UPGRADE_STEPS } from './upgrade-steps.ts';
 
 const EXAMPLES = ['hotel', 'tickets', 'express-app', 'own-provider', 'parcels'];
 /** The manual's whole files, by the folder that gets them. Later pages build on earlier ones. */
@@ -15,8 +13,11 @@ const PAGES = {
   tutorial: ['start/tutorial', 'build/testing', 'build/parts', 'build/routes', 'build/commands'],
   tables: ['build/tables', 'build/projections', 'build/queries'],
   files: ['build/files'],
+  login: ['build/login'],
 };
-const SIMULATED = ['points', 'hotel', 'tickets', 'parcels/shipping', 'parcels/billing', 'tutorial', 'tables'];
+/** The examples whose READMEs install further packages, by the folder that gets them. */
+const WITH_PACKAGES = { tickets: 'tickets', notes: 'login' };
+const SIMULATED = ['points', 'hotel', 'tickets', 'notes', 'parcels/shipping', 'parcels/billing', 'tutorial', 'tables'];
 
 const top = new InstallFolder().useSharedInstall();
 const inFolder = (name: string) => new Project(top.bed, name);
@@ -26,11 +27,12 @@ afterAll(() => top.remove());
 beforeAll(() => {
   top.runSync(commandOf(released), 'new', 'points', '--from', String(process.env['TRADEWIND_TEST_TARBALL']));
   for (const name of EXAMPLES) cpSync(path.join(released.root, 'examples', name), top.path(name), { recursive: true });
-  inFolder('tickets').write('package.json', top.read('package.json'));
-  inFolder('tickets').copyExample('tickets', released.root);
+  for (const [name, example] of Object.entries(WITH_PACKAGES)) {
+    inFolder(name).write('package.json', top.read('package.json'));
+    inFolder(name).copyExample(example, released.root);
+  }
   for (const [name, pages] of Object.entries(PAGES))
     for (const page of pages) follow(path.join(released.root, `docs/${page}.md`), inFolder(name));
-  applyEdits(top.path(), UPGRADE_STEPS);
 });
 
 function follow(page: string, project: Project): void {

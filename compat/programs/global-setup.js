@@ -4,6 +4,6 @@ import { findRelease } from '../releases.ts';
 
 /** Installs the release from the git history, and today's package from its tarball. */
 export default async function setUp() {
-  const [root] = await Promise.all([installRelease(findRelease('0.8.0')), installToday()]);
+  const [root] = await Promise.all([installRelease(findRelease('0.9.0')), installToday()]);
   process.env.TRADEWIND_TEST_RELEASE = root;
 }

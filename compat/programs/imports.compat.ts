@@ -3,20 +3,8 @@ import { afterAll, expect, test } from '@jest/globals';
 import ts from 'typescript';
 import { InstallFolder } from '../../test/packages/install-folder.ts';
 import { BLOCKS, exampleIn, installBlocks } from '../../test/packages/blocks.ts';
-import { documentedCode, isAnnounced, readReleased, released } from './release.ts';
+import { documentedCode, isAnnounced, readAll, readReleased, released } from './release.ts';
 
-/** What the READMEs of the packed packages name without showing an import. */
-const NAMED_WITHOUT_PATH = {
-  '@tradewind/event-store/postgres/store.js': ['openPostgresEventStore'],
-  '@tradewind/log/kafka/log.js': ['openKafkaLog'],
-  '@tradewind/log/postgres/log.js': ['openPostgresLog'],
-  '@tradewind/resilience/bulkhead.js': ['Bulkhead'],
-  '@tradewind/resilience/errors.js': ['retryAfterMs'],
-  '@tradewind/resilience/postgres/rate-limiter.js': ['openPostgresRateLimit'],
-  '@tradewind/resilience/rate-limiter.js': ['RateLimiter'],
-  '@tradewind/tasks/postgres/tasks.js': ['openPostgresTasks'],
-  '@tradewind/tasks/rabbitmq/tasks.js': ['openRabbitTasks'],
-};
 const OPTIONS = '--strict --skipLibCheck --module nodenext --target es2024 --types node'.split(' ');
 
 const [project, withBlocks] = [new InstallFolder().useSharedInstall(), new InstallFolder()];
@@ -45,6 +33,20 @@ function toImported(symbol: ts.Symbol, checker: ts.TypeChecker): string {
   return `${isTypeOnly || !(flags & ts.SymbolFlags.Value) ? 'type ' : ''}${symbol.name}`;
 }
 
+/** Returns the names that each public path of the packed packages exports, as far as their READMEs show them. */
+function readBlockExports(): Record<string, string[]> {
+  const modules = JSON.parse(readReleased('platform/library/public-modules.json')) as Record<string, string>;
+  const pages = BLOCKS.map((name) => `packages/${name}/{README.md,docs/*.md}`);
+  const shown = new Set(readAll(released.root, pages).match(/\w+/g));
+  const entries = Object.entries(modules)
+    .filter(([name]) => name.startsWith('@tradewind/'))
+    .map(([name, file]) => {
+      const values = readReleased(file).match(/(?<=^export (?:async )?(?:function|class|const) )\w+/gm) ?? [];
+      return [name, values.filter((each) => shown.has(each))] as const;
+    });
+  return Object.fromEntries(entries);
+}
+
 /** Writes a module that imports each name, unless the changelog has the name or its path. */
 function toImports(modules: Record<string, string[]>): string {
   return Object.entries(modules)
@@ -63,9 +65,11 @@ test('each documented name of tradewind has a type, and loads', () => {
   project.runSync(process.execPath, '--import', 'tradewind/jest-preset', 'imports.ts');
 });
 
-test('the examples of the packed packages fit their types and run, and the adapters that they name load', () => {
+test('the examples of the packed packages fit their types and run, and each name that their READMEs show loads', () => {
   installBlocks(withBlocks);
-  withBlocks.write('adapters.ts', toImports(NAMED_WITHOUT_PATH));
+  const documented = readBlockExports();
+  expect(documented['@tradewind/log/kafka/log.js']).toContain('openKafkaLog');
+  withBlocks.write('adapters.ts', toImports(documented));
   for (const name of BLOCKS) withBlocks.write(`${name}.ts`, exampleIn(name, released.root));
   const files = ['adapters', ...BLOCKS].map((name) => `${name}.ts`);
   expect(withBlocks.typeErrors(...OPTIONS, ...files)).toEqual([]);

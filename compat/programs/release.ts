@@ -11,7 +11,7 @@ const USER_DOCS = [
   '{examples,charts,services/shop,platform/console}/**/*.md',
   'platform/{cli,client,library}/README.md',
 ];
-const NO_USER_DOCS = ['**/node_modules', 'docs/reference/compatibility.md', 'services/shop/released'];
+const NO_USER_DOCS = ['**/node_modules', 'docs/reference/compatibility.md'];
 
 /** Returns the text of all files that match, beneath a folder. */
 export function readAll(cwd: string, patterns: string[], exclude: string[] = ['**/node_modules']): string {
