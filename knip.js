@@ -15,7 +15,7 @@ export default {
         'scripts/package/{build,release}.ts',
         'compat/**/*.compat.ts',
         'compat/programs/global-setup.js',
-        'compat/{main,data/clients/**/*.*.*,data/{ferry,laundry,marina}/**/*,harness/publish-program}.ts',
+        'compat/{main,data/clients/**/*.*.*,data/{depot,ferry,laundry,marina}/**/*,harness/publish-program}.ts',
         'e2e/rate.ts',
         'e2e/{experiments,notes}/*.ts',
         'e2e/tickets/skaffold.ts',

@@ -4,6 +4,8 @@ import { readFileSync } from 'node:fs';
 export interface Release {
   version: string;
   commit: string;
+  /** The release's `FORMAT`. Releases before 0.9.0 have none. */
+  format?: number;
 }
 
 /** The listed releases, oldest first. */
@@ -19,4 +21,9 @@ export function findRelease(version: string): Release {
   const release = releases.find((each) => each.version === version);
   if (!release) throw new Error(`compat/releases.json lists no release ${version}.`);
   return release;
+}
+
+/** Whether a name is that of a release before this version. Today's code is before no release. */
+export function isBefore(name: string, version: string): boolean {
+  return releases.slice(0, releases.indexOf(findRelease(version))).some((each) => each.version === name);
 }

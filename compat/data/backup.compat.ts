@@ -8,13 +8,16 @@ import { launch } from '../../test/bed/launch.ts';
 import { Project } from '../../test/bed/project.ts';
 import { today, versionOf, type Version } from '../../test/bed/versions.ts';
 import { sql } from '../../test/harness/database.ts';
-import { releases } from '../releases.ts';
+import { startedReleases } from '../harness/scope.ts';
+import { isBefore } from '../releases.ts';
 
-const release = await versionOf(releases.at(-1)!);
+const backups = startedReleases
+  .filter(({ version }) => !isBefore(version, '0.8.0'))
+  .flatMap((release) => ['rooms', 'bookings'].map((service) => ({ release, service })));
 
-test.each(['rooms', 'bookings'])(
-  `a backup that ${release.name} has made of %s is restored under today's running services, and recovered`,
-  (service) =>
+test.each(backups)(
+  "a backup that $release.version has made of $service is restored under today's running services, and recovered",
+  ({ release, service }) =>
     withBed('backup', async (bed) => {
       const booked: string[] = [];
       async function start(checkout: Version) {
@@ -32,7 +35,7 @@ test.each(['rooms', 'bookings'])(
         return { hotel, system, book, administer };
       }
 
-      const before = await start(release);
+      const before = await start(await versionOf(release));
       const database = databaseOf(before.system.databaseUrl(service));
       await before.book();
       await before.administer(

@@ -12,9 +12,9 @@ import { holdAppends } from '../harness/hold-appends.ts';
 import { say } from '../harness/progress.ts';
 import { startVersion } from '../harness/running-version.ts';
 import { startedReleases } from '../harness/scope.ts';
-import { upgraded } from './upgraded.ts';
+import { folderOn } from './upgraded.ts';
 
-const FERRY = path.join(import.meta.dirname, 'ferry/system.ts');
+const ferryOn = (version: Version) => path.join(folderOn(version, 'ferry'), 'system.ts');
 /** More events than an aggregate has before its first snapshot. */
 const PLACES = 210;
 
@@ -47,7 +47,7 @@ describe.each(withDeclarations.filter((each) => startedReleases.includes(each)))
 
 /** Runs the ferry on a release, and kills it with a saga at each kind of step. @returns the release's responses */
 async function writeDataFolder(version: Version) {
-  const running = await startVersion(version, { system: FERRY });
+  const running = await startVersion(version, { system: ferryOn(version) });
   try {
     const ferry = await Ferry.enter(running);
     const opened = await ferry.operator.post('/decks', { body: { deckId: 'upper', places: PLACES } });
@@ -76,8 +76,7 @@ async function writeDataFolder(version: Version) {
 /** Runs the ferry on a data folder for as long as `act` takes. */
 async function runOn(version: Version, folder: string, act: (ferry: Ferry, target: Target) => Promise<void>) {
   say(`The declared system opens its data folder on ${version.name}`);
-  const system = version === today ? path.join(upgraded('ferry'), 'system.ts') : FERRY;
-  const running = await startVersion(version, { system, folder });
+  const running = await startVersion(version, { system: ferryOn(version), folder });
   try {
     await act(await Ferry.enter(running), running);
   } finally {

@@ -7,9 +7,7 @@ import { Laundry } from './clients/laundry.ts';
 import { say } from '../harness/progress.ts';
 import { startVersion } from '../harness/running-version.ts';
 import { startedReleases } from '../harness/scope.ts';
-import { upgraded } from './upgraded.ts';
-
-const LAUNDRY = path.join(import.meta.dirname, 'laundry/system.ts');
+import { folderOn } from './upgraded.ts';
 
 const withRetention = releases.slice(releases.indexOf(findRelease('0.6.0')));
 
@@ -33,7 +31,7 @@ test.each(withRetention.filter((each) => startedReleases.includes(each)))(
 /** Runs the laundry on a data folder for as long as `act` takes, and then makes the checks that need no data. */
 async function runOn(version: Version, folder: string, act: (laundry: Laundry) => Promise<void>): Promise<void> {
   say(`The laundry runs on ${version.name}`);
-  const system = version === today ? path.join(upgraded('laundry'), 'system.ts') : LAUNDRY;
+  const system = path.join(folderOn(version, 'laundry'), 'system.ts');
   const running = await startVersion(version, { system, folder });
   try {
     const laundry = await Laundry.enter(running);

@@ -9,26 +9,27 @@ import { enterMarina, type Marina, type MarinaClient } from './clients/marina/ma
 import { say } from '../harness/progress.ts';
 import { startVersion, type RunningVersion } from '../harness/running-version.ts';
 import { startedReleases } from '../harness/scope.ts';
-import { upgraded } from './upgraded.ts';
+import { folderOn, hasUpgraded } from './upgraded.ts';
 
 const withTenants = releases.slice(releases.indexOf(findRelease('0.4.0')));
 
 test.each(withTenants.filter((each) => startedReleases.includes(each)))(
   "the marina and its client of $version work on that release, and go on with its data on today's",
   async (release) => {
-    const fileIn = (folder: string) => findFileOf(release, path.join(import.meta.dirname, folder));
-    const { client } = (await import(fileIn('clients/marina'))) as { client: MarinaClient };
-    const options = { system: fileIn('marina'), folder: createFolder('marina') };
+    const clientFile = findFileOf(release, path.join(import.meta.dirname, 'clients/marina'));
+    const { client } = (await import(clientFile)) as { client: MarinaClient };
+    const folder = createFolder('marina');
+    const systemOn = (each: Version) =>
+      findFileOf(release, path.join(folderOn(each, 'marina'), hasUpgraded(each) ? 'upgraded' : '.'));
     const version = await versionOf(release);
 
-    const stored = await runOn(version, options, async (marina, running) => {
+    const stored = await runOn(version, { system: systemOn(version), folder }, async (marina, running) => {
       await client.begin(marina, 'released');
       await client.resume(marina, 'released');
       await client.begin(marina, 'upgraded');
       return readStored(client, marina, running);
     });
-    const system = findFileOf(release, path.join(upgraded('marina'), 'upgraded'));
-    await runOn(today, { ...options, system }, async (marina, running) => {
+    await runOn(today, { system: systemOn(today), folder }, async (marina, running) => {
       expect(await readStored(client, marina, running)).toMatchObject(stored);
       await client.resume(marina, 'upgraded');
       await client.begin(marina, 'later');

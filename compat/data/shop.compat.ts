@@ -5,10 +5,10 @@ import { withBed } from '../../test/bed/bed.ts';
 import { today, versionOf, type Version } from '../../test/bed/versions.ts';
 import { sql } from '../../test/harness/database.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
-import type { Release } from '../releases.ts';
+import { isBefore, type Release } from '../releases.ts';
 import { header, Shop, type Order } from './clients/shop.ts';
 import { holdAppends } from '../harness/hold-appends.ts';
-import { GROUPS, listDeadLetters, POISONED_QUEUE, publishPoison, waitForParked } from '../harness/poison.ts';
+import { groupsOf, listDeadLetters, POISONED_QUEUE, publishPoison, waitForParked } from '../harness/poison.ts';
 import { say } from '../harness/progress.ts';
 import { isCompose, reserveServers, startVersion, type RunningVersion } from '../harness/running-version.ts';
 import { startedReleases } from '../harness/scope.ts';
@@ -39,7 +39,8 @@ test.each(startedReleases)("what the shop of $version has left opens on today's,
 async function upgrade(release: Release, settings: NodeJS.ProcessEnv = {}): Promise<void> {
   say(`${release.version} writes its data`);
   // The shop of 0.8.0 stores its data as a system without the option `defaults` does.
-  const written = await writeData(await versionOf(release), { ...settings, TRADEWIND_DEFAULTS: '0.7' });
+  const own = release.version === '0.8.0' && { TRADEWIND_DEFAULTS: '0.7' };
+  const written = await writeData(await versionOf(release), { ...settings, ...own });
   say(`The data of ${release.version} opens on today's`);
   const running = await startVersion(today, { folder: written.folder, settings });
   try {
@@ -95,8 +96,11 @@ async function writeData(version: Version, settings: NodeJS.ProcessEnv) {
  */
 async function refuseNotification(running: RunningVersion, orderId: string) {
   const url = running.databaseUrl('notifications');
-  await sql(url, `alter table notifications add constraint refused check (order_id <> '${orderId}')`);
-  return () => sql(url, 'alter table notifications drop constraint refused');
+  const [table, condition] = isBefore(running.version.name, '0.9.0')
+    ? ['notifications', `order_id <> '${orderId}'`]
+    : ['events', `stream <> 'notify-customer:${orderId}'`];
+  await sql(url, `alter table ${table} add constraint refused check (${condition})`);
+  return () => sql(url, `alter table ${table} drop constraint refused`);
 }
 
 /**
@@ -106,7 +110,7 @@ async function refuseNotification(running: RunningVersion, orderId: string) {
 async function parkAnOrder(shop: Shop, running: RunningVersion) {
   await publishPoison(running, 'parked');
   await shop.place(withId('parked'));
-  const lots = GROUPS.map(async (group) => {
+  const lots = groupsOf(running.version).map(async (group) => {
     const records = await waitForParked(shop, group, ({ length }) => length === 2);
     expect(records).toMatchObject([{ code: 'message-from-the-future' }, { code: 'waits-behind' }]);
     return { group, records };

@@ -1,6 +1,9 @@
 import path from 'node:path';
+import type { Version } from '../../test/bed/versions.ts';
 import { copyUpgraded, type Edits } from '../harness/upgrade-steps.ts';
+import { isBefore } from '../releases.ts';
 
+/** The upgrade steps of 0.9.0, without which a later version refuses to open the data of these systems. */
 const EDITS = {
   ferry: {
     'tickets.ts': [
@@ -31,7 +34,13 @@ const EDITS = {
   },
 } satisfies Record<string, Edits>;
 
-/** Returns the folder of a system as its user has it after the upgrade steps of the changelog. */
-export function upgraded(name: keyof typeof EDITS): string {
-  return copyUpgraded(path.join(import.meta.dirname, name), EDITS[name]);
+/** Whether a user of this version has taken the upgrade steps. */
+export function hasUpgraded({ name }: Version): boolean {
+  return !isBefore(name, '0.9.0');
+}
+
+/** Returns the folder of a system as its user has it on a version. */
+export function folderOn(version: Version, name: keyof typeof EDITS): string {
+  const folder = path.join(import.meta.dirname, name);
+  return hasUpgraded(version) ? copyUpgraded(folder, EDITS[name]) : folder;
 }

@@ -1,12 +1,11 @@
 import path from 'node:path';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { nodeOf } from '../../test/bed/versions.ts';
+import { nodeOf, type Version } from '../../test/bed/versions.ts';
 import type { Shop } from '../data/clients/shop.ts';
+import { isBefore } from '../releases.ts';
 import type { Publication } from './publish-program.ts';
 import type { RunningVersion } from './running-version.ts';
 
-/** The groups that park the event in the releases. */
-export const GROUPS = ['order-history', 'orders.saga'];
 export const POISONED_QUEUE = 'payments.take-payment';
 
 export interface ParkedRecord {
@@ -24,8 +23,14 @@ export interface DeadLetter {
   envelope: Envelope;
 }
 
+/** Lists the groups that park the event in a release. */
+export function groupsOf({ name }: Version): string[] {
+  const views = ['order-history.view.orders.v1', 'order-history.view.audit-trail.v1'];
+  return [...(isBefore(name, '0.9.0') ? ['order-history'] : views), 'orders.saga'];
+}
+
 /**
- * Publishes an event and a command of a version that no program knows: both groups park the event, and the command
+ * Publishes an event and a command of a version that no program knows: the groups park the event, and the command
  * becomes a dead letter.
  */
 export async function publishPoison(running: RunningVersion, orderId: string): Promise<void> {

@@ -1,4 +1,18 @@
-import { releases } from '../releases.ts';
+import { FORMAT } from '@tradewind/chassis/postgres/standard.ts';
+import { releases, type Release } from '../releases.ts';
 
-/** The releases that are installed and started. With `COMPAT_SHORT=1`, that is only the newest. */
-export const startedReleases = process.env['COMPAT_SHORT'] === '1' ? releases.slice(-1) : releases;
+/** Returns the format of a release's databases. It is 0 for the releases that had no fence. */
+export function formatOf({ format = 0 }: Release): number {
+  return format;
+}
+
+/** The newest release that today's fence keeps from writing. */
+export const newestFencedRelease = releases.findLast((release) => formatOf(release) < FORMAT)!;
+
+/** The releases that are installed and started. */
+export const startedReleases = chooseReleases(process.env);
+
+function chooseReleases({ COMPAT_FENCE, COMPAT_SHORT }: NodeJS.ProcessEnv): readonly Release[] {
+  if (COMPAT_FENCE === '1') return [newestFencedRelease];
+  return COMPAT_SHORT === '1' ? releases.slice(-1) : releases;
+}
