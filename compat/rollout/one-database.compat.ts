@@ -7,17 +7,20 @@ import { Guests } from '../../test/bed/guests.ts';
 import { launch } from '../../test/bed/launch.ts';
 import { startLoad } from '../../test/bed/load.ts';
 import { Project } from '../../test/bed/project.ts';
+import type { ServedSystem } from '../../test/bed/topologies/serve.ts';
 import { today, versionOf, type Version } from '../../test/bed/versions.ts';
 import { sql, withClient } from '../../test/harness/database.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 import { say } from '../harness/progress.ts';
-import { releases } from '../releases.ts';
+import { formatOf, startedReleases } from '../harness/scope.ts';
 import { killHalfway } from './failing-job.ts';
 import { sayPause } from './figures.ts';
 
 const BOOKINGS_A_PHASE = 40;
 
-const release = await versionOf(releases.at(-1)!);
+const listed = startedReleases.at(-1)!;
+const release = await versionOf(listed);
+const format = formatOf(listed);
 const bed = new Bed('serve');
 afterAll(() => bed.close());
 
@@ -53,16 +56,13 @@ test(`the hotel under \`serve\` is upgraded from ${release.name} under load, aft
     expect(refused).toMatchObject({ code: 2, err: expect.stringContaining('is in use') });
   });
   await phase(`A process of ${release.name} restarts`, () => system.kill('', 0));
-  expect(await formats()).toEqual([0, 0, 0]);
+  expect(await formats()).toEqual([format, format, format]);
 
   const beganAt = new Date();
   await phase('The rollout', () => system.roll(current));
   expect(await formats()).toEqual([FORMAT, FORMAT, FORMAT]);
-  await phase(`A process of ${release.name} starts again`, async () => {
-    const late = released.with({ PORT: '0' }).start('serve');
-    bed.defer(() => late.stop('SIGKILL'));
-    await late.waitUntil('it takes the fence for a pause', () => (late.out + late.err).includes('asked for a pause'));
-  });
+  if (format < FORMAT) await phase(`A process of ${release.name} starts again`, () => expectPause(released));
+  else await phase(`A rollback to ${release.name}`, () => system.roll(released));
   const visits = await stopLoad();
 
   expect(guests.client.failures).toEqual([]);
@@ -80,11 +80,20 @@ test(`the hotel under \`serve\` is upgraded from ${release.name} under load, aft
     `${waits.length} requests were sent again during the rollout, after up to ${Math.max(0, ...waits.map(({ at, sentAt }) => Math.round(at - sentAt)))} ms`,
   );
   await sayPause(system.databaseUrl('bookings'), beganAt);
+  if (format < FORMAT) await expectRollbackToBeRefused(system, released);
+}, 600_000);
 
+async function expectPause(released: Project): Promise<void> {
+  const late = released.with({ PORT: '0' }).start('serve');
+  bed.defer(() => late.stop('SIGKILL'));
+  await late.waitUntil('it takes the fence for a pause', () => (late.out + late.err).includes('asked for a pause'));
+}
+
+async function expectRollbackToBeRefused(system: ServedSystem, released: Project): Promise<void> {
   say(`A rollback to ${release.name} is refused`);
   await Promise.all(system.processes.map((each) => each.stop()));
   expect(await released.with({ PORT: '0', START_WITHIN_MS: '5000' }).start('serve').ended).toMatchObject({
     code: 1,
     err: expect.stringContaining('an earlier release of Tradewind cannot write'),
   });
-}, 600_000);
+}

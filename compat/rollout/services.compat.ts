@@ -27,14 +27,16 @@ import { sql, withClient } from '../../test/harness/database.ts';
 import { serviceNames } from '../../test/harness/shop-processes.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 import { say } from '../harness/progress.ts';
-import { releases } from '../releases.ts';
+import { formatOf, startedReleases } from '../harness/scope.ts';
 import { killHalfway } from './failing-job.ts';
 import { sayPause } from './figures.ts';
 
 const RUN = 'rollout';
 const ORDERS_A_PHASE = 60;
 
-const release = await versionOf(releases.at(-1)!);
+const listed = startedReleases.at(-1)!;
+const release = await versionOf(listed);
+const format = formatOf(listed);
 
 test(
   `the shop on Kafka and RabbitMQ is upgraded from ${release.name} under load, service by service, after a migration and a start have failed`,
@@ -69,7 +71,7 @@ test(
       await phase(`orders of ${release.name} restarts`, () =>
         fleet.stop('orders', release).then(() => fleet.start('orders', release)),
       );
-      expect(await withClient(url('orders'), readFormat)).toBe(0);
+      expect(await withClient(url('orders'), readFormat)).toBe(format);
 
       const beganAt = new Date();
       for (const service of serviceNames)
@@ -81,8 +83,10 @@ test(
       expect(await withClient(url('orders'), readFormat)).toBe(FORMAT);
       await phase(`Each service of ${release.name} starts again`, async () => {
         for (const { name } of shop.services) fleet.processOf(name, release).start();
+        const isReady = () => fleet.processOf('orders', release).isReady();
         await sleep(15_000);
-        expect(await fleet.processOf('orders', release).isReady()).toBe(false);
+        if (format < FORMAT) expect(await isReady()).toBe(false);
+        else await waitUntil(`orders of ${release.name} serves again`, isReady, { withinMs: PATIENCE_MS });
         await Promise.all(shop.services.map(({ name }) => fleet.stop(name, release)));
       });
       await load.stop();

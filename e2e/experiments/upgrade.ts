@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { STORED_FORMAT } from '@tradewind/chassis/postgres/fence.ts';
 import { FORMAT } from '@tradewind/chassis/postgres/standard.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
-import { releases } from '../../compat/releases.ts';
+import { formatOf, newestFencedRelease } from '../../compat/harness/scope.ts';
 import { describeFailures } from '../../test/bed/client.ts';
 import { experiment, judgeLedger, report } from '../../test/bed/experiment.ts';
 import { Guests } from '../../test/bed/guests.ts';
@@ -15,14 +15,15 @@ import { today, versionOf } from '../../test/bed/versions.ts';
 import { seconds, setValues } from '../kind/cloudnative-pg/stage.ts';
 import { nodePortOrigin } from '../kind/own-system/servers.ts';
 
-// Deploys the hotel of the newest release to the kind cluster CLUSTER, and upgrades it from today's tarball under load.
+// Deploys the hotel of the newest release with an earlier format to the kind cluster CLUSTER, and
+// upgrades it from today's tarball under load.
 
 const SERVICES = ['rooms', 'bookings'];
 const VALUES = 'deploy/values.yaml';
 const ENDS = `from events where envelope ->> 'type' ~ 'bookings.(confirmed|cancelled)'`;
 
 await experiment(async (bed) => {
-  const release = await versionOf(releases.at(-1)!);
+  const release = await versionOf(newestFencedRelease);
   const hotel = await installProject(bed, { name: 'lodge', example: 'hotel', version: release });
   setValues(hotel, {
     'rabbitmq.schedulers': 1,
@@ -52,12 +53,12 @@ await experiment(async (bed) => {
   hotel.copyExample('hotel', today.root);
   const stopLoad = startLoad({ perSecond: readNumber('LOAD', 3) }, guests.visit);
   await deployInVain({ 'rooms.migration.args': ['no-such-program'] }, /pre-upgrade hooks failed/);
-  await expectFormat('a Job fails', 0);
+  await expectFormat('a Job fails', formatOf(newestFencedRelease));
   await deployInVain(
     Object.fromEntries(SERVICES.map((each) => [`${each}.args`, ['no-such-program']])),
     /not ready: .*rooms-/,
   );
-  await expectFormat('the new pods never start', 0);
+  await expectFormat('the new pods never start', formatOf(newestFencedRelease));
 
   const beganAt = new Date().toISOString();
   await system.deploy();
