@@ -27,5 +27,7 @@ test.each([
 ])("`%s` does not depend on the user's kuberc", async (given, sent) => {
   const expected = `--namespace hotel ${sent}`;
   expect(await kubectl(cluster, given.split(' '))).toBe(expected);
-  expect(await Array.fromAsync(kubectlLines(cluster, given.split(' ')))).toEqual([expected]);
+  const lines: string[] = [];
+  for await (const line of kubectlLines(cluster, given.split(' '))) lines.push(line);
+  expect(lines).toEqual([expected]);
 });
