@@ -58,7 +58,7 @@ function toImports(modules: Record<string, string[]>): string {
 
 test('each documented name of tradewind has a type, and loads', () => {
   const documented = readDocumentedExports();
-  expect(Object.keys(documented)).toHaveLength(25);
+  expect(Object.keys(documented)).toHaveLength(30);
   project.write('imports.ts', toImports(documented));
   project.write('pages.ts', toImports({ 'tradewind/console': 'call Failure pages Panel Table usePolled'.split(' ') }));
   expect(project.typeErrors(...OPTIONS, 'imports.ts', 'pages.ts')).toEqual([]);
