@@ -53,7 +53,7 @@ test(`the hotel under \`serve\` is upgraded from ${release.name} under load, aft
   });
   await phase("Today's process cannot start, since its port is taken", async () => {
     const refused = await current.with({ PORT: String(system.processes[0]?.port) }).start('serve').ended;
-    expect(refused).toMatchObject({ code: 2, err: expect.stringContaining('is in use') });
+    expect(refused).toMatchObject({ code: 2, err: expect.stringMatching(/is in use|another program listens/) });
   });
   await phase(`A process of ${release.name} restarts`, () => system.kill('', 0));
   expect(await formats()).toEqual([format, format, format]);
