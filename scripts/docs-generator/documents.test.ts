@@ -114,6 +114,5 @@ test('the reference has each option of a system', () => {
     ?.match(/^\|[^|]+/gm)
     ?.join();
   expect(options).toContain('platformRole');
-  const deprecated = source.match(/(?<=@deprecated .*\n +)\w+/g);
-  expect(options.filter((option) => !named?.includes(`\`${option}\``))).toEqual(deprecated);
+  expect(options.filter((option) => !named?.includes(`\`${option}\``))).toEqual([]);
 });
