@@ -7,18 +7,16 @@ export function formatOf({ format = 0 }: Release): number {
 }
 
 /** The newest release that today's fence keeps from writing. */
-export const newestFencedRelease = findNewestFenced();
+export const newestFencedRelease = findNewest((release) => formatOf(release) < FORMAT);
 
-/** The releases that are installed and started. */
-export const startedReleases = chooseReleases(process.env);
+/** The releases that are installed and started. With `COMPAT_SHORT=1`, that is only the newest. */
+export const startedReleases = process.env['COMPAT_SHORT'] === '1' ? releases.slice(-1) : releases;
 
-function chooseReleases({ COMPAT_FENCE, COMPAT_SHORT }: NodeJS.ProcessEnv): readonly Release[] {
-  if (COMPAT_FENCE === '1') return [newestFencedRelease];
-  return COMPAT_SHORT === '1' ? releases.slice(-1) : releases;
-}
+/** The release from which a rollout starts. It is the newest, unless `COMPAT_FENCE=1` asks for one with an earlier format. */
+export const rolloutRelease = process.env['COMPAT_FENCE'] === '1' ? newestFencedRelease : findNewest(() => true);
 
-function findNewestFenced(): Release {
-  const found = releases.findLast((release) => formatOf(release) < FORMAT);
-  if (!found) throw new Error(`compat/releases.json lists no release with a format before ${FORMAT}.`);
+function findNewest(fits: (release: Release) => boolean): Release {
+  const found = releases.findLast(fits);
+  if (!found) throw new Error('compat/releases.json lists no release that fits.');
   return found;
 }

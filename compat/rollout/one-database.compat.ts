@@ -12,15 +12,14 @@ import { today, versionOf, type Version } from '../../test/bed/versions.ts';
 import { sql, withClient } from '../../test/harness/database.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 import { say } from '../harness/progress.ts';
-import { formatOf, startedReleases } from '../harness/scope.ts';
+import { formatOf, rolloutRelease } from '../harness/scope.ts';
 import { killHalfway } from './failing-job.ts';
 import { sayPause } from './figures.ts';
 
 const BOOKINGS_A_PHASE = 40;
 
-const listed = startedReleases.at(-1)!;
-const release = await versionOf(listed);
-const format = formatOf(listed);
+const release = await versionOf(rolloutRelease);
+const format = formatOf(rolloutRelease);
 const bed = new Bed('serve');
 afterAll(() => bed.close());
 

@@ -27,16 +27,15 @@ import { sql, withClient } from '../../test/harness/database.ts';
 import { serviceNames } from '../../test/harness/shop-processes.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 import { say } from '../harness/progress.ts';
-import { formatOf, startedReleases } from '../harness/scope.ts';
+import { formatOf, rolloutRelease } from '../harness/scope.ts';
 import { killHalfway } from './failing-job.ts';
 import { sayPause } from './figures.ts';
 
 const RUN = 'rollout';
 const ORDERS_A_PHASE = 60;
 
-const listed = startedReleases.at(-1)!;
-const release = await versionOf(listed);
-const format = formatOf(listed);
+const release = await versionOf(rolloutRelease);
+const format = formatOf(rolloutRelease);
 
 test(
   `the shop on Kafka and RabbitMQ is upgraded from ${release.name} under load, service by service, after a migration and a start have failed`,
