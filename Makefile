@@ -21,7 +21,7 @@ export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RA
 
 .PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak test-orms e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-programs compat-images compat-data compat-rollout lint docs schemas bench budget check figures clean
 
-COMMON := demo|start|up|down|up-compose|simulate|test|lint|docs|e2e|bench|help-all
+COMMON := demo|start|up|down|up-compose|simulate|check|test|lint|docs|e2e|bench|help-all
 LIST = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
 
 help: ## list the common targets
@@ -72,7 +72,7 @@ install: ## load the images into the kind cluster, unless LOAD_IMAGES=0, and ins
 	@[ "$(LOAD_IMAGES)" = 0 ] || { workers=$$(kind get nodes --name $(CLUSTER) | grep -v control-plane | paste -s -d , -); \
 	  kind load docker-image --name $(CLUSTER) $${workers:+--nodes "$$workers"} $(IMAGES:%=tradewind/%:$(TAG)); }
 	@$(FAVOUR_PROXY)
-	@kubectl --context $(KUBE_CONTEXT) apply --filename k8s/namespace.yaml
+	@kubectl --context $(KUBE_CONTEXT) apply --server-side=false --filename k8s/namespace.yaml
 	@kubectl --context $(KUBE_CONTEXT) apply --server-side --force-conflicts --filename charts/operator/crds
 	@helm dependency build $(CHART) >/dev/null
 	helm --kube-context $(KUBE_CONTEXT) upgrade --install tradewind $(CHART) --namespace tradewind --create-namespace --wait --timeout 10m \
@@ -111,6 +111,10 @@ test: ## run the quick tests, which need neither a container nor a whole platfor
 	@./scripts/install complete
 	@npm test --silent -- $(or $(strip $(ONLY)),--config test/jest/quick.config.js)
 	@echo 'Not part of this target: long simulations and charts (make test-slow), whole platforms (make test-scenarios), real brokers (make test-brokers), packed packages (make test-packages), earlier releases (make compat).'
+
+check: ## lint, type-check and test what your change can reach: scripts/change/README.md (BASE=commit ALL=1)
+	@./scripts/install complete
+	@./scripts/check-change
 
 test-slow: ## run the tests that make test leaves out for their length: many seeds, many processes, the charts
 	@./scripts/install complete
@@ -157,11 +161,11 @@ examples/insights/.venv/installed: examples/insights/requirements.txt examples/i
 
 compat: compat-programs compat-data compat-rollout ## check what an upgrade promises: docs/reference/compatibility.md
 
-compat-programs: ## check the code and the names that 0.8.0 documented against the packed package (needs the git history)
+compat-programs: ## check the code and the names that 0.9.0 documented against the packed package (needs the git history)
 	@./scripts/install complete
 	@npm run --silent test:programs -- --testPathIgnorePatterns=/images.compat
 
-compat-images: ## build and start the Dockerfiles and the chart that 0.8.0 generated, with the packed package (needs the git history, Docker and helm)
+compat-images: ## build and start the Dockerfiles and the chart that 0.9.0 generated, with the packed package (needs the git history, Docker and helm)
 	@./scripts/install complete
 	@npm run --silent test:programs -- compat/programs/images
 
@@ -169,7 +173,7 @@ compat-data: ## let each release store data, and open it with the current code (
 	@./scripts/install complete
 	@$(NODE) compat/main.ts $(if $(filter compose,$(TOPOLOGY)),compat/data/shop,compat/data/)
 
-compat-rollout: ## under load, upgrade the newest release under `serve`, or with TOPOLOGY=compose as services on Kafka and RabbitMQ (needs the git history)
+compat-rollout: ## under load, upgrade the newest release under `serve`, or with TOPOLOGY=compose as services on Kafka and RabbitMQ (needs the git history; COMPAT_FENCE=1 starts from the newest release with an earlier format)
 	@./scripts/install complete
 	@COMPAT_SHORT=1 $(NODE) compat/main.ts compat/rollout/$(if $(filter compose,$(TOPOLOGY)),services,one-database)
 
