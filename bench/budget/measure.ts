@@ -7,8 +7,6 @@ import { estimate, totalOf } from './estimate.ts';
 import type { Load } from './loads/load.ts';
 import type { Site } from './site.ts';
 
-/** A round counts this many calls, or as many as fit into this time. */
-const COUNTED = { calls: 20, ms: 4_000 };
 const ROUNDS = Number(process.env.R ?? 3);
 
 export interface Measurement extends Measured {
@@ -35,9 +33,7 @@ export async function measure(site: Site, load: Load, isEnough: (first: Measured
 
 /** Calls a feature at its steady pace. @returns the work of one call */
 async function playRound(site: Site, load: Load): Promise<Sample> {
-  const counted = Math.min(COUNTED.calls, Math.ceil(COUNTED.ms / load.slotMs));
-  // The first calls prepare statements, and wake the jobs.
-  const warmUps = load.warmUps ?? Math.ceil(counted / 3);
+  const { counted = 16, warmUps = Math.ceil(counted / 4) } = load;
   const ids = Array.from({ length: warmUps + counted }, () => randomUUID());
   const samples: Sample[] = [];
   await site.vacuum();
@@ -50,5 +46,6 @@ async function playRound(site: Site, load: Load): Promise<Sample> {
     samples.push(await site.sample());
   }
   await load.verify?.(ids);
+  if (process.env.DUMP) (await import('node:fs')).appendFileSync(process.env.DUMP, JSON.stringify({ key: load.key, things: load.things ?? 1, s: samples.slice(warmUps).map((x) => Object.fromEntries(x)) }) + '\n'); // DEV
   return estimate(samples.slice(warmUps));
 }

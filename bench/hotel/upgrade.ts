@@ -107,4 +107,4 @@ const method =
   `Afterwards ${CANCELLED} of the waiting bookings are cancelled. The run fails unless each request has succeeded, each booking has its outcome, and the ledger holds.`;
 
 const limits =
-  'The earlier processes cannot write once the first new one has raised the fence. A saga whose partition one of them holds waits until that process stops.';
+  'If the format of the data changes, the earlier processes cannot write once the first new one has raised the fence. A saga whose partition one of them holds then waits until that process stops.';

@@ -11,7 +11,9 @@ export interface Load {
   slotMs: number;
   /** How many of the row's things one call has, such as the items of a list. Default: 1. */
   things?: number;
-  /** How many calls come before those that count. Default: a third as many as count. */
+  /** How many calls of a round count. Default: 16. */
+  counted?: number;
+  /** How many calls come before those, to prepare statements and wake the jobs. Default: a quarter as many. */
   warmUps?: number;
   /** Makes one call, and rejects unless its answer is right. @param id is new for each call */
   call(id: string): Promise<unknown>;

@@ -51,6 +51,7 @@ export const shop: Suite = {
       const next = cycle(USUAL.customers * size);
       return {
         slotMs: 800,
+        counted: 10,
         call: (orderId) => placeOrder(site, size, orderId, next()),
         verify: (orderIds) => untilConfirmed(site, orderIds),
       };

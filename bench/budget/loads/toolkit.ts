@@ -60,7 +60,8 @@ function untilSent(client: Client, readerIds: string[], count: number): Promise<
 function read({ client }: Site, size: Size): Load {
   const next = cycle(READ_NOTES);
   return {
-    slotMs: 40,
+    slotMs: 50,
+    warmUps: 10,
     async call() {
       const { version } = await client.call<{ version: number }>(`/notes/read${size}-${next()}`);
       assert.equal(version, USUAL.events * size);
@@ -72,7 +73,8 @@ function read({ client }: Site, size: Size): Load {
 function session({ client }: Site, size: Size): Load {
   const next = cycle(USUAL.sessions * size);
   return {
-    slotMs: 40,
+    slotMs: 50,
+    warmUps: 10,
     async call() {
       const sessionId = `session-${next()}`;
       const answer = await client.call('/me', undefined, { token: '', headers: { cookie: `session=${sessionId}` } });
@@ -85,6 +87,7 @@ function page({ client }: Site, size: Size): Load {
   const next = cycle((USUAL.rows / SHELF) * size);
   return {
     slotMs: 60,
+    warmUps: 10,
     async call() {
       const { items } = await client.call<Page>(`/items?shelfId=past-${next()}&limit=${USUAL.page * size}`);
       assert.equal(items.length, USUAL.page * size);
@@ -95,6 +98,7 @@ function page({ client }: Site, size: Size): Load {
 function ofSeats(path: string, usual: { items: number; slotMs: number }) {
   return ({ client }: Site, size: Size): Load => ({
     slotMs: usual.slotMs * size,
+    ...(size > 1 && { counted: 2 }),
     things: usual.items * size,
     call(groupId) {
       const seats = idsOf(groupId, usual.items * size).map((seatId) => ({ seatId }));
@@ -152,6 +156,7 @@ function rebuild({ client }: Site, size: Size): Load {
   const slotMs = size === 1 ? 1_400 : 5_000;
   return {
     slotMs,
+    counted: size === 1 ? 2 : 1,
     things: USUAL.rows * size,
     async call() {
       let { state } = await client.call<{ state: string }>(path, null);
@@ -171,12 +176,14 @@ export const toolkit: Suite = {
   features: {
     'a command': ({ client }, size) => ({
       slotMs: 100,
+      warmUps: 10,
       call: (noteId) => client.call('/notes', { noteId, lines: linesOf(USUAL.lines * size) }),
     }),
     'a read': read,
     'a session': session,
     'a webhook': ({ client }, size) => ({
       slotMs: 100,
+      warmUps: 10,
       call(noteId) {
         const delivery = { noteId, lines: linesOf(USUAL.lines * size) };
         const signature = createHmac('sha256', 'not-a-secret').update(JSON.stringify(delivery)).digest('hex');
@@ -211,6 +218,6 @@ export const toolkit: Suite = {
       verify: (ids) => untilSent(client, ids, 1),
     }),
     'a waiting command': waitingCommand,
-    [IDLE]: () => ({ slotMs: 60_000, warmUps: 0, call: async () => undefined }),
+    [IDLE]: () => ({ slotMs: 60_000, counted: 1, warmUps: 0, call: async () => undefined }),
   },
 };
