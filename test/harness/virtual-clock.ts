@@ -1,4 +1,4 @@
-import type { Clock } from '@tradewind/chassis/clock.ts';
+import { sleepBy, type Clock } from '@tradewind/chassis/clock.ts';
 
 interface Timer {
   dueAt: number;
@@ -11,7 +11,7 @@ interface Timer {
  */
 export class VirtualClock implements Clock {
   #now = Date.UTC(2026, 0, 1);
-  #timers: Timer[] = [];
+  readonly #timers: Timer[] = [];
   #pumping = false;
 
   now(): number {
@@ -28,23 +28,13 @@ export class VirtualClock implements Clock {
     this.#timers.splice(later < 0 ? this.#timers.length : later, 0, timer);
     this.#pump();
     return () => {
-      this.#timers = this.#timers.filter((each) => each !== timer);
+      const index = this.#timers.indexOf(timer);
+      if (index >= 0) this.#timers.splice(index, 1);
     };
   }
 
   sleep(ms: number, signal?: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      if (signal?.aborted) return resolve();
-      const cancel = this.after(ms, resolve);
-      signal?.addEventListener(
-        'abort',
-        () => {
-          cancel();
-          resolve();
-        },
-        { once: true },
-      );
-    });
+    return sleepBy((delayMs, task) => this.after(delayMs, task), ms, signal);
   }
 
   /** Waits for `condition`, in virtual time. @throws when it does not come about within `ms`. */
@@ -65,9 +55,8 @@ export class VirtualClock implements Clock {
     this.#pumping = true;
     setImmediate(() => {
       this.#pumping = false;
-      const [next, ...rest] = this.#timers;
+      const next = this.#timers.shift();
       if (!next) return;
-      this.#timers = rest;
       this.#now = Math.max(this.#now, next.dueAt);
       next.task();
       this.#pump();

@@ -1,4 +1,4 @@
-import type { Clock } from '@tradewind/chassis/clock.ts';
+import { sleepBy, type Clock } from '@tradewind/chassis/clock.ts';
 
 interface ManualTimer {
   at: number;
@@ -27,14 +27,7 @@ export class ManualClock implements Clock {
   }
 
   sleep(ms: number, signal?: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      if (signal?.aborted) return resolve();
-      const cancel = this.after(ms, resolve);
-      signal?.addEventListener('abort', () => {
-        cancel();
-        resolve();
-      });
-    });
+    return sleepBy((delayMs, task) => this.after(delayMs, task), ms, signal);
   }
 
   /** Runs the timers due within `ms` in order, each with all that follows from it. */
