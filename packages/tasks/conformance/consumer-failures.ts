@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { tasksErrors, type Task, type Tasks } from '../port.ts';
 import {
   findDepth,
   done,
@@ -68,7 +69,7 @@ export function consumerFailuresConformance(use: () => TasksTestBed): void {
     const fanout = await exchange('fanout');
     const names = [name('replica'), name('replica'), name('replica')] as const;
     const replicas = await Promise.all(
-      names.slice(1).map((queue) => startWorker({ queue, prefetch: 5, temporary: { exchange: fanout } })),
+      names.slice(1).map((queue) => startWorker({ queue, prefetch: 5, temporary: { exchanges: [fanout] } })),
     );
     await tasks.declare({
       exchanges: [],
@@ -116,19 +117,32 @@ export function consumerFailuresConformance(use: () => TasksTestBed): void {
   test('a process that was stopped for too long gets broadcasts again, in a new temporary queue', async () => {
     const { tasks, name, exchange, until } = use();
     const fanout = await exchange('fanout');
+    const direct = await exchange('direct');
     const queue = name('replica');
-    const stale = await startWorker({ queue, prefetch: 5, temporary: { exchange: fanout } });
+    const stale = await startWorker({ queue, prefetch: 5, temporary: { exchanges: [fanout, direct] } });
     const watching = await tasks.consume((await use().queue()).name, { prefetch: 1 }, async () => done);
     stale.pause();
     await until('its queue is gone', async () => (await findDepth(tasks, queue)) === undefined);
     stale.resume();
     await until('its queue is back', async () => (await findDepth(tasks, queue)) !== undefined);
-    // The queue is bound a moment after it has come back, and a broadcast in between does not reach it.
-    await until('it got the news', async () => {
-      await tasks.publish([task(fanout, '', 'news')]);
-      return stale.received().includes('news');
-    });
+    // RabbitMQ binds a queue a moment after it has come back. Only a direct exchange tells a publisher of a missing
+    // binding, and that one is bound last.
+    await until('its queue is bound', () => isRouted(tasks, task(direct, '', 'probe')));
+    await tasks.publish([task(fanout, '', 'news')]);
+    await until('it got the news', () => stale.received().includes('news'));
+    expect(stale.received()).toEqual(['probe', 'news']);
     await stale.kill();
     await watching.stop();
   });
+}
+
+/** Publishes a message to a direct exchange, and tells whether a queue was bound for it. */
+async function isRouted(tasks: Tasks, message: Task): Promise<boolean> {
+  try {
+    await tasks.publish([message]);
+    return true;
+  } catch (error) {
+    if (tasksErrors.is(error, 'unroutable')) return false;
+    throw error;
+  }
 }

@@ -21,7 +21,8 @@ export interface TasksUnderTest {
 export interface WorkerJob {
   queue: string;
   prefetch: number;
-  temporary?: { exchange: string };
+  /** The exchanges that the temporary queue is bound to, in this order, with the empty pattern. */
+  temporary?: { exchanges: string[] };
 }
 
 export interface RemoteWorker {

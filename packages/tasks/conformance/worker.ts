@@ -24,7 +24,7 @@ export async function startLocalWorker(
     await tasks.declare({
       exchanges: [],
       queues: [{ name: queue, temporary: true }],
-      bindings: [{ exchange: temporary.exchange, queue, pattern: '' }],
+      bindings: temporary.exchanges.map((exchange) => ({ exchange, queue, pattern: '' })),
     });
   await tasks.consume(queue, { prefetch }, async ({ envelope }) => {
     received.push(envelope.id);
