@@ -112,11 +112,10 @@ test('every reference leads into the document', () => {
 
 test("the document is valid by AsyncAPI's own schema", () => {
   const official = createRequire(import.meta.url)('@asyncapi/specs/schemas/3.0.0-without-$id.json') as object;
-  const validate = new Ajv({ meta: false, validateSchema: false, validateFormats: false, strict: false }).compile(
-    official,
-  );
+  const validate = addFormats.default(new Ajv({ meta: false, validateSchema: false, strict: false })).compile(official);
   expect([validate(document), validate.errors]).toEqual([true, null]);
   expect(validate({ ...document, servers: { kafka: { host: 'kafka' } } })).toBe(false);
+  expect(validate({ ...document, id: 'not a URI' })).toBe(false);
 });
 
 test('the payload of a message accepts an event with any id and nested data, and refuses wrong data', () => {
