@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+import { waitUntil } from '../../test/harness/wait-until.ts';
 import { openHistoryFile, type HistoryFileOptions } from './history-file.ts';
 import { readHistory } from './read-history.ts';
 
@@ -136,6 +136,5 @@ test('nothing of a file that was put into UTF-8 is left behind', async () => {
   await read(utf16be());
   const added = listCopies().filter((name) => !before.includes(name));
   // A test in another process may have a copy there for a moment.
-  await setTimeout(added.length > 0 ? 1_000 : 0);
-  expect(listCopies().filter((name) => added.includes(name))).toEqual([]);
+  await waitUntil('the copies are gone', () => !listCopies().some((name) => added.includes(name)), { withinMs: 30_000 });
 });

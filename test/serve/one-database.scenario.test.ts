@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { withParameters } from '@tradewind/chassis/postgres/hosts.ts';
@@ -209,7 +208,7 @@ test('a pause stops every process and fences its statements, and a move does so 
   await pauses.resume();
   await expect(store!.listStreams('', '', 1)).rejects.toThrow('the system has moved');
   await expect(bed.serve(small)).rejects.toMatchObject(refusal('database-left', /tradewind move/));
-  await sleep(100);
+  await waitUntil('the process knows of the move', async () => (await running.health.unreadyReasons()).includes('moved'));
   expect(await running.health.unreadyReasons()).toEqual(['moved']);
 
   await unmarkMoved(tool);

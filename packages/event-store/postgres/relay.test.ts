@@ -7,12 +7,16 @@ import type pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { connectTo, testDatabase } from '../../../test/harness/database.ts';
+import { waitUntil } from '../../../test/harness/wait-until.ts';
 import { newEvent, task, TOPIC, waiting } from '../conformance/harness.ts';
 import { relayConformance } from '../conformance/relay.conformance.ts';
 import { outboxChannel, type Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
 import { startRelay, type RelayOptions } from '../relay/relay.ts';
 import { openPostgresEventStore } from './store.ts';
+
+/** The wait is shorter than any scan that a test has put off. */
+const SOON = { withinMs: 30_000, everyMs: 10 };
 
 let database: { url: string; drop(): Promise<void> };
 let admin: pg.Client;
@@ -99,8 +103,7 @@ test.each([
   while ((await waiting(store, 'log')).length > 0) await systemClock.sleep(10);
   expect(sent).toContain('early-14@1');
   await admin.query('commit');
-  for (let waited = 0; !sent.includes('late@1') && waited < 5_000; waited += 20) await systemClock.sleep(20);
-  expect(sent).toContain('late@1');
+  await waitUntil('the late event is published', () => sent.includes('late@1'), SOON);
   await relay.stop();
   await store.close();
 });
@@ -132,11 +135,12 @@ test('other processes get hints about the lanes that the relay here does not lea
   let written = 0;
   const write = () =>
     store.append([{ stream: `told-${(written += 1)}`, expected: 0, events: [newEvent()] }], { tasks: [task(1)] });
-  const hintsAfterAppend = async () => {
+  const expectHintsOfAppend = async (lanes: string[]) => {
     hints.length = 0;
     await write();
-    await systemClock.sleep(100);
-    return [...new Set(hints)].sort();
+    await waitUntil('the hints have come', () => lanes.every((lane) => hints.includes(lane)), SOON);
+    await systemClock.sleep(100); // A hint too many would come in this time.
+    expect([...new Set(hints)].sort()).toEqual(lanes);
   };
   for (let asked = 0; hints.length === 0; asked += 1) {
     // Some polls are needed until the two processes have discovered each other.
@@ -144,19 +148,19 @@ test('other processes get hints about the lanes that the relay here does not lea
     await write();
     await systemClock.sleep(20);
   }
-  expect(await hintsAfterAppend()).toEqual(['log', 'tasks']);
+  await expectHintsOfAppend(['log', 'tasks']);
   const epoch = await store.acquireLease('log', 'here', 60_000);
-  expect(await hintsAfterAppend()).toEqual(['tasks']);
+  await expectHintsOfAppend(['tasks']);
   expect(await other.acquireLease('log', 'there', 60_000)).toBeUndefined();
   expect(await store.removePublished('log', epoch! + 1, [])).toBe(false); // A relay that has lost its lease is told so.
-  expect(await hintsAfterAppend()).toEqual(['log', 'tasks']);
+  await expectHintsOfAppend(['log', 'tasks']);
   await store.acquireLease('log', 'here', 60_000);
-  expect(await hintsAfterAppend()).toEqual(['tasks']);
+  await expectHintsOfAppend(['tasks']);
   await store.releaseLease('log', 'here');
-  expect(await hintsAfterAppend()).toEqual(['log', 'tasks']);
+  await expectHintsOfAppend(['log', 'tasks']);
   await other.acquireLease('log', 'there', 60_000);
   expect(await store.acquireLease('log', 'here', 60_000)).toBeUndefined();
-  expect(await hintsAfterAppend()).toEqual(['log', 'tasks']);
+  await expectHintsOfAppend(['log', 'tasks']);
   await Promise.all([store.close(), other.close()]);
 });
 
@@ -173,7 +177,7 @@ test('an event of a stream is published before the next of that stream, however 
   while (!sent.includes('early-9@1')) await systemClock.sleep(10);
   await admin.query('commit');
   await store.append([{ stream: 'late', expected: 1, events: [newEvent()] }]);
-  for (let waited = 0; !sent.includes('late@2') && waited < 5_000; waited += 20) await systemClock.sleep(20);
+  await waitUntil('the next event is published', () => sent.includes('late@2'), SOON);
   expect(sent.filter((each) => each.startsWith('late'))).toEqual(['late@1', 'late@2']);
   await relay.stop();
   await store.close();
