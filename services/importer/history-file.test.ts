@@ -136,5 +136,7 @@ test('nothing of a file that was put into UTF-8 is left behind', async () => {
   await read(utf16be());
   const added = listCopies().filter((name) => !before.includes(name));
   // A test in another process may have a copy there for a moment.
-  await waitUntil('the copies are gone', () => !listCopies().some((name) => added.includes(name)), { withinMs: 30_000 });
+  await waitUntil('the copies are gone', () => !listCopies().some((name) => added.includes(name)), {
+    withinMs: 30_000,
+  });
 });

@@ -208,7 +208,9 @@ test('a pause stops every process and fences its statements, and a move does so 
   await pauses.resume();
   await expect(store!.listStreams('', '', 1)).rejects.toThrow('the system has moved');
   await expect(bed.serve(small)).rejects.toMatchObject(refusal('database-left', /tradewind move/));
-  await waitUntil('the process knows of the move', async () => (await running.health.unreadyReasons()).includes('moved'));
+  await waitUntil('the process knows of the move', async () =>
+    (await running.health.unreadyReasons()).includes('moved'),
+  );
   expect(await running.health.unreadyReasons()).toEqual(['moved']);
 
   await unmarkMoved(tool);
