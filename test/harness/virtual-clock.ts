@@ -1,5 +1,10 @@
 import { sleepBy, type Clock } from '@tradewind/chassis/clock.ts';
 
+declare global {
+  /** The test file that runs now, as test/jest/environment.js sets it. */
+  var currentTestFile: { hasEnded: boolean } | undefined;
+}
+
 interface Timer {
   dueAt: number;
   task: () => void;
@@ -13,6 +18,7 @@ export class VirtualClock implements Clock {
   #now = Date.UTC(2026, 0, 1);
   readonly #timers: Timer[] = [];
   #pumping = false;
+  readonly #file = globalThis.currentTestFile;
 
   now(): number {
     return this.#now;
@@ -51,7 +57,7 @@ export class VirtualClock implements Clock {
    * next task.
    */
   #pump(): void {
-    if (this.#pumping) return;
+    if (this.#pumping || this.#file?.hasEnded) return;
     this.#pumping = true;
     setImmediate(() => {
       this.#pumping = false;

@@ -16,9 +16,18 @@ export default class Environment extends TestEnvironment {
     runInContext(`const { ${BUILT_INS.join(', ')} } = globalThis;`, this.context);
   }
 
-  /** Stops each VirtualClock. One with a repeating timer would otherwise spin until its worker is killed. */
+  async setup() {
+    await super.setup();
+    this.global.currentTestFile = { hasEnded: false };
+  }
+
+  /** Stops each VirtualClock of the file. One with a repeating timer would otherwise spin until its worker is killed. */
+  endFile() {
+    if (this.global.currentTestFile) this.global.currentTestFile.hasEnded = true;
+  }
+
   async teardown() {
-    this.global.setImmediate = () => undefined;
+    this.endFile();
     await super.teardown();
   }
 }

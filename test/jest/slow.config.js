@@ -1,4 +1,4 @@
-import base from '../../jest.config.js';
+import base from './shared-modules/config.js';
 import { LEFT_OUT, SLOW } from './slow.js';
 
 /** The tests that `make test` leaves out for their length: `make test-slow`. */
