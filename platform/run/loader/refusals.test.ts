@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
+import { compileCache } from '../../../test/harness/compile-cache.ts';
 
 const ROOT = path.join(import.meta.dirname, '../../..');
 const SYSTEM = `import { aggregate, contract, counter, get, post, saga, service, system, z } from '${ROOT}/platform/library/index.ts';
@@ -25,6 +26,7 @@ test('a start lists each refusal of the declaration and of the variables at once
   try {
     writeFileSync(path.join(folder, 'system.ts'), SYSTEM);
     const env = {
+      ...compileCache,
       DATABASE_URL: 'postgres://database.invalid/old',
       RECEIPTS: 'copy',
       TOKENS_ISSUER: 'https://login.invalid/',
@@ -70,7 +72,7 @@ function runInProject(line: string) {
       writeFileSync(path.join(folder, name, 'system.ts'), text);
     }
     const command = [path.join(ROOT, 'services/shop/cli.ts'), ...line.split(' ')];
-    return spawnSync(process.execPath, command, { cwd: folder, env: {}, encoding: 'utf8' });
+    return spawnSync(process.execPath, command, { cwd: folder, env: compileCache, encoding: 'utf8' });
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -94,7 +96,7 @@ test('the refusals of an old version are listed as those of the old version', ()
 
 test('a missing key store is named together with a missing database', () => {
   const command = [path.join(ROOT, 'services/shop/cli.ts'), 'serve', 'examples/tickets/system.ts'];
-  const { stderr } = spawnSync(process.execPath, command, { cwd: ROOT, env: {}, encoding: 'utf8' });
+  const { stderr } = spawnSync(process.execPath, command, { cwd: ROOT, env: compileCache, encoding: 'utf8' });
   expect(stderr).toMatch(/^ {2}DATABASE_URL: /m);
   expect(stderr).toMatch(/^ {2}PERSONAL_KEYS_URL: is missing/m);
 }, 30_000);
