@@ -4,13 +4,16 @@
  */
 export const SLOW = [
   'charts/',
+  'operator/health/health-reconciler',
   'operator/main.test',
   'operator/reconcile/idle-resources',
   'packages/core/commands/moves',
   'packages/core/parts/unchanged-parts',
   'packages/core/privacy/personal-data',
+  'packages/core/programs/broken-rules',
   'packages/core/routes/seeds',
   'packages/core/sagas/flows',
+  'packages/core/sagas/long-outage',
   'packages/core/sagas/outages',
   'packages/core/tables/planted',
   'packages/core/tables/projections',
@@ -34,9 +37,14 @@ export const SLOW = [
   'packages/upkeep/recovery/harmless-recovery',
   'packages/upkeep/recovery/short-recovery',
   'packages/upkeep/retention/passes',
+  'packages/upkeep/retention/seeds',
   'packages/upkeep/retention/totals',
+  'platform/deploy/generate.test',
   'platform/kubernetes/kubectl/',
+  'platform/kubernetes/restart/restart',
   'platform/library/types',
+  'platform/run/loader/refusals',
+  'platform/run/start/postgres/data-folder',
   'platform/simulator/hotel-mistakes',
   'services/importer/history-file',
   'services/shop/commands/orders/preview-file',
@@ -49,7 +57,9 @@ export const SLOW = [
   'test/explore/',
   'test/growth/',
   'test/planted-bugs/',
+  'test/repository/package',
   'test/shop/recovery',
+  'test/skaffold/',
 ];
 
 /** With TESTS_SHORT=1, these files of over a minute each are left to `make release-check`. */

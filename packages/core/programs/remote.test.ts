@@ -1,111 +1,38 @@
-import { createHmac } from 'node:crypto';
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from '@jest/globals';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { addStandIns } from '@tradewind/run/loader/stand-ins/add.ts';
-import { checkProgram } from '@tradewind/run/programs/check/check.ts';
 import { platformScenario } from '@tradewind/simulation/run-simulation.ts';
 import { withWorkload } from '@tradewind/simulation/system/load.ts';
 import { check } from '@tradewind/upkeep/ledger/check.ts';
 import { memorySources } from '@tradewind/upkeep/ledger/memory/sources.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { contract, post, remote, saga, service, standIn, system, workload, z } from 'tradewind';
+import { remote, z } from 'tradewind';
 import { poll, waitUntil } from '../../../test/harness/wait-until.ts';
 import { createService } from '../services/runtime/create-service.ts';
 import { SystemMemory } from '../services/runtime/memory-ports.ts';
 import { closeAdapter, openOwnPorts } from '../services/runtime/own-ports.ts';
 import type { DeclaredService } from '../services/service.ts';
 import { programApiOf } from '../systems/documents/program-api.ts';
-import { assembleSystem } from '../systems/system.ts';
+import {
+  bank,
+  banking,
+  closeAll,
+  closing,
+  Command,
+  event,
+  findBrokenRules,
+  hmac,
+  SECRET,
+  selling,
+  startBank,
+  whole,
+} from './conformance/bank.ts';
 import { openRemote } from './runtime/open.ts';
 
-const SECRET = 's'.repeat(32);
-const order = z.object({ orderId: z.string() });
-const shop = contract('shop');
-const bank = contract('bank', {
-  commands: { Charge: order, Refund: order },
-  events: { Charged: order.extend({ number: z.int() }), Refunded: order, Disputed: order },
-  questions: { Whose: { question: order, answer: z.string() } },
-});
-const sale = saga(shop, 'sale', { input: order, id: 'orderId' })
-  .step(bank.Charge, { done: bank.Charged })
-  .undo(bank.Refund, { done: bank.Refunded });
-const selling = service(shop, [sale, post('/sales', sale), post('/sales/{orderId}/cancel', sale.cancel)], {
-  tenants: true,
-});
-const banking = remote(bank, { key: 'orderId', tenants: true, deadline: '2s', retries: { attempts: 4, wait: '10ms' } });
-const declaration = system('shop', {
-  platformRole: 'platform',
-  services: [selling, banking],
-  tenants: true,
-  standIns: [standIn(bank, { Charged: () => ({ number: 0 }) })],
-  workload: workload({
-    visits: {
-      async buyer({ id: orderId, post, publish }) {
-        await post('/sales', { orderId });
-        await post(`/sales/${orderId}/cancel`);
-        await publish(bank.Disputed, { orderId });
-      },
-    },
-  }),
-});
-const whole = {
-  ...assembleSystem(declaration, [selling, banking]),
-  file: import.meta.filename,
-  serviceFiles: new Map(),
-};
-
-const closing: (() => unknown)[] = [];
-afterEach(async () => {
-  for (const close of closing.splice(0).reverse()) await close();
-});
-
-const hmac = (content: string) => createHmac('sha256', SECRET).update(content).digest('hex');
-const event = (name: string, data: object) => ({ type: `tradewind.bank.${name}.v1`, data });
-type Command = { id: string; type: string; data: object; tenant: string; undoes?: string };
-
-/**
- * Starts the bank's program, which knows the protocol only from the manual.
- * @param bug the rule that it breaks
- * @param before may hold a call back, or give a status or a body in the place of its answer
- */
-async function startBank(bug = '', before: (call: number) => unknown = () => undefined) {
-  const [calls, effects, answers] = [[] as Command[], [] as string[], new Map<string, object>()];
-  const perform = ({ undoes, data }: Command) => {
-    const number = effects.push(undoes ? 'refund' : 'charge');
-    if (undoes) return bug === 'undoes' ? { refusal: { code: 'too-late' } } : { events: [event('refunded', data)] };
-    return { refusal: null, events: [event('charged', { ...data, number: bug === 'answers' ? 'one' : number })] };
-  };
-  const answer = async (command: Command) => {
-    if (command.type === 'Whose') return { answer: command.tenant };
-    const known = answers.get(command.id);
-    if (bug === 'overlaps') await clock.sleep(20);
-    if (bug === 'repeats' && command.undoes) answers.delete(command.undoes);
-    return known ?? answers.set(command.id, perform(command)).get(command.id);
-  };
-  const server = createServer(async (request, response) => {
-    const [body, signature] = [await text(request), request.headers['tradewind-signature']];
-    if (!body || (signature !== hmac(body) && bug !== 'verifies')) return void response.writeHead(401).end();
-    const instead = await before(calls.push(JSON.parse(body)));
-    if (typeof instead === 'number')
-      return void response
-        .writeHead(instead, { 'retry-after': '0' })
-        .end(`{"detail":"no w\\u00e4y","trace":"${'x'.repeat(400)}"}`);
-    const answered = JSON.stringify(instead ?? (await answer(JSON.parse(body))));
-    response
-      .writeHead(200, { 'tradewind-signature': hmac((bug === 'signs' ? '' : signature) + answered) })
-      .end(answered);
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  closing.push(() => server.close().closeAllConnections());
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, calls, effects };
-}
+afterEach(closeAll);
 
 async function startServices(url: string) {
   const memory = new SystemMemory();
@@ -236,12 +163,6 @@ test("in a simulation, a visit publishes the program's own events", async () => 
   expect([breaches, seen!['bank.Disputed']]).toEqual([[], counts['visits']]);
 });
 
-test.each(['', 'verifies', 'answers', 'signs', 'repeats', 'overlaps', 'undoes'])(
-  'the check names the broken rule "%s", and no other',
-  async (bug) => {
-    const quiet = { say: () => undefined, write: () => undefined };
-    const options = { url: (await startBank(bug)).url, env: { BANK_PROGRAM_SECRET: SECRET }, ...quiet };
-    const { rules } = await checkProgram(whole, { ...banking, remote: banking.remote! }, options);
-    expect(rules.flatMap(({ rule, broken }) => (broken > 0 ? rule : [])).join()).toBe(bug);
-  },
-);
+test('the check finds no broken rule in a sound program', async () => {
+  expect(await findBrokenRules('')).toEqual([]);
+});

@@ -2,8 +2,6 @@ import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { loadSystem } from '@tradewind/core/systems/load.ts';
 import { assembleSystem } from '@tradewind/core/systems/system.ts';
-import { platformScenario, restoresScenario } from '@tradewind/simulation/run-simulation.ts';
-import { withWorkload } from '@tradewind/simulation/system/load.ts';
 import { contract, service, system, view, z } from 'tradewind';
 import declared, { rentals } from '../../../test/systems/lockers/system.ts';
 import { releaseRecordOf } from '../evolution/release-record.ts';
@@ -69,19 +67,3 @@ test('switching retention on closes the way back, and changing its period does n
     }).verdict;
   expect([verdictAfter(undefined), verdictAfter('3650d')]).toEqual(['closes', 'open']);
 });
-
-test.each([platformScenario, restoresScenario])(
-  '%p plays expiry without a breach',
-  async (create) => {
-    const scenario = create(await withWorkload(await load()));
-    let expired = 0;
-    // In the last seed, a restore brings back a receipt of a command that never ran, and the recovery deletes its saga again.
-    for (const seed of [1, 2, 3, 134]) {
-      const { breaches, counts } = await scenario.run(scenario.createPlan(seed));
-      expect(breaches).toEqual([]);
-      expired += counts['expired sagas and aggregates'] ?? 0;
-    }
-    expect(expired).toBeGreaterThan(0);
-  },
-  120_000,
-);
