@@ -85,7 +85,7 @@ async function run(checks: Check[], output: 'shown' | 'held'): Promise<string[]>
     const began = performance.now();
     const env = { ...process.env, NODE_COMPILE_CACHE: path.join(ROOT, '.cache/lint/code') };
     const child = spawn(program, args, { cwd: ROOT, env, stdio: output === 'held' ? 'pipe' : 'inherit' });
-    const said = Promise.all([child.stdout, child.stderr].map((stream) => (stream ? text(stream) : '')));
+    const said = Promise.all([child.stdout, child.stderr].flatMap((stream) => (stream ? [text(stream)] : [])));
     const [code] = (await once(child, 'close')) as [number | null];
     if (code !== 0) {
       failed.push(name);

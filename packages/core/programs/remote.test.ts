@@ -21,7 +21,6 @@ import {
   banking,
   closeAll,
   closing,
-  Command,
   event,
   findBrokenRules,
   hmac,

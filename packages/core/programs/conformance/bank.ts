@@ -58,7 +58,7 @@ export async function closeAll(): Promise<void> {
 
 export const hmac = (content: string) => createHmac('sha256', SECRET).update(content).digest('hex');
 export const event = (name: string, data: object) => ({ type: `tradewind.bank.${name}.v1`, data });
-export type Command = { id: string; type: string; data: object; tenant: string; undoes?: string };
+type Command = { id: string; type: string; data: object; tenant: string; undoes?: string };
 
 /**
  * Starts the bank's program, which knows the protocol only from the manual.
