@@ -7,11 +7,13 @@ const STATE_OF_FILE = /^(JEST_STATE_SYMBOL|EVENT_HANDLERS|TEST_TIMEOUT_SYMBOL|RE
 class LastingEnvironment extends Environment {
   outlastsFile = true;
   #variables = { ...this.global.process.env };
+  #date = this.global.Date;
   #exit = this.global.process.exit;
 
   async teardown() {
     this.endFile();
     this.fakeTimersModern.useRealTimers();
+    this.global.Date = this.#date;
     this.#restoreProcess();
     for (const symbol of Object.getOwnPropertySymbols(this.global))
       if (STATE_OF_FILE.test(symbol.description)) Reflect.deleteProperty(this.global, symbol);
