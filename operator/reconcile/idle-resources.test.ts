@@ -21,6 +21,8 @@ let aheadMs: number;
 let records: Map<string, number>;
 /** The groups whose lag was read in full, and the number of surveys of all idle groups. */
 let asked: { lag: string[]; surveys: number };
+/** How many groups the last survey covered. */
+let idleGroups: number;
 
 const clock = {
   ...systemClock,
@@ -41,6 +43,7 @@ const kafka = {
     countRecords: async (_: unknown, from: number, to: number) => ({ to, records: to - from }),
     async survey({ groups, topics }: Record<'groups' | 'topics', ReadonlySet<string>>) {
       asked.surveys += 1;
+      idleGroups = groups.size;
       return {
         committed: new Map([...groups].map((group) => [group, new Map([[group, [0]]])])),
         ends: new Map([...topics].map((topic) => [topic, [records.get(topic) ?? 0]])),
@@ -73,15 +76,20 @@ async function groupsReadMeanwhile(): Promise<string[]> {
   return [...new Set(asked.lag)];
 }
 
-async function untilOnlyRead(groups: string[]): Promise<void> {
-  await waitUntil(`only the groups [${groups.join()}] are polled`, async () => {
+const writes = () => server.requests.filter((each) => each.startsWith('PATCH')).length;
+
+/** A loop that waits for a write reads nothing either, so it is not enough that no group is read. */
+async function untilAllAreIdle(): Promise<void> {
+  await waitUntil('each status is written', () => writes() >= RESOURCES);
+  await waitUntil('no group is polled', async () => {
     aheadMs += 6_000;
-    return (await groupsReadMeanwhile()).join() === groups.join();
+    return (await groupsReadMeanwhile()).length === 0 && idleGroups === RESOURCES;
   });
 }
 
 beforeEach(async () => {
   [aheadMs, records, asked] = [0, new Map(), { lag: [], surveys: 0 }];
+  idleGroups = 0;
   server = new SmallApiServer();
   api = new ApiServer({ url: await server.start(), clock: systemClock, metrics: new Registry() });
   for (let at = 0; at < RESOURCES; at += 1) {
@@ -100,7 +108,7 @@ beforeEach(async () => {
   await controller.start();
   controller.lead('leads');
   await waitUntil('all are decided', () => controller.decisions?.size === RESOURCES);
-  await untilOnlyRead([]);
+  await untilAllAreIdle();
 });
 afterEach(async () => {
   await controller.stop();
@@ -109,7 +117,6 @@ afterEach(async () => {
 });
 
 test('idle resources cost no reading and no write, and a record has only its own group read', async () => {
-  const writes = () => server.requests.filter((each) => each.startsWith('PATCH')).length;
   const before = writes();
   expect([await groupsReadMeanwhile(), writes()]).toEqual([[], before]);
   records.set('web-7', 1);

@@ -3,7 +3,8 @@ import { DAY_MS } from './conformance/calendar.ts';
 import { ClubsBed } from './conformance/clubs-bed.ts';
 import { clubs } from './conformance/clubs.ts';
 
-jest.setTimeout(120_000);
+// A test starts up to four releases, one after another.
+jest.setTimeout(300_000);
 
 let bed: ClubsBed;
 beforeEach(async () => void (bed = await ClubsBed.open()));
