@@ -59,7 +59,6 @@ export const SLOW = [
   'test/planted-bugs/',
   'test/repository/package',
   'test/shop/recovery',
-  'test/skaffold/',
 ];
 
 /** With TESTS_SHORT=1, these files of over a minute each are left to `make release-check`. */
