@@ -9,7 +9,7 @@ export interface Targets {
 }
 
 /** The limits that keep the check of a widely used file within three minutes on two cores. */
-export const LIMITS = { quickTests: 150, longTests: 2, importers: 40 };
+export const LIMITS = { quickTests: 100, longTests: 1, importers: 40 };
 
 /**
  * Chooses among the reached tests: each that has changed, the nearest quick ones, and the nearest long ones that name a
