@@ -1,4 +1,9 @@
-import type { Clock } from '@tradewind/chassis/clock.ts';
+import { sleepBy, type Clock } from '@tradewind/chassis/clock.ts';
+
+declare global {
+  /** The test file that runs now, as test/jest/environment.js sets it. */
+  var currentTestFile: { hasEnded: boolean } | undefined;
+}
 
 interface Timer {
   dueAt: number;
@@ -11,8 +16,9 @@ interface Timer {
  */
 export class VirtualClock implements Clock {
   #now = Date.UTC(2026, 0, 1);
-  #timers: Timer[] = [];
+  readonly #timers: Timer[] = [];
   #pumping = false;
+  readonly #file = globalThis.currentTestFile;
 
   now(): number {
     return this.#now;
@@ -28,23 +34,13 @@ export class VirtualClock implements Clock {
     this.#timers.splice(later < 0 ? this.#timers.length : later, 0, timer);
     this.#pump();
     return () => {
-      this.#timers = this.#timers.filter((each) => each !== timer);
+      const index = this.#timers.indexOf(timer);
+      if (index >= 0) this.#timers.splice(index, 1);
     };
   }
 
   sleep(ms: number, signal?: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      if (signal?.aborted) return resolve();
-      const cancel = this.after(ms, resolve);
-      signal?.addEventListener(
-        'abort',
-        () => {
-          cancel();
-          resolve();
-        },
-        { once: true },
-      );
-    });
+    return sleepBy((delayMs, task) => this.after(delayMs, task), ms, signal);
   }
 
   /** Waits for `condition`, in virtual time. @throws when it does not come about within `ms`. */
@@ -61,13 +57,12 @@ export class VirtualClock implements Clock {
    * next task.
    */
   #pump(): void {
-    if (this.#pumping) return;
+    if (this.#pumping || this.#file?.hasEnded) return;
     this.#pumping = true;
     setImmediate(() => {
       this.#pumping = false;
-      const [next, ...rest] = this.#timers;
+      const next = this.#timers.shift();
       if (!next) return;
-      this.#timers = rest;
       this.#now = Math.max(this.#now, next.dueAt);
       next.task();
       this.#pump();
