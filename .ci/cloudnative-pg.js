@@ -1,4 +1,5 @@
 import { Ajv } from 'ajv';
+import addFormats from 'ajv-formats';
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,7 +25,7 @@ const VALUES = [
 const cwd = mkdtempSync(`${tmpdir()}/tradewind-schemas-`);
 process.once('exit', () => rmSync(cwd, { recursive: true }));
 const run = (program, ...args) => execFileSync(program, args, { cwd, encoding: 'utf8', maxBuffer: 64_000_000 });
-const ajv = new Ajv({ allErrors: true, validateFormats: false, strict: false });
+const ajv = addFormats(new Ajv({ allErrors: true, strict: false }));
 
 /** kubectl refuses unknown fields, so each object with known fields is closed. */
 const closeObjects = (_, value) =>
@@ -41,7 +42,7 @@ function faults(resource) {
   return ajv.validate(kind, resource)
     ? []
     : ajv.errors.map(
-        ({ dataPath, message, params }) => `${kind} ${metadata.name}${dataPath} ${message} ${JSON.stringify(params)}`,
+        ({ instancePath, message, params }) => `${kind} ${metadata.name}${instancePath} ${message} ${JSON.stringify(params)}`,
       );
 }
 

@@ -15,7 +15,7 @@ function faults(candidate) {
   return check(candidate)
     ? []
     : check.errors.map(
-        ({ dataPath, message, params }) => `skaffold.yaml${dataPath} ${message} ${JSON.stringify(params)}`,
+        ({ instancePath, message, params }) => `skaffold.yaml${instancePath} ${message} ${JSON.stringify(params)}`,
       );
 }
 
