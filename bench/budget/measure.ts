@@ -36,6 +36,7 @@ async function playRound(site: Site, load: Load): Promise<Sample> {
   const { counted = 16, warmUps = Math.ceil(counted / 4) } = load;
   const ids = Array.from({ length: warmUps + counted }, () => randomUUID());
   const samples: Sample[] = [];
+  await site.settled;
   await site.vacuum();
   await site.sample();
   let dueAt = performance.now();
@@ -43,9 +44,17 @@ async function playRound(site: Site, load: Load): Promise<Sample> {
     await load.call(id);
     dueAt = Math.max(dueAt + load.slotMs, performance.now());
     await sleep(Math.max(0, dueAt - performance.now()));
-    samples.push(await site.sample());
+    samples.push(await site.sample(load.services));
   }
   await load.verify?.(ids);
-  if (process.env.DUMP) (await import('node:fs')).appendFileSync(process.env.DUMP, JSON.stringify({ key: load.key, things: load.things ?? 1, s: samples.slice(warmUps).map((x) => Object.fromEntries(x)) }) + '\n'); // DEV
+  if (process.env.DUMP)
+    (await import('node:fs')).appendFileSync(
+      process.env.DUMP,
+      JSON.stringify({
+        key: load.key,
+        things: load.things ?? 1,
+        s: samples.slice(warmUps).map((x) => Object.fromEntries(x)),
+      }) + '\n',
+    ); // DEV
   return estimate(samples.slice(warmUps));
 }

@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../test/bed/client.ts';
 import { launch } from '../../test/bed/launch.ts';
 import { createOwnedDatabase, startDatabaseServer } from '../../test/bed/postgres.ts';
@@ -6,16 +7,21 @@ import type { Project } from '../../test/bed/project.ts';
 import type { RunningSystem } from '../../test/bed/running-system.ts';
 import { connectTo, sql } from '../../test/harness/database.ts';
 import type { Sample } from './counts.ts';
-import { DatabaseMeter, METERED_SETTINGS } from './meter/database.ts';
+import { DatabaseMeter, METERED_SETTINGS, WAL } from './meter/database.ts';
 import { ProcessMeter } from './meter/processes.ts';
 import type { Setup } from './table.ts';
+
+/** After a start, or a restart of its database, a service compares its store with the log each second for half a minute. */
+const SETTLES_WITHIN_MS = 32_000;
 
 /** A running system whose work is counted. */
 export interface Site {
   setup: Setup;
   client: Client;
-  /** Returns the work since the previous sample. */
-  sample(): Promise<Sample>;
+  /** Resolves once the work that follows a start is over. */
+  settled: Promise<void>;
+  /** Returns the work since the previous sample. @param services leaves out the processes and databases of the others */
+  sample(services?: string[]): Promise<Sample>;
   /** Does the work of autovacuum, so that no load pays for the dead rows of another. */
   vacuum(): Promise<void>;
 }
@@ -41,11 +47,14 @@ export async function openSite(installed: Project, setup: Setup): Promise<Site> 
   await database.start();
   return {
     setup,
+    settled: sleep(SETTLES_WITHIN_MS),
     client: await system.connect(),
-    async sample() {
+    async sample(services) {
       const sample: Sample = new Map();
       await Promise.all([database.addTo(sample), ...processes.map((each) => probes.addTo(sample, each))]);
-      return sample;
+      if (!services || setup === 'serve') return sample;
+      const wanted = new Set([...services, 'gateway', WAL]);
+      return new Map([...sample].filter(([origin]) => wanted.has(origin.split(':')[0]!)));
     },
     async vacuum() {
       const { rows } = await connection.query<{ name: string }>(DATABASES);

@@ -9,6 +9,8 @@ export type Size = 1 | 10;
  */
 export interface Load {
   slotMs: number;
+  /** The services that a call reaches. The others would add only their background work. Default: all. */
+  services?: string[];
   /** How many of the row's things one call has, such as the items of a list. Default: 1. */
   things?: number;
   /** How many calls of a round count. Default: 16. */

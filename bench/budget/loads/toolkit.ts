@@ -60,6 +60,7 @@ function untilSent(client: Client, readerIds: string[], count: number): Promise<
 function read({ client }: Site, size: Size): Load {
   const next = cycle(READ_NOTES);
   return {
+    services: ['notes'],
     slotMs: 50,
     warmUps: 10,
     async call() {
@@ -73,6 +74,7 @@ function read({ client }: Site, size: Size): Load {
 function session({ client }: Site, size: Size): Load {
   const next = cycle(USUAL.sessions * size);
   return {
+    services: ['notes'],
     slotMs: 50,
     warmUps: 10,
     async call() {
@@ -86,6 +88,7 @@ function session({ client }: Site, size: Size): Load {
 function page({ client }: Site, size: Size): Load {
   const next = cycle((USUAL.rows / SHELF) * size);
   return {
+    services: ['catalog'],
     slotMs: 60,
     warmUps: 10,
     async call() {
@@ -97,6 +100,7 @@ function page({ client }: Site, size: Size): Load {
 
 function ofSeats(path: string, usual: { items: number; slotMs: number }) {
   return ({ client }: Site, size: Size): Load => ({
+    services: ['trips', 'seats'],
     slotMs: usual.slotMs * size,
     ...(size > 1 && { counted: 2 }),
     things: usual.items * size,
@@ -110,6 +114,7 @@ function ofSeats(path: string, usual: { items: number; slotMs: number }) {
 async function waitingCommand({ client }: Site, size: Size): Promise<Load> {
   for (const readerId of addedIds('away', 1, size)) await client.call('/notices', { readerId, count: USUAL.waiting });
   return {
+    services: ['mails'],
     slotMs: 300,
     things: 2,
     call: (readerId) => client.call('/notices', { readerId, count: 2 }),
@@ -136,6 +141,7 @@ async function stream({ client }: Site, size: Size): Promise<Load> {
   const streams = await Promise.all(Array.from({ length: USUAL.streams * size }, watch));
   const next = cycle(Infinity);
   return {
+    services: ['catalog'],
     slotMs: 300,
     call() {
       const cents = next();
@@ -155,6 +161,7 @@ function rebuild({ client }: Site, size: Size): Load {
   const path = '/views/catalog.items/rebuild';
   const slotMs = size === 1 ? 1_400 : 5_000;
   return {
+    services: ['catalog'],
     slotMs,
     counted: size === 1 ? 2 : 1,
     things: USUAL.rows * size,
@@ -175,6 +182,7 @@ export const toolkit: Suite = {
   fill,
   features: {
     'a command': ({ client }, size) => ({
+      services: ['notes'],
       slotMs: 100,
       warmUps: 10,
       call: (noteId) => client.call('/notes', { noteId, lines: linesOf(USUAL.lines * size) }),
@@ -182,6 +190,7 @@ export const toolkit: Suite = {
     'a read': read,
     'a session': session,
     'a webhook': ({ client }, size) => ({
+      services: ['notes'],
       slotMs: 100,
       warmUps: 10,
       call(noteId) {
@@ -195,6 +204,7 @@ export const toolkit: Suite = {
     "a rebuild's event": rebuild,
     'a stream': stream,
     "a projection's event": ({ client }) => ({
+      services: ['office'],
       slotMs: 300,
       call: (clientId) => client.call('/bills', { clientId, count: 1 }),
       async verify(ids) {
@@ -203,16 +213,22 @@ export const toolkit: Suite = {
       },
     }),
     'a query with `after`': ({ client }) => ({
+      services: ['office'],
       slotMs: 300,
       async call(clientId) {
         const { after } = await client.call<Written>('/bills', { clientId, count: 1 });
         assert.equal((await client.call<Page>(`/bills?clientId=${clientId}&after=${after}`)).items.length, 1);
       },
     }),
-    'a saga': ({ client }) => ({ slotMs: 300, call: (seatId) => book(client, '/bookings', { seatId }) }),
+    'a saga': ({ client }) => ({
+      services: ['trips', 'seats'],
+      slotMs: 300,
+      call: (seatId) => book(client, '/bookings', { seatId }),
+    }),
     "a list's item": ofSeats('/groups', { items: 2, slotMs: 300 }),
     'a child': ofSeats('/tours', { items: 1, slotMs: 300 }),
     'a reaction': ({ client }, size) => ({
+      services: ['mails'],
       slotMs: 300,
       call: (readerId) => client.call('/readers', { readerId, lines: linesOf(USUAL.lines * size) }),
       verify: (ids) => untilSent(client, ids, 1),

@@ -27,6 +27,9 @@ const WRITTEN = `
     coalesce(sum(record_size), 0)::float8 / 1024 as wal
   from pg_get_wal_stats($1, $2, true)`;
 
+/** The origin of what is written. That of a statement is its database, a colon and its text. */
+export const WAL = 'the WAL';
+
 interface Statement {
   id: string;
   text: string;
@@ -57,7 +60,7 @@ export class DatabaseMeter {
       if (calls === before.calls || FRAMING.test(before.text)) continue;
       addTo(sample, before.text, { statements: calls - before.calls, buffers: buffers - before.buffers });
     }
-    addTo(sample, 'the WAL', await this.#countWritten());
+    addTo(sample, WAL, await this.#countWritten());
   }
 
   /** The texts lie in a file, so they are read only if a statement is new. */
