@@ -1,10 +1,21 @@
 import base from '../../jest.config.js';
-import { LEFT_OUT } from './slow.js';
+import { isShort } from './slow.js';
+
+/** `TESTS_SHORT=1` runs only these: `serve`, its fence, an order as one process and as several, and the console. */
+const SHORT = [
+  'test/serve/serve',
+  'test/serve/fence',
+  'test/serve/one-database',
+  'test/console/hotel',
+  'services/shop/scenarios/order',
+  'services/shop/scenarios/fleet',
+];
+const files = isShort ? SHORT : ['{packages,services,platform,examples,operator,charts,test}/**/*'];
 
 /** Tests that start a whole platform, without containers: `make test-scenarios`. */
 export default {
   ...base,
-  testMatch: ['<rootDir>/{packages,services,platform,examples,operator,charts,test}/**/*.scenario.test.ts'],
-  testPathIgnorePatterns: ['/node_modules/', '<rootDir>/.tradewind/', ...LEFT_OUT],
+  testMatch: files.map((file) => `<rootDir>/${file}.scenario.test.ts`),
+  testPathIgnorePatterns: ['/node_modules/', '<rootDir>/.tradewind/'],
   maxWorkers: 2,
 };

@@ -61,18 +61,14 @@ export const SLOW = [
   'test/shop/recovery',
 ];
 
-/** With TESTS_SHORT=1, these files of over a minute each are left to `make release-check`. */
-export const LEFT_OUT = (
-  process.env.TESTS_SHORT === '1'
-    ? [
-        'packages/core/tables/rolled-back.',
-        'packages/core/tenants/leaving.',
-        'packages/upkeep/evolution/orphaned-data.scenario.',
-        'platform/simulator/hotel-mistakes.',
-        'services/shop/scenarios/console.',
-        'services/shop/scenarios/interrupted.',
-        'test/growth/',
-        'test/serve/releases.scenario.',
-      ]
-    : []
-).map((start) => `<rootDir>/${start}`);
+export const isShort = process.env.TESTS_SHORT === '1';
+
+/** The dearest of those files. `TESTS_SHORT=1` leaves them to `make release-check`. */
+const LONGEST = [
+  'packages/core/tables/rolled-back.',
+  'packages/core/tenants/leaving.',
+  'platform/simulator/hotel-mistakes.',
+  'test/growth/',
+];
+
+export const LEFT_OUT = isShort ? LONGEST.map((start) => `<rootDir>/${start}`) : [];
