@@ -1,12 +1,10 @@
 import base from '../../jest.config.js';
 import { isShort } from './slow.js';
 
-/** `TESTS_SHORT=1` runs only these: `serve`, its fence, an order as one process and as several, and the console. */
+/** `TESTS_SHORT=1` runs only these: `serve`, its fence, and the shop as one process and as several. */
 const SHORT = [
   'test/serve/serve',
   'test/serve/fence',
-  'test/serve/one-database',
-  'test/console/hotel',
   'services/shop/scenarios/order',
   'services/shop/scenarios/fleet',
 ];

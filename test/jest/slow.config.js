@@ -1,8 +1,10 @@
 import base from './shared-modules/config.js';
-import { LEFT_OUT, SLOW } from './slow.js';
+import { isShort, SHORT, SLOW } from './slow.js';
+
+const starts = isShort ? SHORT : SLOW;
 
 /** The tests that `make test` leaves out for their length: `make test-slow`. */
 export default {
   ...base,
-  testPathIgnorePatterns: [...base.testPathIgnorePatterns, ...LEFT_OUT, `^(?!${base.rootDir}/(${SLOW.join('|')}))`],
+  testPathIgnorePatterns: [...base.testPathIgnorePatterns, `^(?!${base.rootDir}/(${starts.join('|')}))`],
 };

@@ -63,12 +63,21 @@ export const SLOW = [
 
 export const isShort = process.env.TESTS_SHORT === '1';
 
-/** The dearest of those files. `TESTS_SHORT=1` leaves them to `make release-check`. */
-const LONGEST = [
-  'packages/core/tables/rolled-back.',
-  'packages/core/tenants/leaving.',
-  'platform/simulator/hotel-mistakes.',
-  'test/growth/',
+/** `TESTS_SHORT=1` runs only these: seeds, the ledger, recovery, a process's life, refusals, the charts' pods and the operator. */
+export const SHORT = [
+  'charts/platform/network',
+  'charts/platform/pods',
+  'charts/platform/schemas',
+  'charts/platform/versions',
+  'operator/main.test',
+  'packages/core/routes/seeds',
+  'packages/core/sagas/flows',
+  'packages/core/views/live',
+  'packages/core/workers/limits',
+  'packages/event-store/postgres/one-database',
+  'packages/host/run.test',
+  'packages/simulation/any-system',
+  'packages/upkeep/ledger/check.test',
+  'packages/upkeep/recovery/harmless-recovery',
+  'platform/run/loader/refusals',
 ];
-
-export const LEFT_OUT = isShort ? LONGEST.map((start) => `<rootDir>/${start}`) : [];
