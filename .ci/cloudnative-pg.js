@@ -42,7 +42,8 @@ function faults(resource) {
   return ajv.validate(kind, resource)
     ? []
     : ajv.errors.map(
-        ({ instancePath, message, params }) => `${kind} ${metadata.name}${instancePath} ${message} ${JSON.stringify(params)}`,
+        ({ instancePath, message, params }) =>
+          `${kind} ${metadata.name}${instancePath} ${message} ${JSON.stringify(params)}`,
       );
 }
 

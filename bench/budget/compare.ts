@@ -1,5 +1,5 @@
-import { COLUMNS, type Column, type Counts } from './counts.ts';
-import type { Cell, Row, RowKey } from './table.ts';
+import { COLUMNS, entriesOf, type Column, type Counts } from './counts.ts';
+import type { Row, RowKey } from './table.ts';
 
 /** By how much a count may differ from the table, as a share of it. A slow machine batches more, so a fall has more room. */
 const TOLERANCE = { rise: 0.1, fall: 0.2, timed: 0.35 };
@@ -51,20 +51,21 @@ export function findDeviations(row: Row, { counts, things }: Measured, holdsTime
  * Returns a row with the measured counts. A count that fell is always taken. One that rose is taken only with a reason,
  * so that many small rises cannot add up unseen.
  */
-export function updateRow(row: Row, measured: Measured, why: string): Row {
-  const cells: Row['cells'] = {};
-  let hasRisen = false;
-  for (const column of COLUMNS) {
+export function updateRow(row: Row, { counts, things }: Measured, why: string): Row {
+  const updated = { ...row, cells: { ...row.cells } };
+  for (const [column, count] of entriesOf(counts)) {
     const cell = row.cells[column];
-    const count = measured.counts[column];
-    if (count === undefined) continue;
-    const change = cell ? count - cell.count : 0;
-    const isNoise = cell && Math.abs(change) <= Math.max(NOISE * cell.count, SLACK[column] / measured.things / 2);
-    const isKept = isNoise || (change > 0 && !why);
-    cells[column] = isKept ? cell : ({ count, isTimed: cell?.isTimed ?? false } satisfies Cell);
-    hasRisen ||= !isKept && change > 0;
+    if (!cell) {
+      updated.cells[column] = { count, isTimed: false };
+      continue;
+    }
+    const isNoise = Math.abs(count - cell.count) <= Math.max(NOISE * cell.count, SLACK[column] / things / 2);
+    const hasRisen = count > cell.count;
+    if (isNoise || (hasRisen && !why)) continue;
+    updated.cells[column] = { ...cell, count };
+    if (hasRisen) updated.why = why;
   }
-  return { ...row, cells, why: hasRisen ? why : row.why };
+  return updated;
 }
 
 /** Returns the row of a feature that the table does not have yet. */

@@ -48,8 +48,8 @@ function visit(installations: Bed, { suite, setup, sizes, features }: Visit): Pr
     const site = await openSite(project, setup);
     for (const size of sizes) {
       await suite.fill(site, size);
-      for (const feature of features)
-        await checkRow(site, await suite.features[feature]!(site, size), { feature, setup, size });
+      for (const [feature, prepare] of features)
+        await checkRow(site, await prepare(site, size), { feature, setup, size });
     }
   });
 }

@@ -8,7 +8,7 @@ export interface Visit {
   suite: Suite;
   setup: Setup;
   sizes: Size[];
-  features: string[];
+  features: [name: string, prepare: Suite['features'][string]][];
 }
 
 export interface Choice {
@@ -22,12 +22,12 @@ export interface Choice {
 
 /** Returns the stages of a run. The visits of a stage run at the same time, since each mostly waits. */
 export function choosePlan({ only, topology, isFull }: Choice): Visit[][] {
-  const isChosen = (feature: string) =>
+  const isChosen = ([feature]: Visit['features'][number]) =>
     only.split(',').some((part) => feature.includes(part)) && (isFull || feature !== IDLE);
   const stageOf = (suite: Suite, setups: Setup[], sizes: Size[]): Visit[] =>
     setups
       .filter((setup) => !topology || topology === (setup === 'serve' ? 'serve' : 'compose'))
-      .map((setup) => ({ suite, setup, sizes, features: Object.keys(suite.features).filter(isChosen) }))
+      .map((setup) => ({ suite, setup, sizes, features: Object.entries(suite.features).filter(isChosen) }))
       .filter(({ features }) => features.length > 0);
   const suites = [toolkit, shop];
   return [
@@ -40,6 +40,6 @@ export function rowsOf(plan: Visit[][]): RowKey[] {
   return plan
     .flat()
     .flatMap(({ setup, sizes, features }) =>
-      sizes.flatMap((size) => features.map((feature) => ({ feature, setup, size }))),
+      sizes.flatMap((size) => features.map(([feature]) => ({ feature, setup, size }))),
     );
 }

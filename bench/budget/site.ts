@@ -54,7 +54,7 @@ export async function openSite(installed: Project, setup: Setup): Promise<Site> 
       await Promise.all([database.addTo(sample), ...processes.map((each) => probes.addTo(sample, each))]);
       if (!services || setup === 'serve') return sample;
       const wanted = new Set([...services, 'gateway', WAL]);
-      return new Map([...sample].filter(([origin]) => wanted.has(origin.split(':')[0]!)));
+      return new Map([...sample].filter(([origin]) => wanted.has(origin.replace(/:.*/, ''))));
     },
     async vacuum() {
       const { rows } = await connection.query<{ name: string }>(DATABASES);

@@ -73,8 +73,8 @@ export class DatabaseMeter {
   async #countWritten(): Promise<Counts> {
     const from = this.#position;
     const { rows } = await this.#client.query<{ position: string }>('select pg_current_wal_flush_lsn() as position');
-    this.#position = rows[0]!.position;
+    this.#position = rows[0]?.position;
     if (from === undefined || from === this.#position) return { rows: 0, wal: 0 };
-    return (await this.#client.query<Counts>(WRITTEN, [from, this.#position])).rows[0]!;
+    return (await this.#client.query<Counts>(WRITTEN, [from, this.#position])).rows[0] ?? {};
   }
 }
