@@ -6,11 +6,11 @@ const DEFERRED = new Set<Column>(['rows', 'wal', 'published', 'messages']);
 const mean = (values: number[]) => values.reduce((sum, each) => sum + each, 0) / values.length;
 
 /**
- * Returns the mean of the values from the 10th to the 50th percentile. The higher ones include background jobs, and the
+ * Returns the mean of the values from the 20th to the 50th percentile. The higher ones include background jobs, and the
  * lowest may lack work that has slipped into the next slot.
  */
 function undisturbed(values: number[]): number {
-  const from = Math.floor(values.length / 10);
+  const from = Math.floor(values.length / 5);
   const to = Math.max(from + 1, Math.floor(values.length / 2));
   return mean(values.toSorted((a, b) => a - b).slice(from, to));
 }

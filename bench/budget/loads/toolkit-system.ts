@@ -1,4 +1,4 @@
-import { createHmac } from 'node:crypto';
+import { createHash, createHmac } from 'node:crypto';
 import {
   aggregate,
   contract,
@@ -27,9 +27,12 @@ import {
 const line = z.object({ productId: id, quantity: z.int(), cents: z.int() });
 const lines = z.array(line);
 
+/** A text that does not compress. In an event with a long text, one further copy is a large share of the bytes. */
+const TEXT = createHash('shake256', { outputLength: 50_000 }).digest('hex');
+
 // Nobody reads the events of the notes: a command, a read, a webhook and a session.
 
-const note = z.object({ noteId: id, lines });
+const note = z.object({ noteId: id, lines, text: z.string().optional() });
 const session = z.object({ sessionId: id, userId: id });
 const notes = contract('notes', {
   commands: { Write: note, WriteMany: note.extend({ count: z.int() }), Open: session },
@@ -56,6 +59,13 @@ const sessions = aggregate(notes, 'session', {
 const notesService = service(notes, [
   post('/notes', notes.Write),
   post('/notes/many', notes.WriteMany),
+  route('POST', '/notes/large', {
+    uses: [notebook],
+    body: z.object({ noteId: id, length: z.int() }),
+    answers: { 204: null },
+    write: ({ body }) => notes.Write({ noteId: body.noteId, lines: [], text: TEXT.slice(0, body.length) }),
+    answer: () => ({ status: 204 }),
+  }),
   get('/notes/{noteId}', notebook),
   sessions,
   post('/sessions', notes.Open),
@@ -86,9 +96,9 @@ const notesService = service(notes, [
 
 // The catalog has a view: a page, a stream and a rebuild.
 
-const item = z.object({ itemId: id, shelfId: id, lines });
+const item = z.object({ itemId: id, shelfId: id, lines, text: z.string() });
 const catalog = contract('catalog', {
-  commands: { Stock: z.object({ shelfId: id, count: z.int(), lines }) },
+  commands: { Stock: z.object({ shelfId: id, count: z.int(), lines, length: z.int() }) },
   events: { Stocked: item },
 });
 
@@ -107,8 +117,12 @@ const catalogService = service(catalog, [
     id: 'shelfId',
     initial: {},
     decide: {
-      Stock: ({ count, ...data }) =>
-        Array.from({ length: count }, (_, at) => catalog.Stocked({ ...data, itemId: `${data.shelfId}-${at}` })),
+      Stock({ shelfId, count, length, ...data }) {
+        const text = TEXT.slice(0, length);
+        return Array.from({ length: count }, (_, at) =>
+          catalog.Stocked({ ...data, shelfId, itemId: `${shelfId}-${at}`, text }),
+        );
+      },
     },
     evolve: {},
   }),

@@ -10,9 +10,20 @@ import type { Site } from '../site.ts';
 import { addedIds, cycle, idsOf, type Load, type Size, type Suite } from './load.ts';
 
 /** These numbers are those of the usual size. */
-const USUAL = { lines: 10, events: 10, rows: 400, page: 20, sessions: 100, sagas: 20, waiting: 100, streams: 5 };
+const USUAL = {
+  lines: 10,
+  text: 10_000,
+  events: 10,
+  rows: 400,
+  page: 20,
+  sessions: 100,
+  sagas: 20,
+  waiting: 100,
+  streams: 5,
+};
 const READ_NOTES = 10;
 const SHELF = 200;
+const ITEM_TEXT = 6_000;
 const AT_ONCE = 16;
 const OUTCOME = { headers: { prefer: 'wait=30' } };
 
@@ -29,7 +40,12 @@ async function fill({ client }: Site, size: Size): Promise<void> {
     client.call('/sessions', { sessionId, userId: `user-of-${sessionId}` }),
   );
   for (const id of addedIds('past', USUAL.rows / SHELF, size)) {
-    const stocked = await client.call<Written>('/shelves', { shelfId: id, count: SHELF, lines });
+    const stocked = await client.call<Written>('/shelves', {
+      shelfId: id,
+      count: SHELF,
+      lines,
+      length: ITEM_TEXT,
+    });
     const billed = await client.call<Written>('/bills', { clientId: id, count: SHELF });
     await client.call(`/items?limit=1&after=${stocked.after}`);
     await client.call(`/bills?clientId=${id}&limit=1&after=${billed.after}`);
@@ -126,7 +142,7 @@ async function waitingCommand({ client }: Site, size: Size): Promise<Load> {
 async function stream({ client }: Site, size: Size): Promise<Load> {
   const shelfId = `watched${size}`;
   const stock = (cents: number) =>
-    client.call<Written>('/shelves', { shelfId, count: 1, lines: [{ productId: 'p', quantity: 1, cents }] });
+    client.call<Written>('/shelves', { shelfId, count: 1, length: 0, lines: [{ productId: 'p', quantity: 1, cents }] });
   const row = `/items/${shelfId}-0`;
   await client.call(`${row}?after=${(await stock(-1)).after}`);
   const closing = new AbortController();
@@ -186,6 +202,12 @@ export const toolkit: Suite = {
       slotMs: 100,
       warmUps: 10,
       call: (noteId) => client.call('/notes', { noteId, lines: linesOf(USUAL.lines * size) }),
+    }),
+    'a large event': ({ client }, size) => ({
+      services: ['notes'],
+      slotMs: 100,
+      warmUps: 10,
+      call: (noteId) => client.call('/notes/large', { noteId, length: USUAL.text * size }),
     }),
     'a read': read,
     'a session': session,

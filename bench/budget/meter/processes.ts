@@ -31,6 +31,8 @@ export class ProcessMeter {
     const ask = this.#probes.getOrInsertComputed(pid, () => reachProbe(path.join(this.#folder, `${pid}.socket`)));
     const { bytes, promises, traffic } = await ask();
     addTo(sample, name, { allocated: bytes / 1_024, promises });
+    // A process with brokers has their columns, also while it asks nothing of them.
+    if (traffic.length > 0) addTo(sample, name, { requests: 0, published: 0, fetched: 0, messages: 0 });
     for (const { connection, broker, sent, received } of traffic) {
       const open = () => (broker === 'kafka' ? new KafkaWire() : new AmqpWire());
       const wire = this.#wires.getOrInsertComputed(`${pid} ${connection}`, open);

@@ -45,7 +45,7 @@ export class KafkaWire implements Wire {
       const key = request.readInt16BE(4);
       const api = APIS[key] ?? `API ${key}`;
       if (api === 'Fetch') this.#fetches.add(request.readInt32BE(8));
-      yield [api, { requests: 1, published: api === 'Produce' ? countProduced(request) : 0, fetched: 0 }];
+      yield [api, { requests: 1, published: api === 'Produce' ? countProduced(request) : 0 }];
     }
     for (const response of this.#responses.cut(received)) {
       if (!this.#fetches.delete(response.readInt32BE(4))) continue;
