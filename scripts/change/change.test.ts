@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { chooseLinted, chooseTests, LIMITS } from './choose.ts';
+import { chooseLinted, chooseTests, LIMITS, SEARCHING_TESTS } from './choose.ts';
 import { findBase, listChanged, listFiles } from './git.ts';
 import { findReachedTests } from './reach.ts';
 import { findReferences } from './references.ts';
@@ -76,6 +76,12 @@ test('of too many tests, the changed and the nearest ones run, unless all are as
   ];
   expect(chooseTests(reached, targets, false)).toEqual(['changed', ...quick.slice(0, LIMITS.quickTests), 'near']);
   expect(chooseTests(reached, targets, true)).toEqual(['changed', 'near', ...quick, 'far']);
+});
+
+test('the tests that search the repository exist, and run although a change reaches no test', () => {
+  const present = SEARCHING_TESTS.filter((file) => existsSync(path.join(import.meta.dirname, '../..', file)));
+  const targets = { quick: new Set(present), slow: new Set<string>(), scenarios: new Set<string>() };
+  expect(chooseTests([], targets, false)).toEqual(SEARCHING_TESTS);
 });
 
 const root = mkdtempSync(path.join(tmpdir(), 'tradewind-change-'));

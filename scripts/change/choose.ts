@@ -11,9 +11,18 @@ export interface Targets {
 /** The limits that keep the check of a widely used file within three minutes on two cores. */
 export const LIMITS = { quickTests: 100, longTests: 1, importers: 40 };
 
+/** The quick tests that search all pages or all sources. Any change can break them, although they name none of its files. */
+export const SEARCHING_TESTS = [
+  'packages/event-store/levels/kinds.test.ts',
+  'scripts/docs-generator/documents.test.ts',
+  'scripts/docs-generator/links.test.ts',
+  'scripts/docs-generator/reach.test.ts',
+  'scripts/public-modules.test.ts',
+];
+
 /**
  * Chooses among the reached tests: each that has changed, the nearest quick ones, and the nearest long ones that name a
- * changed file themselves.
+ * changed file themselves. The tests that search the repository are always chosen.
  * @param all lifts the limits.
  */
 export function chooseTests(reached: ReachedTest[], { quick, slow, scenarios }: Targets, all: boolean): string[] {
@@ -25,7 +34,8 @@ export function chooseTests(reached: ReachedTest[], { quick, slow, scenarios }: 
     ...unchanged.filter(({ file }) => quick.has(file)).slice(0, LIMITS.quickTests),
     ...unchanged.filter(({ file, steps }) => isLong(file) && steps === 1).slice(0, LIMITS.longTests),
   ];
-  return (all ? runnable : limited).map(({ file }) => file);
+  const chosen = (all ? runnable : limited).map(({ file }) => file);
+  return [...new Set([...chosen, ...SEARCHING_TESTS.filter((file) => quick.has(file))])];
 }
 
 /**
