@@ -20,6 +20,9 @@ const SLACK: Record<Column, number> = {
   messages: 0.4,
 };
 
+/** A count that depends on time comes from a long slot, which has this many times the background work. */
+const TIMED_SLACKS = 20;
+
 export interface Measured {
   counts: Counts;
   /** How many of the row's things a call has. */
@@ -41,9 +44,8 @@ export function findDeviations(row: Row, { counts, things }: Measured, holdsTime
     if (isTimed && !holdsTimed) return [];
     const deviation = { column, allowed, measured: counts[column] ?? 0 };
     const share = TOLERANCE[isTimed ? 'timed' : isRise(deviation) ? 'rise' : 'fall'];
-    return Math.abs(deviation.measured - allowed) > Math.max(share * allowed, SLACK[column] / things)
-      ? [deviation]
-      : [];
+    const slack = (SLACK[column] * (isTimed ? TIMED_SLACKS : 1)) / things;
+    return Math.abs(deviation.measured - allowed) > Math.max(share * allowed, slack) ? [deviation] : [];
   });
 }
 

@@ -30,9 +30,9 @@ const HEAD = [
   toLine(['---', '---', '--:', ...COLUMNS.map(() => '--:'), '---']),
 ];
 
-/** Rounds to three digits, but to no more than two decimals and no less than whole numbers. */
+/** Rounds to three digits, but to no more than three decimals and no less than whole numbers. */
 export function formatCount(count: number): string {
-  const decimals = count >= 100 ? 0 : count >= 10 ? 1 : 2;
+  const decimals = count >= 100 ? 0 : count >= 10 ? 1 : count >= 0.1 ? 2 : 3;
   return count.toLocaleString('en', { maximumFractionDigits: decimals });
 }
 

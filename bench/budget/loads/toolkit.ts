@@ -50,6 +50,7 @@ async function fill({ client }: Site, size: Size): Promise<void> {
     await client.call(`/items?limit=1&after=${stocked.after}`);
     await client.call(`/bills?clientId=${id}&limit=1&after=${billed.after}`);
   }
+  for (const readerId of addedIds('away', 1, size)) await client.call('/notices', { readerId, count: USUAL.waiting });
   await forEachConcurrently(addedIds('past', USUAL.sagas, size), AT_ONCE, async (seatId) => {
     await book(client, '/bookings', { seatId });
     await client.call('/reminders', { seatId });
@@ -127,8 +128,7 @@ function ofSeats(path: string, usual: { items: number; slotMs: number }) {
   });
 }
 
-async function waitingCommand({ client }: Site, size: Size): Promise<Load> {
-  for (const readerId of addedIds('away', 1, size)) await client.call('/notices', { readerId, count: USUAL.waiting });
+function waitingCommand({ client }: Site): Load {
   return {
     services: ['mails'],
     slotMs: 300,
