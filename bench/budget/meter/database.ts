@@ -25,7 +25,10 @@ const FRAMING = /^\S+: (select where concat|set transaction_isolation|begin|comm
 const WRITTEN = `
   select coalesce(sum(count) filter (where "resource_manager/record_type" ~ '^Heap/(INSERT|UPDATE|HOT_UPDATE|DELETE)'), 0)::float8 as rows,
     coalesce(sum(record_size), 0)::float8 / 1024 as wal
-  from pg_get_wal_stats($1, $2, true)`;
+  from pg_get_wal_stats($1, $2, true) where "resource_manager/record_type" !~ '^LogicalMessage'`;
+
+/** Writes and flushes a record, and returns its end. The server's own flushed position may lie within a record. */
+const MARK = `select pg_logical_emit_message(false, 'budget', '', flush => true) as position`;
 
 /** The origin of what is written. That of a statement is its database, a colon and its text. */
 export const WAL = 'the WAL';
@@ -72,9 +75,9 @@ export class DatabaseMeter {
 
   async #countWritten(): Promise<Counts> {
     const from = this.#position;
-    const { rows } = await this.#client.query<{ position: string }>('select pg_current_wal_flush_lsn() as position');
+    const { rows } = await this.#client.query<{ position: string }>(MARK);
     this.#position = rows[0]?.position;
-    if (from === undefined || from === this.#position) return { rows: 0, wal: 0 };
+    if (from === undefined) return { rows: 0, wal: 0 };
     return (await this.#client.query<Counts>(WRITTEN, [from, this.#position])).rows[0] ?? {};
   }
 }
