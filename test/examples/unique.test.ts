@@ -255,6 +255,18 @@ describe('a rule over stored data', () => {
     expect(await askLedger(exact)).toEqual([]);
   });
 
+  test('reads more than a page of events after a long rollback, before it gives a value away', async () => {
+    const first = await bed.start(exact);
+    await place(first, 'p0', 's0');
+    await bed.clock.sleep(1_000);
+    await first.stop();
+    const old = await bed.start(pagesWith());
+    for (let n = 1; n <= 1_100; n += 1) await place(old, `p${n}`, `s${n}`);
+    const second = await bed.start(exact);
+    expect([await place(second, 'new', 's1100'), await place(second, 'new', 's1101')]).toEqual([409, 200]);
+    expect(await askLedger(exact)).toEqual([]);
+  });
+
   test('gives no value away while it cannot read what an old process writes', async () => {
     let isCut = false;
     const own = await bed.start(exact, {
