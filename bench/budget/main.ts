@@ -30,7 +30,6 @@ const table = new Map(parseTable(readFileSync(TABLE, 'utf8')).map((row) => [name
 const results: { counted: Row; origins: string[]; failures: string[] }[] = [];
 
 async function checkRow(site: Site, load: Load, key: RowKey): Promise<void> {
-  load.key = key; // DEV
   const before = table.get(nameOf(key)) ?? emptyRow(key);
   const isEnough = (first: Measured) => !isWriting && findDeviations(before, first, isFull).length === 0;
   const measured = await measure(site, load, isEnough);

@@ -7,7 +7,7 @@ import { estimate, totalOf } from './estimate.ts';
 import type { Load } from './loads/load.ts';
 import type { Site } from './site.ts';
 
-const ROUNDS = Number(process.env.R ?? 3);
+const ROUNDS = 3;
 
 export interface Measurement extends Measured {
   /** The work of one call in the last round, by its origin. */
@@ -47,14 +47,5 @@ async function playRound(site: Site, load: Load): Promise<Sample> {
     samples.push(await site.sample(load.services));
   }
   await load.verify?.(ids);
-  if (process.env.DUMP)
-    (await import('node:fs')).appendFileSync(
-      process.env.DUMP,
-      JSON.stringify({
-        key: load.key,
-        things: load.things ?? 1,
-        s: samples.slice(warmUps).map((x) => Object.fromEntries(x)),
-      }) + '\n',
-    ); // DEV
   return estimate(samples.slice(warmUps));
 }

@@ -33,7 +33,7 @@ export function choosePlan({ only, topology, isFull }: Choice): Visit[][] {
   return [
     ...suites.map((suite) => stageOf(suite, ['serve', 'services'], [1, 10])),
     ...(isFull ? suites.map((suite) => stageOf(suite, ['services, 48 partitions'], [1])) : []),
-  ].filter((stage) => stage.length > 0 && stage[0].setup.includes(process.env.ST ?? '')); // DEV
+  ].filter((stage) => stage.length > 0);
 }
 
 export function rowsOf(plan: Visit[][]): RowKey[] {
