@@ -28,26 +28,31 @@ test.each<[string, Counts, string[]]>([
   ['a fall by more than a fifth', { promises: 790 }, ['promises']],
   ['a stray heartbeat', { statements: 2.4 }, []],
   ['a further statement', { statements: 3 }, ['statements']],
+  ['a further row', { rows: 1 }, ['rows']],
   ['work of a kind that the row lacks', { requests: 1 }, ['requests']],
 ])('%s', (_, counts, expected) => expect(offIn(counts)).toEqual(expected));
 
 test('a count that depends on time is held only by a full run, and more loosely', () => {
   expect(offIn({ buffers: 400 })).toEqual([]);
-  expect(offIn({ buffers: 250 }, true)).toEqual([]);
+  expect(offIn({ buffers: 260 }, true)).toEqual([]);
   expect(offIn({ buffers: 400 }, true)).toEqual(['buffers']);
 });
 
 test('without a reason, a fall is written down and a rise is not', () => {
-  const { cells, why } = updateRow(row, measure({ statements: 3, buffers: 100, promises: 990 }), '');
+  const { cells, why } = updateRow(row, measure({ statements: 3, buffers: 100, promises: 990 }), '', true);
   expect({ cells, why }).toEqual({ cells: { ...row.cells, buffers: { count: 100, isTimed: true } }, why: '' });
 });
 
+test('only a full run changes a count that depends on time', () => {
+  expect(updateRow(row, measure({ buffers: 20 }), '', false)).toEqual(row);
+});
+
 test('a reason goes only to a row that rose', () => {
-  expect(updateRow(row, measure({ statements: 3 }), 'Receipts')).toMatchObject({
+  expect(updateRow(row, measure({ statements: 3 }), 'Receipts', false)).toMatchObject({
     cells: { statements: { count: 3 } },
     why: 'Receipts',
   });
-  expect(updateRow(row, measure({ promises: 500 }), 'Receipts').why).toBe('');
+  expect(updateRow(row, measure({ promises: 500 }), 'Receipts', false).why).toBe('');
 });
 
 test('the table is read as it was written, and a reason cannot break it', () => {

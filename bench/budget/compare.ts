@@ -9,9 +9,9 @@ const NOISE = 0.03;
 /** What a call may differ by in any case. Heartbeats and leases add that much to a call that does next to nothing. */
 const SLACK: Record<Column, number> = {
   statements: 0.6,
-  rows: 1.5,
-  wal: 0.5,
-  buffers: 8,
+  rows: 0.7,
+  wal: 0.35,
+  buffers: 5,
   allocated: 0,
   promises: 0,
   requests: 0.6,
@@ -21,7 +21,7 @@ const SLACK: Record<Column, number> = {
 };
 
 /** A count that depends on time comes from a long slot, which has this many times the background work. */
-const TIMED_SLACKS = 20;
+const TIMED_SLACKS = 30;
 
 export interface Measured {
   counts: Counts;
@@ -52,10 +52,12 @@ export function findDeviations(row: Row, { counts, things }: Measured, holdsTime
 /**
  * Returns a row with the measured counts. A count that fell is always taken. One that rose is taken only with a reason,
  * so that many small rises cannot add up unseen.
+ * @param holdsTimed whether the counts with a tilde may change too
  */
-export function updateRow(row: Row, { counts, things }: Measured, why: string): Row {
+export function updateRow(row: Row, { counts, things }: Measured, why: string, holdsTimed: boolean): Row {
   const updated = { ...row, cells: { ...row.cells } };
-  for (const [column, count] of entriesOf(counts)) {
+  const held = entriesOf(counts).filter(([column]) => holdsTimed || !row.cells[column]?.isTimed);
+  for (const [column, count] of held) {
     const cell = row.cells[column];
     if (!cell) {
       updated.cells[column] = { count, isTimed: false };

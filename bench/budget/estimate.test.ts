@@ -19,3 +19,8 @@ test('rows that are written later for several calls count for each, and are shar
   const samples = slots((slot) => ({ wal: { rows: slot % 5 === 0 ? 40 : 0 } }));
   expect(totalOf(estimate(samples), 2)).toEqual({ rows: 4 });
 });
+
+test('one burst of rows is left out', () => {
+  const samples = slots((slot) => ({ wal: { rows: slot === 3 ? 30 : 2 } }));
+  expect(totalOf(estimate(samples), 1)).toEqual({ rows: 2 });
+});

@@ -1,9 +1,15 @@
 import { addTo, entriesOf, type Column, type Counts, type Sample } from './counts.ts';
 
-/** The runtime may write these later, and for several calls together. So their mean counts, which loses nothing. */
+/** The runtime may write these later, and for several calls together. So all slots count. */
 const DEFERRED = new Set<Column>(['rows', 'wal', 'published', 'messages']);
 
 const mean = (values: number[]) => values.reduce((sum, each) => sum + each, 0) / values.length;
+
+/** Returns the mean. Of ten values or more, the highest counts as the next lower one, since leases are renewed in bursts. */
+function winsorized(values: number[]): number {
+  const limit = values.toSorted((a, b) => a - b).at(values.length < 10 ? -1 : -2) ?? 0;
+  return mean(values.map((value) => Math.min(value, limit)));
+}
 
 /**
  * Returns the mean of the values from the 20th to the 50th percentile. The higher ones include background jobs, and the
@@ -26,7 +32,7 @@ export function estimate(samples: Sample[]): Sample {
   for (const [origin, counts] of sums) {
     for (const [column] of entriesOf(counts)) {
       const values = samples.map((sample) => sample.get(origin)?.[column] ?? 0);
-      addTo(estimated, origin, { [column]: DEFERRED.has(column) ? mean(values) : undisturbed(values) });
+      addTo(estimated, origin, { [column]: DEFERRED.has(column) ? winsorized(values) : undisturbed(values) });
     }
   }
   return estimated;

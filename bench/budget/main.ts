@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { withBed, type Bed } from '../../test/bed/bed.ts';
 import { installProject } from '../../test/bed/install.ts';
-import { refuse } from '../../test/bed/settings.ts';
+import { readChoice, refuse } from '../../test/bed/settings.ts';
 import { ROOT } from '../../test/bed/versions.ts';
 import { emptyRow, findDeviations, updateRow, type Measured } from './compare.ts';
 import type { Load } from './loads/load.ts';
@@ -17,15 +17,18 @@ import { formatTable, nameOf, parseTable, type Row, type RowKey } from './table.
 const TABLE = path.join(import.meta.dirname, 'table.md');
 const LAST_RUN = path.join(ROOT, '.cache/budget');
 
-const { ONLY: only = '', TOPOLOGY: topology = '', WHY: why = '' } = process.env;
-const isFull = process.env.FULL === '1';
-const isWriting = process.env.WRITE === '1';
+const { ONLY = '', WHY: why = '' } = process.env;
+const only = ONLY.split(',').flatMap((part) => part.trim() || []);
+const topology = readChoice('TOPOLOGY', 'both', 'serve', 'compose');
+const isFull = readChoice('FULL', '0', '1') === '1';
+const isWriting = readChoice('WRITE', '0', '1') === '1';
+if (why && !isWriting) refuse('WHY gives the reason for a change of the table, so it needs WRITE=1.');
 const say = (line: string) => void process.stdout.write(`${line}\n`);
 
 const plan = choosePlan({ only, topology, isFull });
 const planned = rowsOf(plan);
-if (planned.length === 0)
-  refuse(`ONLY=${only} TOPOLOGY=${topology} names no row. TOPOLOGY is serve or compose, and some rows need FULL=1.`);
+const unknown = only.find((part) => !planned.some(({ feature }) => feature.includes(part)));
+if (unknown) refuse(`"${unknown}" in ONLY names no feature of ${TABLE}. The idle minute needs FULL=1.`);
 const table = new Map(parseTable(readFileSync(TABLE, 'utf8')).map((row) => [nameOf(row), row]));
 const results: { counted: Row; origins: string[]; failures: string[] }[] = [];
 
@@ -33,10 +36,10 @@ async function checkRow(site: Site, load: Load, key: RowKey): Promise<void> {
   const before = table.get(nameOf(key)) ?? emptyRow(key);
   const isEnough = (first: Measured) => !isWriting && findDeviations(before, first, isFull).length === 0;
   const measured = await measure(site, load, isEnough);
-  const row = isWriting ? updateRow(before, measured, why) : before;
+  const row = isWriting ? updateRow(before, measured, why, isFull) : before;
   table.set(nameOf(key), row);
   const failures = describeDeviations(key, findDeviations(row, measured, isFull), measured.call);
-  const counted = updateRow(emptyRow(key), measured, '');
+  const counted = updateRow(emptyRow(key), measured, '', true);
   results.push({ counted, origins: describeCall(key, measured.call), failures });
   say(`${failures.length > 0 ? '✗' : '✓'} ${results.length} of ${planned.length}: ${nameOf(key)}`);
 }

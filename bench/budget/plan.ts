@@ -12,10 +12,9 @@ export interface Visit {
 }
 
 export interface Choice {
-  /** A part of a feature's name, or several with commas between them. */
-  only: string;
-  /** `serve`, `compose`, or empty for both. */
-  topology: string;
+  /** Parts of the features' names. Without any, all features are counted. */
+  only: string[];
+  topology: 'both' | 'serve' | 'compose';
   /** Whether the idle minute and the rows with 48 partitions are counted too. */
   isFull: boolean;
 }
@@ -23,10 +22,10 @@ export interface Choice {
 /** Returns the stages of a run. The visits of a stage run at the same time, since each mostly waits. */
 export function choosePlan({ only, topology, isFull }: Choice): Visit[][] {
   const isChosen = ([feature]: Visit['features'][number]) =>
-    only.split(',').some((part) => feature.includes(part)) && (isFull || feature !== IDLE);
+    (only.length === 0 || only.some((part) => feature.includes(part))) && (isFull || feature !== IDLE);
   const stageOf = (suite: Suite, setups: Setup[], sizes: Size[]): Visit[] =>
     setups
-      .filter((setup) => !topology || topology === (setup === 'serve' ? 'serve' : 'compose'))
+      .filter((setup) => topology === 'both' || topology === (setup === 'serve' ? 'serve' : 'compose'))
       .map((setup) => ({ suite, setup, sizes, features: Object.entries(suite.features).filter(isChosen) }))
       .filter(({ features }) => features.length > 0);
   const suites = [toolkit, shop];

@@ -81,3 +81,11 @@ export const SHORT = [
   'packages/upkeep/recovery/harmless-recovery',
   'platform/run/loader/refusals',
 ];
+
+/** `TESTS_SHORT=1` runs only these scenarios: `serve`, its fence, and the shop as one process and as several. */
+export const SHORT_SCENARIOS = [
+  'test/serve/serve',
+  'test/serve/fence',
+  'services/shop/scenarios/order',
+  'services/shop/scenarios/fleet',
+];
