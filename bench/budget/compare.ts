@@ -1,8 +1,11 @@
 import { COLUMNS, entriesOf, type Column, type Counts } from './counts.ts';
 import type { Row, RowKey } from './table.ts';
 
-/** By how much a count may differ from the table, as a share of it. A slow machine batches more, so a fall has more room. */
-const TOLERANCE = { rise: 0.1, fall: 0.2, timed: 0.35 };
+/**
+ * By how much a count may differ from the table, as a share of it. A slow machine batches more, so a fall has more room.
+ * Buffers have more too, since an index gains a level a little earlier in one run than in another.
+ */
+const TOLERANCE = { rise: 0.1, riseOfBuffers: 0.15, fall: 0.2, timed: 0.35 };
 /** A smaller difference is not written to the table, which would otherwise change with each run. */
 const NOISE = 0.03;
 
@@ -37,13 +40,18 @@ export interface Deviation {
 
 export const isRise = ({ allowed, measured }: Deviation) => measured > allowed;
 
+function toleranceOf(deviation: Deviation): number {
+  if (!isRise(deviation)) return TOLERANCE.fall;
+  return deviation.column === 'buffers' ? TOLERANCE.riseOfBuffers : TOLERANCE.rise;
+}
+
 /** Lists the counts that are too far from a row. @param holdsTimed whether the counts with a tilde are compared too */
 export function findDeviations(row: Row, { counts, things }: Measured, holdsTimed: boolean): Deviation[] {
   return COLUMNS.flatMap((column) => {
     const { count: allowed, isTimed } = row.cells[column] ?? { count: 0, isTimed: false };
     if (isTimed && !holdsTimed) return [];
     const deviation = { column, allowed, measured: counts[column] ?? 0 };
-    const share = TOLERANCE[isTimed ? 'timed' : isRise(deviation) ? 'rise' : 'fall'];
+    const share = isTimed ? TOLERANCE.timed : toleranceOf(deviation);
     const slack = (SLACK[column] * (isTimed ? TIMED_SLACKS : 1)) / things;
     return Math.abs(deviation.measured - allowed) > Math.max(share * allowed, slack) ? [deviation] : [];
   });

@@ -34,8 +34,9 @@ const results: { counted: Row; origins: string[]; failures: string[] }[] = [];
 
 async function checkRow(site: Site, load: Load, key: RowKey): Promise<void> {
   const before = table.get(nameOf(key)) ?? emptyRow(key);
-  const isEnough = (first: Measured) => !isWriting && findDeviations(before, first, isFull).length === 0;
+  const isEnough = (round: Measured) => !isWriting && findDeviations(before, round, isFull).length === 0;
   const measured = await measure(site, load, isEnough);
+  load.close?.();
   const row = isWriting ? updateRow(before, measured, why, isFull) : before;
   table.set(nameOf(key), row);
   const failures = describeDeviations(key, findDeviations(row, measured, isFull), measured.call);

@@ -14,21 +14,24 @@ export interface Measurement extends Measured {
   call: Sample;
 }
 
-/** Counts the work of a feature. Unless the first round is enough, each count is the median of three. */
-export async function measure(site: Site, load: Load, isEnough: (first: Measured) => boolean): Promise<Measurement> {
+/** Counts the work of a feature until one round is enough. If none of three is, each count is their median. */
+export async function measure(site: Site, load: Load, isEnough: (round: Measured) => boolean): Promise<Measurement> {
   const { things = 1 } = load;
-  let call = await playRound(site, load);
-  const first = totalOf(call, things);
-  const rounds = [first];
-  const wanted = isEnough({ counts: first, things }) ? 1 : ROUNDS;
-  while (rounds.length < wanted) {
-    call = await playRound(site, load);
-    rounds.push(totalOf(call, things));
+  const rounds: Counts[] = [];
+  for (;;) {
+    const call = await playRound(site, load);
+    const counts = totalOf(call, things);
+    if (isEnough({ counts, things })) return { counts, things, call };
+    rounds.push(counts);
+    if (rounds.length === ROUNDS) return { counts: medianOf(rounds), things, call };
   }
-  load.close?.();
+}
+
+function medianOf(rounds: Counts[]): Counts {
   const counts: Counts = {};
-  for (const [column] of entriesOf(first)) counts[column] = summarize(rounds.map((each) => each[column] ?? 0)).median;
-  return { counts, things, call };
+  for (const [column] of rounds.flatMap((round) => entriesOf(round)))
+    counts[column] ??= summarize(rounds.map((round) => round[column] ?? 0)).median;
+  return counts;
 }
 
 /** Calls a feature at its steady pace. @returns the work of one call */
