@@ -80,7 +80,9 @@ export function updateRow(row: Row, { counts, things }: Measured, why: string, h
   return updated;
 }
 
-/** Returns the row of a feature that the table does not have yet. */
-export function emptyRow(key: RowKey): Row {
-  return { ...key, cells: {}, why: '' };
+/** Returns a new row with these counts. */
+export function toRow(key: RowKey, counts: Counts): Row {
+  const cells: Row['cells'] = {};
+  for (const [column, count] of entriesOf(counts)) cells[column] = { count, isTimed: false };
+  return { ...key, cells, why: '' };
 }

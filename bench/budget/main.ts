@@ -4,7 +4,7 @@ import { withBed, type Bed } from '../../test/bed/bed.ts';
 import { installProject } from '../../test/bed/install.ts';
 import { readChoice, refuse } from '../../test/bed/settings.ts';
 import { ROOT } from '../../test/bed/versions.ts';
-import { emptyRow, findDeviations, updateRow, type Measured } from './compare.ts';
+import { findDeviations, toRow, updateRow, type Measured } from './compare.ts';
 import type { Load } from './loads/load.ts';
 import { measure } from './measure.ts';
 import { choosePlan, rowsOf, type Visit } from './plan.ts';
@@ -33,14 +33,14 @@ const table = new Map(parseTable(readFileSync(TABLE, 'utf8')).map((row) => [name
 const results: { counted: Row; origins: string[]; failures: string[] }[] = [];
 
 async function checkRow(site: Site, load: Load, key: RowKey): Promise<void> {
-  const before = table.get(nameOf(key)) ?? emptyRow(key);
+  const before = table.get(nameOf(key)) ?? toRow(key, {});
   const isEnough = (round: Measured) => !isWriting && findDeviations(before, round, isFull).length === 0;
   const measured = await measure(site, load, isEnough);
   load.close?.();
   const row = isWriting ? updateRow(before, measured, why, isFull) : before;
   table.set(nameOf(key), row);
   const failures = describeDeviations(key, findDeviations(row, measured, isFull), measured.call);
-  const counted = updateRow(emptyRow(key), measured, '', true);
+  const counted = toRow(key, measured.counts);
   results.push({ counted, origins: describeCall(key, measured.call), failures });
   say(`${failures.length > 0 ? '✗' : '✓'} ${results.length} of ${planned.length}: ${nameOf(key)}`);
 }
