@@ -56,6 +56,8 @@ export class SimulatedProcess {
   hasStopped = false;
   /** When the last hint that is on its way arrives, in the scheduler's time. */
   lastHintAt = 0;
+  /** When the process has stood still, by the true clock. Its end counts as a standstill that lasts for ever. */
+  readonly standstills: { from: number; to: number }[] = [];
   readonly #atEnd = new Set<() => void>();
   #state: 'up' | 'paused' | 'dead' = 'up';
   #pauses = 0;
@@ -98,7 +100,9 @@ export class SimulatedProcess {
   /** Pauses the process until `resume` has been called as often as `pause`. */
   pause(): void {
     this.#pauses += 1;
-    if (this.#state === 'up') this.#state = 'paused';
+    if (this.#state !== 'up') return;
+    this.#state = 'paused';
+    this.standstills.push({ from: this.trueClock.now(), to: Infinity });
   }
 
   /** Ends a pause, and runs the missed tasks, each with all its consequences before the next. */
@@ -106,11 +110,14 @@ export class SimulatedProcess {
     this.#pauses -= 1;
     if (this.#state !== 'paused' || this.#pauses > 0) return;
     this.#state = 'up';
+    const standstill = this.standstills.at(-1);
+    if (standstill) standstill.to = this.trueClock.now();
     for (const task of this.#missed.splice(0)) this.later(0, task);
   }
 
   end(): void {
     if (this.dead) return;
+    if (!this.paused) this.standstills.push({ from: this.trueClock.now(), to: Infinity });
     this.#state = 'dead';
     this.#missed = [];
     for (const task of [...this.#atEnd]) task();
