@@ -1,0 +1,68 @@
+import type { Reaction, Worker } from '../design/design.ts';
+import { partsOf } from '../design/lookups.ts';
+import type { Call } from '../play/provider.ts';
+import { callsOf, describeCall, keyOf } from './calls.ts';
+import { originOf, traitsOf, type Finding, type Observed } from './observed.ts';
+
+type Caller = Worker | Reaction;
+
+/** The shortest waits that a design has allow half as many calls of one command in this time. */
+const BACKOFF = { withinMs: 15_000, mostCalls: 40 };
+/** Without faults, work that is due begins within this time. */
+const PROMPT_MS = 3_000;
+/** So many less urgent calls may have been claimed before an urgent command was seen. */
+const MOST_PASSING = 4;
+
+/** A command that keeps failing backs off. Without faults, a retry comes when it is due, and urgent commands go first. */
+export function* judgePace(observed: Observed): Iterable<Finding> {
+  for (const part of partsOf(observed.design, 'worker', 'reaction')) {
+    const calls = callsOf(observed, part.name);
+    const commands = [...Map.groupBy(calls, ({ key }) => key).values()];
+    const findings = commands.flatMap((own) => [
+      ...judgeBackoff(part, own),
+      ...(observed.isCalm ? [...judgeRetry(observed, part, own), ...judgeUrgency(observed, part, own[0]!, calls)] : []),
+    ]);
+    yield* new Map(findings.map((finding) => [finding.oracle, finding])).values();
+  }
+}
+
+function* judgeBackoff({ name }: Caller, calls: Call[]): Iterable<Finding> {
+  const hurried = calls.find(({ beganAt }, index) => (calls[index + BACKOFF.mostCalls]?.beganAt ?? Infinity) - beganAt < BACKOFF.withinMs);
+  if (!hurried) return;
+  const detail = `${hurried.data.mark} has ${calls.length} calls`;
+  const traits = traitsOf({ 'retry-after': hurried.result === 'turned-away' });
+  yield { oracle: 'a-failing-command-backs-off', part: name, detail, traits };
+}
+
+/** Only a limit of the whole worker, a slow call or a provider that turns all away may hold back the first retry of a key. */
+function* judgeRetry({ design }: Observed, part: Caller, [failed, retry]: Call[]): Iterable<Finding> {
+  const { slowMs, busy, hasDeadKeys } = design.provider ?? {};
+  if (!retry || failed!.result === 'dead-key' || !hasOnlyKeyLimits(part) || slowMs || busy) return;
+  if (retry.beganAt - failed!.endedAt <= 2 * (part.retries?.waitMs ?? 200) + PROMPT_MS) return;
+  const detail = `${describeCall(failed!)} fails, and is retried ${describeCall(retry)}`;
+  yield { oracle: 'a-keys-trouble-stays-its-own', part: part.name, detail, traits: traitsOf({ 'dead-keys': hasDeadKeys }) };
+}
+
+function hasOnlyKeyLimits({ limits = {} }: Caller): boolean {
+  return limits.each?.by === 'thingId' && (limits.atOnce ?? limits.perSecond) === undefined;
+}
+
+/** While a command waits and nothing of its key runs or fails, no less urgent command of another key begins. */
+function* judgeUrgency(observed: Observed, part: Caller, first: Call, calls: Call[]): Iterable<Finding> {
+  const dueAt = dueTimeOf(observed, first);
+  if (!part.priority || part.limits?.each?.perSecond || calls.some(({ result }) => result !== 'applied')) return;
+  const ofKey = part.limits?.each ? calls.filter((call) => keyOf(part, call) === keyOf(part, first)) : [];
+  const passing = calls
+    .filter((call) => call.data.amount > first.data.amount && !ofKey.includes(call))
+    .filter(({ beganAt }) => dueAt + PROMPT_MS / 3 < beganAt && beganAt < first.beganAt)
+    .filter(({ beganAt }) => !ofKey.some((own) => own.beganAt <= beganAt && beganAt <= own.endedAt + 100));
+  if (passing.length <= MOST_PASSING) return;
+  const detail = `${passing.length} less urgent calls go before ${describeCall(first)}`;
+  const traits = traitsOf({ 'behind-its-key': ofKey.some(({ beganAt }) => beganAt < first.beganAt) });
+  yield { oracle: 'urgent-commands-go-first', part: part.name, detail, traits };
+}
+
+/** The time is known only for a command that follows straight from the event of a request. */
+function dueTimeOf(observed: Observed, { data }: Call): number {
+  return /^route>\w+(>react\d+)?$/.test(data.path) ? (originOf(observed, data)?.answered.at ?? Infinity) : Infinity;
+}

@@ -1,0 +1,71 @@
+import { setImmediate } from 'node:timers/promises';
+import { describeFault } from '@tradewind/run/loader/faults/describe-fault.ts';
+import { loadSystemFile } from '@tradewind/run/loader/load-system.ts';
+import type { Breach } from '@tradewind/simulation/checks/breach.ts';
+import type { Driver } from '@tradewind/simulation/driver.ts';
+import type { Plan } from '@tradewind/simulation/plan/plan.ts';
+import { releaseScenario } from '@tradewind/simulation/releases/scenario.ts';
+import { platformScenario } from '@tradewind/simulation/run-simulation.ts';
+import type { Scenario, SeedOutcome } from '@tradewind/simulation/scenario.ts';
+import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
+import type { Visit } from '../design/visits.ts';
+import { judge } from '../oracles/judge.ts';
+import type { Finding, Observed } from '../oracles/observed.ts';
+import { judgeDeclaration, judgeRefusedRelease } from '../oracles/starts.ts';
+import { countWork } from './counts.ts';
+import { writeProject, type Project } from './project.ts';
+import { SIMULATED, SimulatedRun } from './simulated-run.ts';
+import type { Outcome, Trial } from './trial.ts';
+
+/** Prints a trial's system, loads it as a user's file, plays it in the simulation, and asks the oracles and the ledger. */
+export async function playSimulated(trial: Trial, { traced = false } = {}): Promise<Outcome & { run?: SeedOutcome }> {
+  const { design } = trial;
+  using project = writeProject(design, SIMULATED);
+  const used = [...new Set([...project.old!.used, ...(project.new?.used ?? [])])];
+  let played: SimulatedRun | undefined;
+  const driver: Driver<Visit> = {
+    kind: 'driver',
+    plan: () => ({ steps: [] }),
+    begin: (simulation, clients) => (played = new SimulatedRun(trial, simulation, clients)),
+  };
+  const scenario = await loadScenario(trial, project, driver).catch(describeFault);
+  const refusal = typeof scenario === 'string' ? scenario : undefined;
+  if (typeof scenario === 'string' || project.old!.hasMisspelt)
+    return { findings: judgeDeclaration(design, project.old!.hasMisspelt, refusal), counts: { misspelt: 1 }, used };
+  const plan = trial.plan ?? drawPlan(trial, scenario);
+  const run = await play(scenario, { ...plan, steps: trial.visits.filter(({ isSetUp }) => !isSetUp) }, traced);
+  return { ...conclude(trial, run, played?.observed), used, plan, run };
+}
+
+async function loadScenario({ design }: Trial, project: Project, driver: Driver<Visit>): Promise<Scenario<Plan>> {
+  const load = async (file: string) => toSimulated(await loadSystemFile(file), driver);
+  const old = await load(project.old!.file);
+  if (!project.new) return platformScenario(old);
+  const rules = { order: [], rollsBack: design.release?.rollsBack === true };
+  return releaseScenario({ old, new: await load(project.new.file) }, rules);
+}
+
+function drawPlan({ seed, isCalm }: Trial, scenario: Scenario<Plan>): NonNullable<Trial['plan']> {
+  const { steps, ...plan } = scenario.createPlan(seed);
+  return isCalm ? { ...plan, faults: [], hintLoss: 0 } : plan;
+}
+
+async function play(scenario: Scenario<Plan>, plan: Plan, traced: boolean): Promise<SeedOutcome> {
+  const unhandled: Breach[] = [];
+  const note = (error: unknown) => unhandled.push({ invariant: 'no-uncaught-error', subject: '', detail: describeFault(error) });
+  process.on('unhandledRejection', note);
+  const outcome = await scenario.run(plan, { traced });
+  // Node.js reports unhandled rejections only when the event loop turns.
+  await setImmediate();
+  process.off('unhandledRejection', note);
+  return { ...outcome, breaches: [...unhandled, ...outcome.breaches] };
+}
+
+function conclude({ design }: Trial, { breaches }: SeedOutcome, observed: Observed | undefined): Pick<Outcome, 'findings' | 'counts'> {
+  const refused = breaches.find(({ invariant }) => invariant === 'the-release-rolls-out');
+  if (refused) return { findings: judgeRefusedRelease(design, refused.detail), counts: { 'refused releases': 1 } };
+  const ofSimulation = breaches.map(({ invariant, subject, detail }): Finding => ({ oracle: invariant, part: subject, detail }));
+  return observed
+    ? { findings: [...ofSimulation, ...judge(observed)], counts: countWork(observed) }
+    : { findings: ofSimulation, counts: { restless: 1 } };
+}

@@ -1,0 +1,34 @@
+import type { Inlet } from '../design/design.ts';
+import { code, toSource, type Options } from './code.ts';
+import type { Printed, Printer } from './printer.ts';
+
+/** A delivery or a record is `{ tenant, data }`. A batch is `{ items }`. */
+export function printInlet(printer: Printer, part: Inlet): Printed {
+  const { name, formerly } = printer.naming(part);
+  const options = printer.options(part.kind, {
+    formerly,
+    ...(part.kind === 'webhook' ? webhookOptions(part) : sourceOptions(printer, part)),
+    id: code('(item) => item.data.mark'),
+    tenant: printer.design.tenants && code('(item) => item.tenant'),
+    key: 'caseId',
+    handle: code(`(item) => ${printer.message('Did', part.name)}(via('${part.name}', item.data))`),
+  });
+  const declared = `${part.kind}(${printer.contractOf(part.name)}, '${name}', ${toSource(options)})`;
+  return { source: `const ${part.name} = ${declared};`, listed: [part.name] };
+}
+
+function webhookOptions({ name, isBatched }: Inlet): Options {
+  return {
+    path: `/${name}/do`,
+    headers: ['X-Signature'],
+    verify: code(`({ body, headers }) => headers['X-Signature'] === 'signed' && JSON.parse(body.toString())`),
+    split: isBatched && code('(delivery) => delivery.items'),
+  };
+}
+
+function sourceOptions(printer: Printer, { name }: Inlet): Options {
+  return {
+    topic: printer.extra('source.topic', `records-${name}`) ?? (printer.design.release && name),
+    record: code('z.object({ tenant: z.string().optional(), data: order })'),
+  };
+}
