@@ -4,10 +4,13 @@ import { loadSystemFile } from '@tradewind/run/loader/load-system.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import type { Driver } from '@tradewind/simulation/driver.ts';
 import type { Plan } from '@tradewind/simulation/plan/plan.ts';
+import { GATEWAY } from '@tradewind/simulation/plan/targets.ts';
 import { releaseScenario } from '@tradewind/simulation/releases/scenario.ts';
 import { platformScenario } from '@tradewind/simulation/run-simulation.ts';
 import type { Scenario, SeedOutcome } from '@tradewind/simulation/scenario.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
+import type { Design } from '../design/design.ts';
+import { servicesOf } from '../design/lookups.ts';
 import type { Visit } from '../design/visits.ts';
 import { judge } from '../oracles/judge.ts';
 import type { Finding, Observed } from '../oracles/observed.ts';
@@ -31,8 +34,8 @@ export async function playSimulated(trial: Trial, { traced = false } = {}): Prom
   const scenario = await loadScenario(trial, project, driver).catch(describeFault);
   const refusal = typeof scenario === 'string' ? scenario : undefined;
   if (typeof scenario === 'string' || project.old!.hasMisspelt)
-    return { findings: judgeDeclaration(design, project.old!.hasMisspelt, refusal), counts: { misspelt: 1 }, used };
-  const plan = trial.plan ?? drawPlan(trial, scenario);
+    return { findings: judgeDeclaration(design, project.old!.hasMisspelt, refusal), counts: { [refusal ? 'refused systems' : 'misspelt systems that start']: 1 }, used };
+  const plan = trial.plan ? fit(trial.plan, design) : drawPlan(trial, scenario);
   const run = await play(scenario, { ...plan, steps: trial.visits.filter(({ isSetUp }) => !isSetUp) }, traced);
   return { ...conclude(trial, run, played?.observed), used, plan, run };
 }
@@ -48,6 +51,12 @@ async function loadScenario({ design }: Trial, project: Project, driver: Driver<
 function drawPlan({ seed, isCalm }: Trial, scenario: Scenario<Plan>): NonNullable<Trial['plan']> {
   const { steps, ...plan } = scenario.createPlan(seed);
   return isCalm ? { ...plan, faults: [], hintLoss: 0 } : plan;
+}
+
+/** Leaves out of a plan what shrinking has left out of its design. */
+function fit({ release, ...plan }: NonNullable<Trial['plan']>, design: Design): NonNullable<Trial['plan']> {
+  const replicas = Object.entries(plan.replicas).filter(([name]) => [...servicesOf(design), GATEWAY].includes(name));
+  return { ...plan, replicas: Object.fromEntries(replicas), ...(design.release && { release }) };
 }
 
 async function play(scenario: Scenario<Plan>, plan: Plan, traced: boolean): Promise<SeedOutcome> {
@@ -67,5 +76,5 @@ function conclude({ design }: Trial, { breaches }: SeedOutcome, observed: Observ
   const ofSimulation = breaches.map(({ invariant, subject, detail }): Finding => ({ oracle: invariant, part: subject, detail }));
   return observed
     ? { findings: [...ofSimulation, ...judge(observed)], counts: countWork(observed) }
-    : { findings: ofSimulation, counts: { restless: 1 } };
+    : { findings: ofSimulation, counts: { 'runs without a rest': 1 } };
 }

@@ -1,0 +1,64 @@
+import { partsOf } from '../design/lookups.ts';
+import type { Finding } from '../oracles/observed.ts';
+import type { Trial } from '../play/trial.ts';
+
+interface KnownFault {
+  name: string;
+  oracle: string;
+  /** A finding is of this fault if it has these traits, and its trial has this circumstance. */
+  traits?: string[];
+  given?(trial: Trial, finding: Finding): boolean;
+}
+
+const ORDER = 'effects-keep-the-order-of-their-stream';
+const LIMITS = 'the-provider-sees-the-limits-hold';
+const RELEASE = 'a-release-serves-what-its-code-computes';
+
+function hasFault(kind: string) {
+  return ({ plan }: Trial) => plan?.faults.some((fault) => fault.kind === kind) === true;
+}
+
+function needsRows({ design }: Trial): boolean {
+  return partsOf(design, 'view').some(({ sources }) => sources.some(({ needsRow }) => needsRow));
+}
+
+/** The faults of the runtime that are known and not cured yet. A search counts them, and fails only for others. */
+export const KNOWN_FAULTS: KnownFault[] = [
+  { name: 'payment-overtakes-its-order', oracle: 'an-event-in-time-is-not-lost', traits: ['starts-on-an-event'] },
+  { name: 'late-event-ends-next-round', oracle: 'an-event-ends-only-its-own-wait' },
+  { name: 'view-loses-later-event', oracle: 'a-view-loses-no-event', traits: ['needs-a-row'] },
+  { name: 'view-needs-rows-in-any-order', oracle: 'views-ignore-the-order-of-keys', given: needsRows },
+  { name: 'reaction-keeps-older-value', oracle: ORDER, traits: ['by-default'] },
+  { name: 'newer-passes-overdue-call', oracle: ORDER, traits: ['overdue'] },
+  { name: 'woken-process-calls-late', oracle: ORDER, traits: ['woken'] },
+  { name: 'clock-set-back-reorders', oracle: ORDER, given: hasFault('database-clock-jump') },
+  { name: 'overdue-calls-exceed-limit', oracle: LIMITS, traits: ['overdue'] },
+  { name: 'past-retry-after-hammers', oracle: 'a-failing-command-backs-off', traits: ['retry-after'] },
+  { name: 'dead-keys-delay-a-retry', oracle: 'a-keys-trouble-stays-its-own', traits: ['dead-keys'] },
+  { name: 'urgent-waits-behind-its-key', oracle: 'urgent-commands-go-first', traits: ['behind-its-key'] },
+  {
+    name: 'misspelt-key-drops-commands',
+    oracle: 'a-misspelt-field-is-refused',
+    given: (_, { part }) => part === 'worker.limits.each.by',
+  },
+  {
+    name: 'undo-differs-from-its-step',
+    oracle: 'an-undo-matches-its-step',
+    given: ({ design }) => design.release !== undefined,
+  },
+  { name: 'saga-reaches-anothers-account', oracle: 'no-request-changes-anothers-data', traits: ['through-a-saga'] },
+  { name: 'rejection-escapes-shows', oracle: 'a-route-shows-only-its-fields', traits: ['in-a-detail'] },
+  { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },
+  { name: 'renamed-field-loses-values', oracle: RELEASE, traits: ['renamed-field'] },
+  { name: 'changed-helper-keeps-old-rows', oracle: RELEASE, traits: ['changed-helper'] },
+  { name: 'harmless-edit-stops-start', oracle: 'a-harmless-release-starts', traits: ['linted'] },
+];
+
+/** Returns the name of the known fault that a finding is of, or else the name of its oracle. */
+export function classify(trial: Trial, finding: Finding): { name: string; isKnown: boolean } {
+  const known = KNOWN_FAULTS.find(
+    ({ oracle, traits = [], given }) =>
+      oracle === finding.oracle && traits.every((trait) => finding.traits?.includes(trait)) && (given?.(trial, finding) ?? true),
+  );
+  return { name: known?.name ?? finding.oracle, isKnown: known !== undefined };
+}
