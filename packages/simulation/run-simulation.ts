@@ -14,6 +14,7 @@ import type { Driver } from './driver.ts';
 import { ExpiryPlay } from './expiry/play.ts';
 import { Absence } from './faults/absence.ts';
 import { injectFault, type FaultContext } from './faults/inject-fault.ts';
+import { redriveDeadLetters } from './faults/redrive-dead-letters.ts';
 import { lastFaultEndsAt } from './plan/faults.ts';
 import { createPlan, createRestorePlan, type Plan } from './plan/plan.ts';
 import { watchReplacedHandlers } from './releases/moves.ts';
@@ -92,6 +93,7 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   const rollOut = simulation.plan.release && new RollOut(simulation, supervisor, simulation.plan.release);
   const absence = new Absence(simulation, supervisor, clients);
   await playFaults(simulation, driven, { supervisor, operators, clients, absence });
+  await outlastLingeringFaults(simulation);
   await outlastSlowServer(simulation, clients);
   await absence.end();
   const stuck = await rollOut?.end();
@@ -187,6 +189,13 @@ async function playFaults(
     !(await runUntil(simulation, () => restores.open === 0, timeLimit(simulation, RECOVERED_WITHIN_MS)))
   )
     breaches.push(notAtRest('the-recovery-works', ['the recovery does not end within three minutes']));
+}
+
+/** Waits for the end of the long faults that have hit something. An operator then redrives what a provider has made fail. */
+async function outlastLingeringFaults(simulation: Simulation): Promise<void> {
+  const { activeFaults } = simulation;
+  if (activeFaults.lingers) await runUntil(simulation, () => !activeFaults.lingers);
+  if (activeFaults.providers.hasHit) await redriveDeadLetters(simulation);
 }
 
 /** Lets a slow server stay slow until its time is over, or no work is left that it could delay. */

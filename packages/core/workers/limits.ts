@@ -24,14 +24,21 @@ export interface AllBounds extends Bounds {
   each?: Bounds;
 }
 
-/** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
-export type WatchCall = (call: {
+/** A call of a worker's code, as a simulation sees it. */
+export interface WatchedCall {
+  /** The worker's queue. */
   worker: string;
-  limits: AllBounds;
+  limits: AllBounds | undefined;
+  /** The key within the limits. */
   key: string;
+  /** The id of the command. */
   id: string;
+  correlationId: string;
   isLate: boolean;
-}) => () => void;
+}
+
+/** Runs a worker's code for a simulation. `run` settles when that code has returned, even if that is after its deadline. */
+export type WatchCall = <Result>(call: WatchedCall, run: () => Promise<Result>) => Promise<Result>;
 
 /**
  * Checks declared limits.

@@ -40,7 +40,7 @@ export const groupChannel = (group: string): string => `log-group:${group}`;
 const awakeChannel = (group: string): string => `log-awake:${group}`;
 
 /** Wakes the readers of the partitions that were just published to. */
-export function wakeReaders(wakeup: Wakeup, topic: string, positions: Position[]): void {
+export function wakeReaders(wakeup: Pick<Wakeup, 'wake'>, topic: string, positions: Position[]): void {
   for (const partition of new Set(positions.map((each) => each.partition)))
     wakeup.wake(partitionChannel({ topic, partition }));
 }

@@ -6,6 +6,7 @@ import type { Bounds, WatchCall } from '@tradewind/core/workers/limits.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
+import type { CurrentCall } from '../system/current-call.ts';
 import type { Breach } from './breach.ts';
 import { TurnWatch } from './turns.ts';
 
@@ -17,6 +18,7 @@ interface Watched {
   plan: Plan;
   durable: SystemMemory;
   breaches: Breach[];
+  currentCall: CurrentCall;
 }
 
 interface Call {
@@ -40,7 +42,7 @@ export class LimitWatch {
 
   /** Returns the ports of a process with its calls watched. A restore takes the claims back, so its runs are not judged. */
   watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts {
-    const { clock, plan } = this.#simulation;
+    const { clock, plan, currentCall } = this.#simulation;
     const { store } = ports;
     if (!store || plan.restorable) return ports;
     const turns = (this.#turns ??= new TurnWatch(this.#simulation));
@@ -58,8 +60,9 @@ export class LimitWatch {
         return view;
       });
     };
-    const watchCall: WatchCall = (begun) => {
+    const watchCall: WatchCall = (begun, run) => {
       const { worker, limits, key } = begun;
+      if (!limits) return currentCall.during(begun, run);
       turns.noteCall(begun);
       const { past } = lapsesOf(worker);
       let hasEnded = false;
@@ -71,7 +74,10 @@ export class LimitWatch {
       const ofKey = calls.filter((call) => call.key === key);
       this.#check(worker, calls, limits);
       this.#check(`${worker} for ${key}`, ofKey, limits.each ?? {});
-      return () => void (hasEnded = true);
+      const running = currentCall.during(begun, run);
+      const end = () => void (hasEnded = true);
+      running.then(end, end);
+      return running;
     };
     return { ...ports, store: { ...store, stepBacklog }, watchCall };
   }

@@ -1,7 +1,7 @@
 import type { Share } from '@tradewind/core/commands/runtime/backlog/choose.ts';
 import { receiptLevels } from '@tradewind/core/commands/runtime/receipt-store.ts';
 import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
-import type { WatchCall } from '@tradewind/core/workers/limits.ts';
+import type { WatchedCall } from '@tradewind/core/workers/limits.ts';
 import type { BacklogView } from '@tradewind/event-store/backlog.ts';
 import type { Breach } from './breach.ts';
 
@@ -23,10 +23,10 @@ export class TurnWatch {
   }
 
   /** A reaction's command gets its first call only after the one before it has ended, by an answer or as a dead letter. */
-  noteCall({ worker, limits, key, id, isLate }: Parameters<WatchCall>[0]): void {
+  noteCall({ worker, limits, key, id, isLate }: WatchedCall): void {
     const [subject, service] = [`${worker} for ${key}`, worker.replace(/\..*/, '')];
     const called = this.#called.get(subject) ?? [];
-    if (limits.each?.atOnce !== 1 || !id.startsWith(`${service}.on.`) || isLate || called.includes(id)) return;
+    if (limits?.each?.atOnce !== 1 || !id.startsWith(`${service}.on.`) || isLate || called.includes(id)) return;
     this.#called.set(subject, [...called, id]);
     const { levels, backlogs } = this.#durable.of(service).store;
     const rankOf = (each: string) => backlogs.get(worker)?.rows.get(each)?.rank ?? Infinity;

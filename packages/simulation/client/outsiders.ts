@@ -14,7 +14,7 @@ export const PROGRAM_SECRET = 'the secret of a simulated program';
 
 /** Writes a record to the topic of a source, as the topic's own producer would. Its copies keep the position `id`. */
 export async function feed(
-  { system, clock, durable, trace }: Simulation,
+  { system, clock, brokerClock, durable, trace }: Simulation,
   { who, id, copies }: { who: string; id: string; copies: number },
   [name, record, { key = '', headers = {} } = {}]: Parameters<Visitor['feed']>,
 ): Promise<void> {
@@ -31,7 +31,7 @@ export async function feed(
   };
   const body = isRaw ? { key } : record;
   trace.tell(() => ({ kind: 'request', who, service, method: 'FEED', path: topic, body, answer: { status: 202 } }));
-  const log = memoryLog({ clock, durable: durable.log });
+  const log = memoryLog({ clock: brokerClock, durable: durable.log });
   await log.ensureTopics([{ name: topic, partitions: PARTITIONS }]);
   await log.publish(
     topic,

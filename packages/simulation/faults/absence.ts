@@ -1,7 +1,4 @@
-import { queueChannel } from '@tradewind/tasks/topology.ts';
-import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
-import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { checkWorkGoesOn, mayBeDead } from '../checks/progress.ts';
+import { checkWorkGoesOn } from '../checks/progress.ts';
 import { listTicks, listTimers } from '../checks/timers.ts';
 import type { Clients } from '../client/clients.ts';
 import type { Fault } from '../plan/faults.ts';
@@ -10,6 +7,7 @@ import { LEAST_JUMP_MS, runUntil, timeLimit } from '../runtime/drain.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Supervisor } from '../runtime/supervisor.ts';
 import { describeTarget } from './describe-fault.ts';
+import { redriveDeadLetters } from './redrive-dead-letters.ts';
 
 /** The rest of the system works for this long between two jumps of the clocks. */
 const BETWEEN_JUMPS_MS = 1_000;
@@ -64,7 +62,7 @@ export class Absence {
     if (!isDependency) this.#supervisor.startServices();
     const early = clock.now() < until ? ` early, since the clocks have jumped ${MOST_JUMPS} times` : '';
     trace.tell(() => ({ kind: 'fault', text: `${describeTarget(absentee)} is back${early}` }));
-    await this.#redrive();
+    await redriveDeadLetters(this.#simulation);
     await checkWorkGoesOn(this.#simulation);
     await this.#pass(0, true);
     for (const ms of BACKOFFS_MS) await this.#pass(ms, true);
@@ -106,16 +104,5 @@ export class Absence {
     trace.tell(() => ({ kind: 'skip', ms }));
     scheduler.skip(ms * 1_000);
     this.jumpedMs += ms;
-  }
-
-  /** A command for a port that is away may use up its attempts. That is no mistake, since it is kept for an operator. */
-  async #redrive(): Promise<void> {
-    const { durable, clock, wakeups, system } = this.#simulation;
-    const tasks = memoryTasks({ clock, random: seededRandom(0), durable: durable.tasks });
-    for (const queue of system.targets.queues) {
-      const letters = (await tasks.deadLetters(queue, Infinity)).filter((each) => mayBeDead(system, queue, each));
-      const ids = letters.map(({ id }) => id);
-      if (ids.length > 0 && (await tasks.redrive(queue, ids)) > 0) wakeups.wake(queueChannel(queue));
-    }
   }
 }

@@ -4,7 +4,9 @@ import type { FaultKind } from '../plan/faults.ts';
 import type { Dependency } from '../plan/targets.ts';
 import type { PortOperation } from '../runtime/port-operation.ts';
 import { PoisonRecords } from './poison-records.ts';
+import { ProviderFaults } from './provider-faults.ts';
 import { SlowServer } from './slow-server.ts';
+import { TopicLags } from './topic-lags.ts';
 
 /** A fault that is armed to hit a later port call. */
 export interface ArmedFault {
@@ -13,7 +15,8 @@ export interface ArmedFault {
   operation?: string | undefined;
   /** Whether only calls that have an effect count. */
   changesOnly?: boolean;
-  effect: 'crash-before' | 'crash-after' | 'stalls';
+  /** With `stalls`, the call goes its way while its process stands still. With `stalls-before`, it waits for its process. */
+  effect: 'crash-before' | 'crash-after' | 'stalls-before' | 'stalls' | 'stalls-after';
   inject(operation: PortOperation): void;
 }
 
@@ -43,7 +46,14 @@ export class ActiveFaults {
   readonly poisonTaskIds = new Set<string>();
   readonly poisonRecords: PoisonRecords;
   readonly slowServer = new SlowServer();
+  readonly topicLags = new TopicLags();
+  readonly providers = new ProviderFaults();
+  /** The offset of the databases' clock from the true time. */
+  databaseSkewMs = 0;
+  /** Whether the time of the faults is over, so that none begins any more. */
+  isCalm = false;
   hasEnded = false;
+  readonly #lingering = new Set<object>();
   readonly #down = new Map<Dependency, number>();
   readonly #losing = new Map<Dependency, AnswerLoss & { calls: number }>();
   readonly #armed = new Map<string, ArmedFault[]>();
@@ -63,6 +73,20 @@ export class ActiveFaults {
    */
   arm(machine: string, armed: ArmedFault): void {
     this.#armed.set(machine, [...(this.#armed.get(machine) ?? []), armed]);
+  }
+
+  /**
+   * Notes a fault that goes on by itself, and whose end the run must wait for.
+   * @returns the function that notes its end
+   */
+  linger(): () => void {
+    const fault = {};
+    this.#lingering.add(fault);
+    return () => void this.#lingering.delete(fault);
+  }
+
+  get lingers(): boolean {
+    return this.#lingering.size > 0;
   }
 
   takeDown(target: Dependency): void {
@@ -107,8 +131,9 @@ export class ActiveFaults {
     return true;
   }
 
-  /** Ends every fault, also those that wait for a call. */
+  /** Ends every fault but those that linger, also those that wait for a call. */
   clear(): void {
+    this.isCalm = true;
     for (const each of [this.#down, this.#losing, this.#armed, this.#publishFaults]) each.clear();
     this.poisonRecords.clear();
   }

@@ -1,4 +1,4 @@
-import type { Fault, RebuildAction, ReplicaId } from '../plan/faults.ts';
+import { isProviderFault, type Fault, type ProviderFault, type RebuildAction, type ReplicaId } from '../plan/faults.ts';
 import { ALL_DATABASES } from '../plan/targets.ts';
 import { formatSpan } from '../story/format.ts';
 
@@ -30,6 +30,8 @@ const REBUILD_ACTIONS: Record<RebuildAction, string> = {
   'drop-old': 'drops the previous generation of %',
 };
 
+const FREEZE_MOMENTS = { before: 'just before', during: 'during', after: 'just after' };
+
 const LANE_CONTENTS = { log: 'events', tasks: 'commands' };
 
 const PUBLISH_FAULTS = {
@@ -52,11 +54,15 @@ export function describeOperation(name: string): string {
 
 /**
  * Describes a fault in a sentence for the failure report, with the service that it hits if there is one.
- * @param operation the call that it hit, in words.
+ * @param hit the call that it hit, in words. For a provider's fault, the key of that call.
  */
-export function describeFault(fault: ToldFault, operation = 'a call'): { service?: string; text: string } {
+export function describeFault(fault: ToldFault, hit?: string): { service?: string; text: string } {
+  if (isProviderFault(fault)) return { text: ofProvider(fault, hit ?? 'some key') };
   if ('replica' in fault)
-    return { service: fault.replica.service, text: `${nameOfReplica(fault.replica)} ${ofProcess(fault, operation)}` };
+    return {
+      service: fault.replica.service,
+      text: `${nameOfReplica(fault.replica)} ${ofProcess(fault, hit ?? 'a call')}`,
+    };
   return { text: 'ms' in fault ? ofLasting(fault) : ofInstant(fault) };
 }
 
@@ -74,6 +80,8 @@ function ofProcess(fault: Extract<Fault, { replica: ReplicaId }>, operation: str
       return `stands still for ${formatSpan(fault.ms)}`;
     case 'presumed-dead':
       return `stands still at ${operation} for ${formatSpan(fault.ms)}, and others take over its work`;
+    case 'freeze':
+      return `stands still for ${formatSpan(fault.ms)} ${FREEZE_MOMENTS[fault.moment]} ${operation}, so that its leases lapse`;
     case 'slow':
       return `is ${fault.factor} times slower for ${formatSpan(fault.ms)}`;
     case 'clock-jump':
@@ -89,7 +97,20 @@ function describeSkew(ms: number): string {
   return `${formatSpan(Math.abs(ms))} ${ms < 0 ? 'behind' : 'ahead'}`;
 }
 
-type OfDependency = Exclude<ToldFault, { replica: ReplicaId }>;
+function ofProvider(fault: ProviderFault, key: string): string {
+  const provider = describeTarget(fault.target);
+  const span = formatSpan(fault.ms);
+  switch (fault.kind) {
+    case 'hung-call':
+      return `a call of ${provider} for ${key} hangs for ${span}, ignores its signal, and then takes effect`;
+    case 'dead-keys':
+      return `${provider} refuses the calls for ${key} and for one in ${fault.every} other keys, for ${span}`;
+    case 'odd-retry-after':
+      return `${provider} turns calls away for ${span}, with a Retry-After ${fault.wait === 'zero' ? 'of 0' : 'in the past'}`;
+  }
+}
+
+type OfDependency = Exclude<ToldFault, { replica: ReplicaId } | ProviderFault>;
 
 function ofLasting(fault: Extract<OfDependency, { ms: number }>): string {
   const span = formatSpan(fault.ms);
@@ -98,6 +119,8 @@ function ofLasting(fault: Extract<OfDependency, { ms: number }>): string {
       return `${describeTarget(fault.target)} is down for ${span}`;
     case 'postgres-down':
       return `all databases are down for ${span}`;
+    case 'topic-lag':
+      return `the events of ${fault.service} reach their readers ${formatSpan(fault.lagMs)} late, for ${span}`;
     case 'database-restored':
       return `the backup of ${fault.services.join(', ')} is put back, ${fault.restart ? 'with a restart' : 'under running processes'}`;
     case 'poison-record':
@@ -113,6 +136,8 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
       return `the consumers of ${fault.group} lose their partitions`;
     case 'rebuild':
       return ofRebuild(fault);
+    case 'database-clock-jump':
+      return ofClockStep(fault.byMs);
     case 'log-lost':
       return 'the log loses all its records and positions';
     case 'partitions-raised':
@@ -127,6 +152,10 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
     default:
       return `the next ${fault.times} batches of ${LANE_CONTENTS[fault.lane]} ${PUBLISH_FAULTS[fault.kind]}`;
   }
+}
+
+function ofClockStep(byMs: number): string {
+  return `the clock of the databases steps ${byMs < 0 ? 'back' : 'forward'} by ${formatSpan(Math.abs(byMs))}`;
 }
 
 function ofRebuild({ how, path }: Extract<Fault, { kind: 'rebuild' }>): string {

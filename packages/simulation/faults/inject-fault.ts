@@ -1,15 +1,26 @@
 import { queueChannel } from '@tradewind/tasks/topology.ts';
 import { encodeTask } from '@tradewind/tasks/message.ts';
-import { isDisaster, type Disaster, type Fault, type ReplicaId, type PoisonRecordFault } from '../plan/faults.ts';
+import {
+  isDisaster,
+  isProviderFault,
+  type Disaster,
+  type Fault,
+  type ReplicaId,
+  type PoisonRecordFault,
+  type ProviderFault,
+} from '../plan/faults.ts';
 import type { Clients } from '../client/clients.ts';
 import type { Operators } from '../client/operators.ts';
 import type { Dependency } from '../plan/targets.ts';
 import { injectDisaster } from '../restores/disasters.ts';
 import { faultSource } from '../runtime/trace.ts';
 import type { Absence } from './absence.ts';
+import type { ArmedFault } from './active-faults.ts';
 import { cancelNextSaga } from './cancellation.ts';
 import { atDeadline } from './deadlines.ts';
 import { describeFault, describeOperation, type ToldFault } from './describe-fault.ts';
+import { injectProviderFault } from './inject-provider-fault.ts';
+import { injectDatabaseClockJump, injectTopicLag } from './inject-time-fault.ts';
 import { expireGroupLeases, presumeDead } from './presumed-dead.ts';
 import type { Replica } from '../runtime/replica.ts';
 import type { Supervisor } from '../runtime/supervisor.ts';
@@ -39,6 +50,7 @@ function injectNow(fault: Fault, means: FaultContext): void {
     JSON.stringify(fault, (name, value: unknown) => (name === 'at' ? undefined : value)),
   );
   if (isDisaster(fault)) return injectDisaster(fault, means);
+  if (isProviderFault(fault)) return injectProviderFault(fault, simulation);
   if (!('calls' in fault) && fault.kind !== 'lost-answers' && fault.kind !== 'poison-record') tell(simulation, fault);
   if ('calls' in fault) armAtPortCall(fault, findReplica(simulation, fault.replica), means);
   else if ('replica' in fault) injectProcessFault(fault, findReplica(simulation, fault.replica), means);
@@ -69,20 +81,30 @@ type PortCallFault = Extract<Fault, { calls: number }>;
 function armAtPortCall(fault: PortCallFault, replica: Replica, { simulation, supervisor }: FaultContext): void {
   const { activeFaults } = simulation;
   const { calls, kind } = fault;
-  const effect = kind === 'presumed-dead' ? 'stalls' : fault.after ? 'crash-after' : 'crash-before';
   activeFaults.arm(replica.name, {
     calls,
     operation: fault.operation,
-    effect,
+    effect: effectOf(fault),
     inject: ({ name }) => {
       activeFaults.countInjected(kind);
       tell(simulation, fault, name);
       if (kind === 'crash') return supervisor.crash(replica, fault);
       const resume = pause(replica, simulation);
-      presumeDead(replica, simulation);
-      healAfter(simulation, fault.ms, `${kind} at ${replica.name}`, resume);
+      const settle = kind === 'freeze' ? activeFaults.linger() : undefined;
+      if (kind === 'presumed-dead') presumeDead(replica, simulation);
+      healAfter(simulation, fault.ms, `${kind} at ${replica.name}`, () => {
+        settle?.();
+        resume();
+      });
     },
   });
+}
+
+const FREEZE_EFFECTS = { before: 'stalls-before', during: 'stalls', after: 'stalls-after' } as const;
+
+function effectOf(fault: PortCallFault): ArmedFault['effect'] {
+  if (fault.kind === 'crash') return fault.after ? 'crash-after' : 'crash-before';
+  return fault.kind === 'freeze' ? FREEZE_EFFECTS[fault.moment] : 'stalls';
 }
 
 /** Pauses the process that a replica is in. @returns the function that ends the pause */
@@ -143,7 +165,7 @@ function redeliverInFlight(replica: Replica, simulation: Simulation, polls: numb
     simulation.scheduler.after(POLL_INTERVAL_US, () => redeliverInFlight(replica, simulation, polls - 1));
 }
 
-type DependencyFault = Exclude<Fault, ProcessFault | PortCallFault | Disaster>;
+type DependencyFault = Exclude<Fault, ProcessFault | PortCallFault | ProviderFault | Disaster>;
 
 function injectDependencyFault(fault: DependencyFault, means: FaultContext): void {
   const { activeFaults, scheduler } = means.simulation;
@@ -164,6 +186,10 @@ function injectDependencyFault(fault: DependencyFault, means: FaultContext): voi
     case 'reordering':
     case 'partial-publish':
       return activeFaults.armPublishFault(fault.kind, fault.lane, fault.times);
+    case 'topic-lag':
+      return injectTopicLag(fault, means.simulation);
+    case 'database-clock-jump':
+      return injectDatabaseClockJump(fault, means.simulation);
     case 'poison-record':
       return injectPoisonRecord(fault, means);
     default:
@@ -237,13 +263,13 @@ function injectInstantFault(
 
 function moveRelayLease(
   { kind, store, lane }: Extract<Fault, { kind: 'relay-moved' }>,
-  { durable, clock, activeFaults }: Simulation,
+  { durable, databaseClock, activeFaults }: Simulation,
 ): void {
   const { leases } = durable.of(store).store;
   const lease = leases.get(lane);
   if (!lease) return;
   activeFaults.countInjected(kind);
-  leases.set(lane, { holder: 'another', epoch: lease.epoch + 1, expiresAt: clock.now() });
+  leases.set(lane, { holder: 'another', epoch: lease.epoch + 1, expiresAt: databaseClock.now() });
 }
 
 function enqueuePoisonTask(queue: string, { activeFaults, durable, wakeups, clock }: Simulation): void {

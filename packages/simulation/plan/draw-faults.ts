@@ -5,6 +5,7 @@ import type {
   Fault,
   FaultKind,
   PoisonRecordFault,
+  ProviderFault,
   RebuildAction,
   ReplicaId,
   UntimedFault,
@@ -13,7 +14,11 @@ import { ALL_DATABASES, GATEWAY, type Dependency, type FaultTargets } from './ta
 
 /** How many replicas each service has. */
 type Replicas = Record<string, number>;
-type WeightedKind = Exclude<FaultKind, 'poison-record' | 'away' | 'slow-server' | 'cancellation' | Disaster['kind']>;
+type OccasionalKind = 'topic-lag' | 'freeze' | 'database-clock-jump' | ProviderFault['kind'];
+type WeightedKind = Exclude<
+  FaultKind,
+  'poison-record' | 'away' | 'slow-server' | 'cancellation' | OccasionalKind | Disaster['kind']
+>;
 
 /** The relative frequency of each kind of fault. Poison records are drawn separately. */
 const FAULT_WEIGHTS: Record<WeightedKind, number> = {

@@ -29,8 +29,24 @@ export type UntimedFault =
   | { kind: 'pause'; replica: ReplicaId; ms: number }
   /** The process is paused at its nth port call. Other replicas take over all its leases meanwhile. */
   | { kind: 'presumed-dead'; replica: ReplicaId; calls: number; operation?: string; ms: number }
+  /**
+   * The process stands still at its nth port call, for longer than its leases last, so that they lapse. At the `moment`
+   * `before`, the call leaves only when the process wakes. At `during`, it has just left. At `after`, its answer is on its way.
+   */
+  | {
+      kind: 'freeze';
+      replica: ReplicaId;
+      calls: number;
+      operation?: string;
+      moment: 'before' | 'during' | 'after';
+      ms: number;
+    }
   | { kind: 'slow'; replica: ReplicaId; ms: number; factor: number }
   | { kind: 'clock-jump'; replica: ReplicaId; ms: number; byMs: number }
+  /** The clock of the databases steps, and keeps its new time. On one database, the log and the queues have that clock too. */
+  | { kind: 'database-clock-jump'; byMs: number }
+  /** Each record that a service publishes within `ms` reaches the consumer groups `lagMs` late. */
+  | { kind: 'topic-lag'; service: string; lagMs: number; ms: number }
   /** The replica is cut off from the network: no HTTP request or response gets through. */
   | { kind: 'network-cut'; replica: ReplicaId; ms: number }
   /** The dependency refuses all calls; those in flight may have had their effect. */
@@ -65,7 +81,23 @@ export type UntimedFault =
    */
   | { kind: 'slow-server'; server: string; slowMs: number; stallMs: number; runsMs: number }
   | PoisonRecordFault
+  | ProviderFault
   | Disaster;
+
+/** A fault of the provider behind a user's port. It hits the calls that workers make, unless a driver adapts the port. */
+export type ProviderFault = { target: Dependency; ms: number } &
+  /** The nth call hangs for `ms`, ignores its signal, and then takes effect. */
+  (
+    | { kind: 'hung-call'; nth: number }
+    /** For `ms` from the next call, the calls for one in `every` keys are refused, beginning with the key of that call. */
+    | { kind: 'dead-keys'; every: number }
+    /** Each call is turned away with a `Retry-After` of 0, or of a date in the past. */
+    | { kind: 'odd-retry-after'; wait: 'zero' | 'past' }
+  );
+
+export function isProviderFault(fault: Fault): fault is Fault & ProviderFault {
+  return fault.kind === 'hung-call' || fault.kind === 'dead-keys' || fault.kind === 'odd-retry-after';
+}
 
 /** A loss of durable data, which only `tradewind recover` repairs. Only the scenario `restores` has these faults. */
 export type Disaster = Recovering &
@@ -128,10 +160,14 @@ export interface PoisonRecordFault {
 export type FaultKind = Fault['kind'];
 export type RebuildAction = 'from-scratch' | 'back' | 'discard' | 'drop-old';
 
+/** These faults are long, so a run waits for their end only if they have hit a call. */
+const LINGERING: FaultKind[] = ['freeze', 'hung-call', 'dead-keys'];
+
 /**
- * Returns when the last fault ends, in ms after the set-up. A fault that still waits for its port call by then is
- * dropped.
+ * Returns when the last fault ends, in ms after the set-up, apart from those that linger. A fault that still waits for its
+ * port call by then is dropped.
  */
 export function lastFaultEndsAt(faults: readonly Fault[]): number {
-  return faults.reduce((last, fault) => Math.max(last, fault.at + ('ms' in fault ? fault.ms : 0)), 0);
+  const endOf = (fault: Fault) => fault.at + ('ms' in fault && !LINGERING.includes(fault.kind) ? fault.ms : 0);
+  return Math.max(0, ...faults.map(endOf));
 }

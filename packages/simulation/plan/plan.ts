@@ -13,6 +13,7 @@ import {
 import { drawDisasters, drawRaise } from './draw-disasters.ts';
 import { between, drawInstant, oneOf } from './draw.ts';
 import type { Fault, ReplicaId } from './faults.ts';
+import { withOccasionalFaults } from './occasional-faults.ts';
 import type { FaultTargets } from './targets.ts';
 
 /** A user's action, at a time in ms after the set-up. It is plain data, so that a plan can be shrunk. */
@@ -83,7 +84,12 @@ const STEP_TIMEOUTS_MS = [10_000, 10_000, 1_500, 300];
 /** A lost hint must only cost time, so some seeds lose many. */
 const HINT_LOSSES = [0.03, 0.03, 0.03, 0.4];
 
-export function createPlan(seed: number, { targets, driver }: { targets: FaultTargets; driver: Planner }): Plan {
+export function createPlan(seed: number, system: { targets: FaultTargets; driver: Planner }): Plan {
+  return withOccasionalFaults(createUsualPlan(seed, system), system.targets);
+}
+
+/** Creates the plan of a seed without its occasional faults. */
+export function createUsualPlan(seed: number, { targets, driver }: { targets: FaultTargets; driver: Planner }): Plan {
   const random = seededRandom(`${seed}:plan`);
   const oneDatabase = seed % ONE_DATABASE_EVERY === 0;
   const replicas = Object.fromEntries(
@@ -118,7 +124,7 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
 
 /** Creates the plan of a seed in the scenario `restores`: a disaster, and a third of the faults that the seed usually has. */
 export function createRestorePlan(seed: number, system: { targets: FaultTargets; driver: Planner }): Plan {
-  const plan = createPlan(seed, system);
+  const plan = createUsualPlan(seed, system);
   const random = seededRandom(`${seed}:disasters`);
   const faults = [
     ...drawDisasters(random, system.targets),

@@ -4,6 +4,7 @@ import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import type { OutboxLane } from '@tradewind/event-store/outbox.ts';
+import { topicOf, topicsOfEvents } from '@tradewind/messages/names.ts';
 
 export const GATEWAY = 'gateway';
 /** Stands for the server that has the databases of all services. No service can have this name. */
@@ -24,6 +25,10 @@ export interface FaultTargets {
   databases: Database[];
   /** The user-defined ports that lead outside of their service's database. */
   ports: { target: Dependency; service: string }[];
+  /** The services that have a worker, or a reaction that runs code. */
+  workers: string[];
+  /** The services whose events some service reads from the log. */
+  publishers: string[];
   /** The services that others ask questions. */
   asked: string[];
   queues: string[];
@@ -33,6 +38,7 @@ export interface FaultTargets {
 }
 
 export function faultTargetsOf({ services }: System, manifest: Manifest): FaultTargets {
+  const read = new Set(services.flatMap(({ needs }) => topicsOfEvents(needs.reads)));
   return {
     services: [
       ...services.map((each) => ({
@@ -50,6 +56,8 @@ export function faultTargetsOf({ services }: System, manifest: Manifest): FaultT
     ports: services.flatMap(({ name: service, ports }) =>
       ports.filter(leadsOutside).map(({ name }) => ({ target: `port:${name}` as const, service })),
     ),
+    workers: services.filter(({ parts }) => parts.some(({ kind }) => kind === 'worker')).map(({ name }) => name),
+    publishers: services.filter(({ name, needs }) => needs.store && read.has(topicOf(name))).map(({ name }) => name),
     asked: [...new Set(services.flatMap(({ needs: { asks = [] } }) => asks.map(({ service }) => service)))].filter(
       (name) => services.some((each) => each.name === name),
     ),

@@ -7,7 +7,8 @@ export interface MethodCall {
   args: unknown[];
   /** Whether the method was declared `async`. */
   isAsync: boolean;
-  invoke(): unknown;
+  /** Calls the method, by default with `args`. */
+  invoke(args?: unknown[]): unknown;
 }
 
 type Method = (...args: unknown[]) => unknown;
@@ -29,7 +30,7 @@ export function intercept(adapter: unknown, handle: (call: MethodCall) => unknow
     const facts = { method: path.join('.') || 'call', isAsync: method.constructor.name === 'AsyncFunction' };
     return new Proxy(method, {
       apply: (_, __, args) =>
-        wrap(handle({ ...facts, args, invoke: () => method.apply(owner, args) }), undefined, path),
+        wrap(handle({ ...facts, args, invoke: (given = args) => method.apply(owner, given) }), undefined, path),
       get(_, name) {
         const value: unknown = Reflect.get(method, name);
         const own = Reflect.getOwnPropertyDescriptor(method, name);

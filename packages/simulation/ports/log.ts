@@ -39,11 +39,11 @@ export function faultyLog(
 ): Log {
   const callPort = createPortCaller(process);
   const log = memoryLog({
-    clock: process.trueClock,
+    clock: simulation.oneDatabase ? process.databaseClock : process.trueClock,
     logger: simulation.logger,
     durable: simulation.durable.log,
     wakeup: simulation.wakeups.forProcess(process),
-    wrapStore: (store) => faultyGroupStore(withCommitCheck(simulation, store), callPort),
+    wrapStore: (store) => faultyGroupStore(withLags(simulation, withCommitCheck(simulation, store)), callPort),
     ...options,
   });
   const { poisonRecords } = simulation.activeFaults;
@@ -105,6 +105,13 @@ function withCommitCheck({ durable, breaches }: Simulation, store: GroupStore): 
   };
 }
 
+/** Keeps the records of a lagging topic from its consumers. The caller gets the store's own promise while no topic lags. */
+function withLags({ activeFaults: { topicLags } }: Simulation, store: GroupStore): GroupStore {
+  const fetchLate: GroupStore['fetch'] = async (wanted) =>
+    (await store.fetch(wanted)).map((each) => topicLags.withoutHeld(each));
+  return { ...store, fetch: (wanted) => (topicLags.holdsAny ? fetchLate(wanted) : store.fetch(wanted)) };
+}
+
 function faultyGroupStore(store: GroupStore, callPort: PortCaller): GroupStore {
   return faultyMethods(callPort, store, groupOperations, {
     heartbeat: ({ group }) => group,
@@ -133,6 +140,7 @@ async function publishWithFaults(
       : messages.map((_, at) => at);
   const arriving = order.flatMap((at) => messages[at] ?? []);
   const positions = await log.publish(topic, arriving, spread);
+  activeFaults.topicLags.notePublished(topic, positions);
   if (activeFaults.takePublishFault('duplicates', 'log')) await log.publish(topic, arriving, spread);
   const placed = new Map(order.map((at, n) => [at, positions[n]]));
   return messages.flatMap((_, at) => placed.get(at) ?? []);

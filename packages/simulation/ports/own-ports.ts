@@ -4,6 +4,7 @@ import { storedNameOf } from '@tradewind/core/parts/stored-names.ts';
 import { closeAdapter, simulateOwnPorts } from '@tradewind/core/services/runtime/own-ports.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { viewStore } from '@tradewind/core/views/store/declared-port.ts';
+import type { Misbehaviour } from '../faults/provider-faults.ts';
 import type { Version } from '../plan/plan.ts';
 import { databaseOf, leadsOutside } from '../plan/targets.ts';
 import { createPortCaller } from '../runtime/port-call.ts';
@@ -12,6 +13,7 @@ import type { SimulatedProcess } from '../runtime/process.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { firstLineOf, formatValue, shorten } from '../story/format.ts';
 import { intercept, type MethodCall } from './intercept.ts';
+import { withoutSignals } from './without-signals.ts';
 
 /**
  * Creates the simulated adapters of a service's own ports, without faults. Services that use the same external port
@@ -73,7 +75,7 @@ export function ownAdapters(
  * alone.
  */
 function createInterceptor(
-  { trace, promising, driven }: Simulation,
+  { trace, promising, driven, currentCall, activeFaults }: Simulation,
   process: SimulatedProcess,
   { name: service, needs }: DeclaredService,
   port: Port,
@@ -106,7 +108,11 @@ function createInterceptor(
       return result;
     };
     const name = `${port.name}.${method}`;
-    if (isAsync || promising.has(name)) return callPort(operation, () => tell(given, toPromise(invoke)));
+    if (isAsync || promising.has(name)) {
+      const madeFor = currentCall.value;
+      const misbehaviour = madeFor && activeFaults.providers.meet({ operation, process, madeFor });
+      return callPort(operation, () => tell(given, perform({ args, invoke }, misbehaviour)));
+    }
     const result = invoke();
     if (!(result instanceof Promise)) return (check(), result);
     // Only this first call reveals that the method returns a promise. It has taken effect, so it cannot be refused.
@@ -114,6 +120,13 @@ function createInterceptor(
     tell(given, result).catch(() => undefined);
     return callPort({ ...operation, refusedError: operation.unknownOutcomeError }, () => result);
   };
+}
+
+/** Lets an adapter do its work, unless a fault of its provider keeps it from that or delays it. */
+function perform({ args, invoke }: Pick<MethodCall, 'args' | 'invoke'>, misbehaviour?: Misbehaviour): Promise<unknown> {
+  if (!misbehaviour) return toPromise(invoke);
+  if (misbehaviour.type === 'fails') return Promise.reject(misbehaviour.error);
+  return misbehaviour.until.then(() => invoke(withoutSignals(args)));
 }
 
 function toPromise(invoke: () => unknown): Promise<unknown> {

@@ -31,7 +31,7 @@ export function storagePorts(
   hosting?: Hosting,
 ): ServicePorts {
   const { name, needs } = declared;
-  const clock: Clock = { ...process.trueClock, scheduling: runtime.clock.scheduling };
+  const clock: Clock = { ...process.databaseClock, scheduling: runtime.clock.scheduling };
   const wakeup = hosting?.wakeup ?? simulation.wakeups.forProcess(process);
   const lot = hasParkingLot(declared) && memoryParkingLot({ clock, durable: simulation.durable.of(name).lot });
   return {

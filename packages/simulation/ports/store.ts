@@ -113,7 +113,7 @@ export function faultyStore(
       );
       return removal;
     },
-    readClock: async () => Math.floor(simulation.clock.now()),
+    readClock: async () => Math.floor(simulation.databaseClock.now()),
     close: () => store.close(),
   };
 }

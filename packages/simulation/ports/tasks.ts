@@ -23,7 +23,7 @@ export function faultyTasks(
   wakeup = simulation.wakeups.forProcess(process),
 ): { tasks: Tasks; connection: MemoryTasks } {
   const connection = memoryTasks({
-    clock: process.trueClock,
+    clock: simulation.oneDatabase ? process.databaseClock : process.trueClock,
     random: process.random,
     durable: simulation.durable.tasks,
     wakeup,

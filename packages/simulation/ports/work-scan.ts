@@ -40,7 +40,11 @@ export function scanMemory(simulation: Simulation, process: SimulatedProcess, se
   };
 }
 
-function findInStore({ durable, clock, oneDatabase }: Simulation, name: string, soon: number): JobId[][] {
+function findInStore(
+  { durable, databaseClock: clock, oneDatabase }: Simulation,
+  name: string,
+  soon: number,
+): JobId[][] {
   const { store } = durable.of(name);
   // In a pod, each lane must have a leader even without work.
   const lacksLeader = (lane: 'log' | 'tasks') =>
@@ -61,7 +65,11 @@ function findChangedBacklogs({ durable }: Simulation, service: string, stamps: M
   });
 }
 
-function findInLot({ durable, clock }: Simulation, name: string, stamps: Map<string, string>): JobId[][] {
+function findInLot(
+  { durable, databaseClock: clock }: Simulation,
+  name: string,
+  stamps: Map<string, string>,
+): JobId[][] {
   const groups = [...durable.of(name).lot.groups.values()];
   const [before, stamp] = [stamps.get(name), groups.map(({ departed, reads }) => [departed, ...reads]).join(' ')];
   stamps.set(name, stamp);
@@ -73,7 +81,7 @@ function findInLot({ durable, clock }: Simulation, name: string, stamps: Map<str
   return hasWork || stamp !== before ? [[{ kind: 'parking', name }]] : [];
 }
 
-function* findInQueues({ durable, clock }: Simulation, soon: number): Generator<JobId[]> {
+function* findInQueues({ durable, databaseClock: clock }: Simulation, soon: number): Generator<JobId[]> {
   for (const queue of durable.tasks.queues.values()) {
     const { ready, unsettled } = queue.depth(clock.now());
     if (ready > 0 || (queue.nextDueAt ?? Infinity) < soon) yield [{ kind: 'queue', name: queue.name }];

@@ -2,7 +2,8 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { between, chance, shuffle } from '../plan/draw.ts';
 import type { FaultKind, ReplicaId } from '../plan/faults.ts';
-import { createPlan, type Plan, type Planner, type Version } from '../plan/plan.ts';
+import { withOccasionalFaults } from '../plan/occasional-faults.ts';
+import { createUsualPlan, type Plan, type Planner, type Version } from '../plan/plan.ts';
 import type { FaultTargets } from '../plan/targets.ts';
 
 /** What a team promises about how it deploys. */
@@ -15,13 +16,14 @@ export interface ReleaseRules {
 /** These faults park or reject messages on purpose, need routes that only one version may have, or would hold up the roll-out. */
 const LEFT_OUT: FaultKind[] = ['poison', 'poison-record', 'rebuild', 'cancellation', 'away'];
 
-/** Creates the plan of a seed in the scenario `release`: the old version's users, a third of its faults, and an upgrade. */
+/** Creates the plan of a seed in the scenario `release`: the old version's users, a third of its usual faults, its occasional ones, and an upgrade. */
 export function createReleasePlan(
   seed: number,
   versions: { old: { targets: FaultTargets; driver: Planner }; new: { targets: FaultTargets } },
   { order, rollsBack }: ReleaseRules,
 ): Plan {
-  const plan = createPlan(seed, versions.old);
+  const plan = createUsualPlan(seed, versions.old);
+  const occasional = withOccasionalFaults({ ...plan, faults: [] }, versions.old.targets).faults;
   const random = seededRandom(`${seed}:release`);
   const names = new Set(
     [versions.old, versions.new].flatMap(({ targets }) => targets.services.map(({ name }) => name)),
@@ -35,12 +37,14 @@ export function createReleasePlan(
     upgrades: Math.min(between(random, 1, 2 * upgrades.length), upgrades.length),
     afterMs: between(random, 0, 2_500),
   };
+  const usual = plan.faults.filter(
+    ({ kind }) => kind !== 'slow-server' && chance(random, 1 / 3) && !LEFT_OUT.includes(kind),
+  );
+  const fitting = occasional.filter((fault) => !('replica' in fault) || replicas[fault.replica.service] === 2);
   return {
     ...plan,
     replicas,
-    faults: plan.faults.filter(
-      ({ kind }) => kind !== 'slow-server' && chance(random, 1 / 3) && !LEFT_OUT.includes(kind),
-    ),
+    faults: [...usual, ...fitting].sort((a, b) => a.at - b.at),
     release: { upgrades, ...(chance(random, 0.5) && rollsBack && { rollback }) },
   };
 }

@@ -39,7 +39,8 @@ function callPort<T>(
       );
     };
     const there = drawArrivalUs(process, operation);
-    if (there === 0) arrive();
+    if (hasEffect(outcome, 'stalls-before')) process.later(there, arrive);
+    else if (there === 0) arrive();
     else scheduler.after(there, arrive);
   });
 }
@@ -112,16 +113,24 @@ function never(): Promise<never> {
 
 /** Injects the call's armed fault, unless it belongs after the effect. @returns whether the call ends here. */
 function injectBeforeEffect(outcome: CallOutcome, operation: PortOperation): boolean {
-  if (!isArmedFault(outcome) || outcome.effect === 'crash-after') return false;
+  if (!isArmedFault(outcome) || comesAfterEffect(outcome)) return false;
   outcome.inject(operation);
   return outcome.effect === 'crash-before';
 }
 
-/** Injects a crash that belongs after the effect. @returns whether there was one; the call then ends here. */
+/** Injects a fault that belongs after the effect. @returns whether it was a crash; the call then ends here. */
 function injectAfterEffect(outcome: CallOutcome, operation: PortOperation, process: SimulatedProcess): boolean {
-  if (!isArmedFault(outcome) || outcome.effect !== 'crash-after') return false;
+  if (!isArmedFault(outcome) || !comesAfterEffect(outcome)) return false;
   if (!process.dead) outcome.inject(operation);
-  return true;
+  return outcome.effect === 'crash-after';
+}
+
+function comesAfterEffect({ effect }: ArmedFault): boolean {
+  return effect === 'crash-after' || effect === 'stalls-after';
+}
+
+function hasEffect(outcome: CallOutcome, effect: ArmedFault['effect']): boolean {
+  return isArmedFault(outcome) && outcome.effect === effect;
 }
 
 function isArmedFault(outcome: CallOutcome): outcome is ArmedFault {

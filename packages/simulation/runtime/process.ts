@@ -47,8 +47,10 @@ export class SimulatedProcess {
   readonly environment: ProcessEnvironment;
   /** The machine's clock, which faults can set wrong. */
   readonly clock: Clock;
-  /** The true time, as the servers see it. Its timers fire only while this process runs. */
+  /** The true time. Its timers fire only while this process runs. */
   readonly trueClock: Clock;
+  /** The time as the databases see it, which a fault can step. Its timers are those of `trueClock`. */
+  readonly databaseClock: Clock;
   readonly random: Random;
   /** Delays have their own random stream, so that the process's own draws do not depend on them. */
   readonly delayRandom: Random;
@@ -64,7 +66,7 @@ export class SimulatedProcess {
   #missed: (() => void)[] = [];
 
   constructor(machine: Machine, run: number, options: ProcessEnvironment) {
-    const { seed, scheduler, beginsAt = SIMULATION_EPOCH_MS } = options;
+    const { seed, scheduler, activeFaults, beginsAt = SIMULATION_EPOCH_MS } = options;
     this.version = machine.version;
     this.machine = machine;
     this.environment = options;
@@ -76,6 +78,7 @@ export class SimulatedProcess {
     const elapsed = () => beginsAt + Math.floor(scheduler.now / 1_000);
     this.clock = createClock({ now: () => elapsed() + machine.skewMs, elapsed, later });
     this.trueClock = createClock({ now: elapsed, later });
+    this.databaseClock = createClock({ now: () => elapsed() + activeFaults.databaseSkewMs, elapsed, later });
   }
 
   get dead(): boolean {

@@ -1,3 +1,4 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import type { RouteMatch } from '@tradewind/chassis/http/router.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
@@ -19,6 +20,7 @@ import type { Plan, Version } from '../plan/plan.ts';
 import { GATEWAY, type FaultTargets } from '../plan/targets.ts';
 import { RestoreRecord } from '../restores/restore-record.ts';
 import { SharedStories } from '../story/shared-stories.ts';
+import { CurrentCall } from '../system/current-call.ts';
 import { createClock } from '../time/process-clock.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import type { DriverOptions, DriverRun } from './driver-run.ts';
@@ -65,6 +67,7 @@ export class Simulation {
   readonly breaches: Breach[] = [];
   /** With retention: the commands that have reached a queue, which come again once they have expired. */
   readonly sentCommands: Task[] = [];
+  readonly currentCall = new CurrentCall();
   readonly limits = new LimitWatch(this);
   readonly timeouts = new TimeoutWatch(this);
   readonly logger: Logger;
@@ -91,6 +94,8 @@ export class Simulation {
     now: () => this.beginsAt + Math.floor(this.scheduler.now / 1_000),
     later: (us, task) => this.scheduler.after(us, task),
   });
+  /** The clock of the databases, which a fault can step. */
+  readonly databaseClock: Clock = { ...this.clock, now: () => this.clock.now() + this.activeFaults.databaseSkewMs };
   readonly sessions = new SimulatedSessions(this.wakeups, this.clock);
 
   constructor(plan: Plan, system: PreparedSystem, traced: boolean) {
@@ -106,6 +111,11 @@ export class Simulation {
       .map((id, index) => new Replica(id, index, plan.release && 'old'));
     this.oneDatabase = plan.oneDatabase === true && !plan.release;
     this.stories = traced ? new SharedStories() : undefined;
+  }
+
+  /** The clock of the log and the queues. */
+  get brokerClock(): Clock {
+    return this.oneDatabase ? this.databaseClock : this.clock;
   }
 
   reportUncaught({ name, machine, version }: SimulatedProcess, error: unknown): void {

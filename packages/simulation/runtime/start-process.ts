@@ -107,7 +107,7 @@ class Adapters {
     const { tasks, connection } = faultyTasks(simulation, process, this.#ofBrokers);
     member.tasks = connection;
     const log = this.#ofBrokers && {
-      clock: { ...process.trueClock, scheduling: this.#shared.clock.scheduling },
+      clock: { ...process.databaseClock, scheduling: this.#shared.clock.scheduling },
       wakeup: this.#ofBrokers,
       pollMs: LOG_POLL_MS,
       holder: runtime.holder,

@@ -12,6 +12,7 @@ import { checkEvents, EventWriter } from '../../parts/own-events.ts';
 import type { PartContext, CreatedPart } from '../../parts/part.ts';
 import type { PartRecovery } from '../../parts/recovery.ts';
 import { firstOf } from '../../tenants/tenants.ts';
+import type { WatchedCall } from '../limits.ts';
 import type { Uncommitted } from '../transactional.ts';
 import type { WorkContext, Worked, WorkerDefinition, DeclaredWorker } from '../worker.ts';
 import type { RunningWorker } from './call.ts';
@@ -43,15 +44,14 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     const events = new EventWriter(context, correlationid, lineage).events(checkEvents(contract, result ?? undefined));
     return { write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events }, transaction };
   };
-  const showToChecks = (data: unknown, lineage: Lineage, isLate: boolean) =>
-    limits &&
-    context.watchCall?.({
-      worker: command.queue,
-      limits,
-      id: lineage.causationid,
-      isLate,
-      key: place?.(data, lineage).key ?? '',
-    });
+  const toWatched = (data: unknown, lineage: Lineage, isLate: boolean): WatchedCall => ({
+    worker: command.queue,
+    limits,
+    key: place?.(data, lineage).key ?? '',
+    id: lineage.causationid,
+    correlationId: lineage.correlationid,
+    isLate,
+  });
   const worker: RunningWorker = {
     isConfined: () => confinement.holds,
     place,
@@ -59,7 +59,6 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     hasNoAttemptLimit: definition.retries?.attempts === undefined,
     async run({ data }, { lineage, undoes, confined, isLate, onLateEnd }) {
       const { causationid: key, tenant = firstOf(context.tenants) } = lineage;
-      const noteEnd = showToChecks(data, lineage, isLate);
       if (isLate) warnOfLateCall(runtime, command.queue, lineage);
       let worked: Uncommitted<Worked> | undefined;
       try {
@@ -76,15 +75,14 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
               ...reach,
             });
           const run = () => inTenant(lineage.tenant, () => (confined ? confinement.run(call) : call()));
-          return within(runtime.tracer, lineage.traceparent, run);
+          const traced = () => within(runtime.tracer, lineage.traceparent, run);
+          return context.watchCall ? context.watchCall(toWatched(data, lineage, isLate), traced) : traced();
         });
         return await toExecution(worked, lineage);
       } catch (refusal) {
         void worked?.transaction?.end();
         if (refusal instanceof Refusal) return { refusal };
         throw refusal;
-      } finally {
-        noteEnd?.();
       }
     },
   };
