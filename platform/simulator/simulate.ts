@@ -1,7 +1,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { progressBar, type Progress } from '@tradewind/client/progress.ts';
 import type { OutlastedOutage } from '@tradewind/core/sagas/outages.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
+import { nameBreach } from './report/breach-story.ts';
 import { SeedSummary } from './report/summary.ts';
 import type { Examined, ThreadSetup } from './threads/messages.ts';
 import type { Escape } from './threads/real-world.ts';
@@ -76,6 +78,7 @@ export function simulateSeed(
 ): Promise<{ verdict: Verdict; examined: Examined[] }> {
   return withThreads(1, options, async ([thread]) => {
     if (!thread) throw new RangeError('a seed needs a thread');
+    thread.onBreach = (breach) => options.progress.say(escapeControls(nameBreach(seed, breach)));
     thread.onShrinking = (tried) => options.progress.show(`shrinking seed ${seed}: run ${tried}`);
     const examined = await thread.examine(seed, true);
     const broken = examined.find(({ shrunk }) => shrunk);

@@ -1,3 +1,4 @@
+import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import { sentenceOf } from '@tradewind/simulation/checks/invariants.ts';
 import { firstLineOf, shorten } from '@tradewind/simulation/story/format.ts';
 import type { StoryLine } from '@tradewind/simulation/story/story.ts';
@@ -16,8 +17,16 @@ export interface BreachStory {
 const MAX_LINES = 80;
 
 export function toBreachStory(seed: number, { breach, story }: Shrunk, replay: string): BreachStory {
-  const finding = [breach.subject, shorten(firstLineOf(breach.detail), 600)].filter(Boolean).join(': ');
-  return { title: `Seed ${seed} breaks "${sentenceOf(breach)}"`, lines: story, finding, replay };
+  return { title: `Seed ${seed} breaks "${sentenceOf(breach)}"`, lines: story, finding: findingOf(breach), replay };
+}
+
+/** Names a breach in one line, for the time until its story is ready. */
+export function nameBreach(seed: number, breach: Breach): string {
+  return `seed ${seed} has a breach of "${sentenceOf(breach)}": ${shorten(findingOf(breach), 200)}`;
+}
+
+function findingOf({ subject, detail }: Breach): string {
+  return [subject, shorten(firstLineOf(detail), 600)].filter(Boolean).join(': ');
 }
 
 /**

@@ -17,6 +17,8 @@ export interface Examination {
   run(plan: SeedPlan, options?: { traced?: boolean }): Promise<SeedOutcome>;
   /** Whether to shrink a breach. It is called after the seed was played. */
   shrinks(): boolean;
+  /** Is told of the breach before it is shrunk, which can take minutes. */
+  onBreach(breach: Breach): void;
   onShrinking(tried: number): void;
 }
 
@@ -33,6 +35,7 @@ export async function examine(loaded: LoadedScenario, examination: Examination):
   if (differs) return { ...examined, differs };
   const [breach] = outcome.breaches;
   if (!breach || !examination.shrinks()) return examined;
+  examination.onBreach(breach);
   return { ...examined, shrunk: await shrinkBreach(loaded, plan, breach, examination) };
 }
 

@@ -65,6 +65,8 @@ export type JobRequest = { [Name in keyof Jobs]: { job: Name; input: Parameters<
 
 export type ThreadMessage =
   | { type: 'done'; output: unknown; escapes: Escape[] }
+  /** This breach is about to be shrunk. */
+  | { type: 'breach'; breach: Breach }
   | { type: 'shrinking'; tried: number }
   /** The system cannot be loaded. */
   | { type: 'refused'; message: string };

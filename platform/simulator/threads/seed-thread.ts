@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import type { Jobs, ThreadMessage, ThreadSetup } from './messages.ts';
 import type { Escape } from './real-world.ts';
 
@@ -9,6 +10,7 @@ export const SEED_TIMEOUT_MS = 120_000;
 export class SeedThread {
   /** The nondeterministic calls that the thread has seen so far. */
   escapes: Escape[] = [];
+  onBreach: (breach: Breach) => void = () => undefined;
   onShrinking: (tried: number) => void = () => undefined;
   readonly #worker: Worker;
   readonly #timeoutMs: number;
@@ -65,6 +67,8 @@ export class SeedThread {
       case 'done':
         this.escapes = message.escapes;
         return this.#waiting?.result.resolve(message.output);
+      case 'breach':
+        return this.onBreach(message.breach);
       case 'shrinking':
         this.#waiting?.timeout.refresh();
         return this.onShrinking(message.tried);

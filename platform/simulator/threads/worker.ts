@@ -45,6 +45,7 @@ const jobs: Jobs = {
         seed,
         run: (plan, options) => run(each, plan, options),
         shrinks: () => shrinks && world.escapes.length === 0,
+        onBreach: (breach) => post({ type: 'breach', breach }),
         onShrinking: (tried) => post({ type: 'shrinking', tried }),
       });
       results.push({ ...examined, ...(each.system && { outages: listOutages(each.system) }) });
