@@ -6,6 +6,7 @@ import { runUntil } from '../runtime/drain.ts';
 import type { Replica } from '../runtime/replica.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Supervisor } from '../runtime/supervisor.ts';
+import { nameOfVersion, ROLLS_OUT } from './refused-start.ts';
 
 const DOWN_MS = 50;
 const POLL_MS = 20;
@@ -29,21 +30,21 @@ export class RollOut {
 
   /**
    * Lets time pass until the roll-out has ended.
-   * @returns the breach if a replica does not start
+   * @returns the breach if a replica does not start, with the refusal if its declaration was refused
    */
   async end(): Promise<Breach | undefined> {
     const simulation = this.#simulation;
     const calmAt = simulation.clock.now();
     const isStuck = () =>
       simulation.clock.now() - Math.max(calmAt, this.#awaited?.since ?? Infinity) > STARTS_WITHIN_MS;
-    await runUntil(simulation, () => !this.#awaited, isStuck);
-    return (
-      this.#awaited && {
-        invariant: 'the-release-rolls-out',
-        subject: this.#awaited.subject,
-        detail: 'it does not start',
-      }
-    );
+    const findRefusal = () => simulation.breaches.find(({ invariant }) => invariant === ROLLS_OUT);
+    await runUntil(simulation, () => !this.#awaited || findRefusal() !== undefined, isStuck);
+    const stuck = this.#awaited && {
+      invariant: ROLLS_OUT,
+      subject: this.#awaited.subject,
+      detail: 'it does not start',
+    };
+    return findRefusal() ?? stuck;
   }
 
   async #run({ upgrades, rollback }: ReleasePlan): Promise<void> {
@@ -65,7 +66,7 @@ export class RollOut {
     replica.version = version;
     const name = nameOfReplica(replica.id);
     simulation.trace.tell(() => ({ kind: 'release', service, text: `${name} ${this.#describe(replica)}` }));
-    this.#awaited = { subject: `the ${version} version of ${name}`, since: simulation.clock.now() };
+    this.#awaited = { subject: nameOfVersion(replica.id, version), since: simulation.clock.now() };
     if (replica.running) this.#supervisor.restart(replica, DOWN_MS);
     else this.#supervisor.start(replica);
     const isDone = ({ running } = replica) =>

@@ -24,6 +24,7 @@ import { storagePorts } from '../ports/storage.ts';
 import { faultyTasks } from '../ports/tasks.ts';
 import { plainTextTokens } from '../ports/tokens.ts';
 import { scanMemory } from '../ports/work-scan.ts';
+import { checkAtStart } from '../releases/check-at-start.ts';
 import type { SimulatedProcess } from './process.ts';
 import type { RunningService } from './replica.ts';
 import type { Simulation } from './simulation.ts';
@@ -104,6 +105,8 @@ class Adapters {
     const member = this.#members.get(name) as RunningService;
     const { process } = member;
     const runtime = this.#runtimeOf(name, process, clock);
+    const { version } = process;
+    if (version) await checkAtStart(simulation, declared, { version, logger: runtime.logger });
     const { tasks, connection } = faultyTasks(simulation, process, this.#ofBrokers);
     member.tasks = connection;
     const log = this.#ofBrokers && {

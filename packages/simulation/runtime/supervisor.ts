@@ -1,6 +1,7 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { GATEWAY } from '../plan/targets.ts';
+import { toRefusedStart } from '../releases/refused-start.ts';
 import { startProcess } from './start-process.ts';
 import { SimulatedProcess } from './process.ts';
 import type { RunningService, Replica } from './replica.ts';
@@ -105,8 +106,10 @@ export class Supervisor {
   }
 
   #noteFailedStart(replica: Replica, process: SimulatedProcess, error: unknown): void {
-    const { trace } = this.#simulation;
+    const { trace, breaches } = this.#simulation;
     if (process.dead) return;
+    const refused = process.version && toRefusedStart(replica.id, process.version, error);
+    if (refused && !breaches.some(({ invariant }) => invariant === refused.invariant)) breaches.push(refused);
     trace.note(process, 'cannot start', () => errorMessage(error));
     if (!asRecord(error).canRetry)
       trace.tell(() => ({ kind: 'error', who: replica.id.service, version: process.version, error }));
