@@ -1,3 +1,4 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import type { RouteMatch } from '@tradewind/chassis/http/router.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
@@ -10,6 +11,7 @@ import type { System } from '@tradewind/core/systems/system.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Task } from '@tradewind/tasks/port.ts';
+import type { History } from '@tradewind/upkeep/evolution/stored/history.ts';
 import type { Breach } from '../checks/breach.ts';
 import { LimitWatch } from '../checks/limits.ts';
 import { TimeoutWatch } from '../checks/timeouts.ts';
@@ -19,6 +21,7 @@ import type { Plan, Version } from '../plan/plan.ts';
 import { GATEWAY, type FaultTargets } from '../plan/targets.ts';
 import { RestoreRecord } from '../restores/restore-record.ts';
 import { SharedStories } from '../story/shared-stories.ts';
+import { CurrentCall } from '../system/current-call.ts';
 import { createClock } from '../time/process-clock.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import type { DriverOptions, DriverRun } from './driver-run.ts';
@@ -65,6 +68,7 @@ export class Simulation {
   readonly breaches: Breach[] = [];
   /** With retention: the commands that have reached a queue, which come again once they have expired. */
   readonly sentCommands: Task[] = [];
+  readonly currentCall = new CurrentCall();
   readonly limits = new LimitWatch(this);
   readonly timeouts = new TimeoutWatch(this);
   readonly logger: Logger;
@@ -78,6 +82,8 @@ export class Simulation {
   readonly promising = new Set<string>();
   /** The versions that have read each topic with each consumer group during a release, by `GROUP TOPIC`. */
   readonly readers = new Map<string, Set<Version>>();
+  /** During a release: what each service's store remembers of the declarations that have started on it. */
+  readonly startHistories = new Map<string, History>();
   /** Wraps each service's store, beneath the faults. */
   aroundStore: <Store extends EventStore>(store: Store, service: string) => Store = (store) => store;
   /** Wraps each process's log, above the faults. */
@@ -91,6 +97,8 @@ export class Simulation {
     now: () => this.beginsAt + Math.floor(this.scheduler.now / 1_000),
     later: (us, task) => this.scheduler.after(us, task),
   });
+  /** The clock of the databases, which a fault can step. */
+  readonly databaseClock: Clock = { ...this.clock, now: () => this.clock.now() + this.activeFaults.databaseSkewMs };
   readonly sessions = new SimulatedSessions(this.wakeups, this.clock);
 
   constructor(plan: Plan, system: PreparedSystem, traced: boolean) {
@@ -106,6 +114,11 @@ export class Simulation {
       .map((id, index) => new Replica(id, index, plan.release && 'old'));
     this.oneDatabase = plan.oneDatabase === true && !plan.release;
     this.stories = traced ? new SharedStories() : undefined;
+  }
+
+  /** The clock of the log and the queues. */
+  get brokerClock(): Clock {
+    return this.oneDatabase ? this.databaseClock : this.clock;
   }
 
   reportUncaught({ name, machine, version }: SimulatedProcess, error: unknown): void {
