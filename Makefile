@@ -19,7 +19,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak test-orms e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-programs compat-images compat-data compat-rollout lint docs schemas bench budget check figures clean
+.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak test-orms e2e-from-git e2e-skaffold e2e-rate simulate explore draw packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-programs compat-images compat-data compat-rollout lint docs schemas bench budget check figures clean
 
 COMMON := demo|start|up|down|up-compose|simulate|check|test|lint|docs|e2e|bench|help-all
 LIST = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -101,6 +101,10 @@ simulate: ## run all services on virtual time, with faults chosen by a seed: doc
 explore: ## search long for faults with drawn inputs, as `make test` does briefly: test/explore/README.md (ONLY=name RUNS=n SEED=n)
 	@./scripts/install complete
 	@EXPLORE=1 RUNS='$(or $(RUNS),$(SEEDS))' npm test --silent -- test/explore/$(ONLY)
+
+draw: ## draw whole systems, play them under faults, and judge them by a model: test/drawn-systems/README.md (MINUTES=n SYSTEMS=n SEED=n TOPOLOGY=serve)
+	@./scripts/install complete
+	@$(NODE) test/drawn-systems/main.ts
 
 packages: ## pack the reusable packages as npm tarballs: messages, log, tasks, event-store, chassis, resilience (INTO=folder)
 	@./scripts/install complete

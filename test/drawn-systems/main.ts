@@ -36,8 +36,7 @@ function isShown({ name, isKnown }: Sighting): boolean {
 function nameBreach(sighting: Sighting): void {
   if (sighting.isKnown && !isShown(sighting)) return;
   const { trial, finding } = sighting.first;
-  progress.end();
-  console.log(`✗ seed ${trial.seed} breaks ${finding.oracle}: ${finding.part}: ${finding.detail.slice(0, 600)}`);
+  progress.say(`✗ seed ${trial.seed} breaks ${finding.oracle}: ${finding.part}: ${finding.detail.slice(0, 600)}`);
 }
 
 async function showSmall({ name, first }: Sighting): Promise<void> {

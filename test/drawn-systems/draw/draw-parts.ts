@@ -61,6 +61,7 @@ export function drawEntry(draft: Draft): Aggregate | Inlet {
 export function drawAggregate({ dice, design, place }: Draft): Aggregate {
   const snapshots = dice.flag('snapshots');
   const access = drawAccess(dice);
+  const unique = dice.maybe('unique', () => ({ isDetailed: dice.flag('detailed unique') }), 0.3);
   return {
     kind: 'aggregate',
     ...place('stock'),
@@ -72,10 +73,10 @@ export function drawAggregate({ dice, design, place }: Draft): Aggregate {
     keepsSet: dice.flag('sets'),
     isChatty: snapshots && dice.flag('chatty', 0.3),
     snapshots,
-    unique: dice.maybe('unique', () => ({ isDetailed: dice.flag('detailed unique') }), 0.3),
+    unique,
     closed: design.retention && dice.flag('closed', 0.8),
     gone: dice.flag('gone', 0.3),
-    leavesSealed: design.personal && dice.flag('leavesSealed'),
+    leavesSealed: unique ? undefined : design.personal && dice.flag('leavesSealed'),
   };
 }
 

@@ -59,7 +59,7 @@ class Flow {
     for (let left = this.#dice.between(1, most); left > 0; left -= 1) {
       const earlier = [...this.#answers];
       const step = this.#step(within);
-      const isParallel = canRunAlongside(step) && canRunAlongside(steps.at(-1)) && this.#dice.flag('alongside');
+      const isParallel = canRunAlongside(step, steps) && this.#dice.flag('alongside');
       const conditions = within === 'repeat' || isParallel ? [] : earlier;
       const when = 'condition' in step ? undefined : this.#dice.maybe('when', () => this.#condition(conditions), 0.3);
       steps.push({ ...step, ...(when && { when }), ...(isParallel && { alongside: true }) });
@@ -196,6 +196,10 @@ class Flow {
   }
 }
 
-function canRunAlongside(step: Step | undefined): boolean {
-  return step !== undefined && ['send', 'waitFor', 'wait', 'child'].includes(step.kind);
+/** Blocks run alone, and no wait runs alongside a list. */
+function canRunAlongside(step: Step, earlier: Step[]): boolean {
+  const group = [...earlier.slice(earlier.findLastIndex((each) => !('alongside' in each))), step];
+  const hasList = group.some((each) => 'each' in each && each.each);
+  const kinds = hasList ? ['send', 'child'] : ['send', 'child', 'waitFor', 'wait'];
+  return group.length > 1 && group.every(({ kind }) => kinds.includes(kind));
 }

@@ -120,7 +120,7 @@ class SagaRun {
 
   #isInterruptedFor(reason: string): boolean {
     if (reason === REASONS.signalled) return this.#cancellingSignals().length > 0;
-    return (reason === 'requested' && this.#wasCancelled()) || (reason === BY_OPERATOR && this.#observed.operatorsCancel);
+    return reason === 'requested' && (this.#wasCancelled() || this.#observed.operatorsCancel);
   }
 
   /** Whether a client was told that its cancellation is accepted. */
@@ -168,5 +168,3 @@ class SagaRun {
     return true;
   }
 }
-
-const BY_OPERATOR = 'cancelled-by-operator';

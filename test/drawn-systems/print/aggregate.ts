@@ -7,6 +7,7 @@ import { OWN_THING, printInspection, printOwnRoutes, printRoute } from './routes
 
 /** With this many events a decision, every second decision brings a snapshot about. */
 const CHATTER = 110;
+const OWNER = 'state.customerId || data.customerId';
 
 export function printAggregate(printer: Printer, part: Aggregate): Printed {
   const { name, formerly } = printer.naming(part);
@@ -74,7 +75,7 @@ function evolveOf({ design }: Printer, part: Aggregate, weight: string): Options
   const trail = `[...state.trail, data.mark + '#' + data.seen]`;
   const evolve = (sign: '+' | '-') => {
     const state = toSource({
-      customerId: isPrivate(part.access) ? code('state.customerId || data.customerId') : undefined,
+      customerId: isPrivate(part.access) ? code(OWNER) : undefined,
       count: code('state.count + 1'),
       total: code(`state.total ${sign} ${weight}`),
       trail: code(part.keepsSet ? `new Set(${trail})` : trail),
@@ -85,7 +86,13 @@ function evolveOf({ design }: Printer, part: Aggregate, weight: string): Options
     });
     return code(`(state, data) => (${state})`);
   };
-  return { [messageName('Did', part.name)]: evolve('+'), [messageName('Undid', part.name)]: evolve('-') };
+  // An aggregate that has an event and no owner is closed to all customers.
+  const keepsOwner = isPrivate(part.access) && part.denies?.by === 'event';
+  return {
+    [messageName('Did', part.name)]: evolve('+'),
+    [messageName('Undid', part.name)]: evolve('-'),
+    [messageName('Denied', part.name)]: keepsOwner ? code(`(state, data) => ({ ...state, customerId: ${OWNER} })`) : undefined,
+  };
 }
 
 function routesOf(printer: Printer, part: Aggregate): string[] {

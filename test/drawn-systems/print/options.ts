@@ -38,7 +38,7 @@ export const EXTRAS: Record<string, Value> = {
   'ask.timeout': '2s',
   'webhook.summary': 'Takes callbacks.',
   'webhook.bodyLimit': 4_096,
-  'webhook.challenge': code(`(delivery) => delivery.challenge`),
+  'webhook.challenge': code('{ inQuery: (query) => query.challenge, inDelivery: (delivery) => delivery.challenge }'),
   'source.topic': undefined,
   'source.from': 'beginning',
   'source.decode': code('(value) => JSON.parse(value.toString())'),

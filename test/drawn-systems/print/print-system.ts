@@ -80,7 +80,7 @@ function printPart(printer: Printer, part: Part): Printed {
 
 /** Prints an invariant that holds, so that the ledger has keys to judge: each decision of an aggregate has seen those before it. */
 function printInvariants(printer: Printer): Code[] {
-  return partsOf(printer.design, 'aggregate').slice(0, 1).map(({ name, id }) => {
+  return partsOf(printer.design, 'aggregate').slice(0, 1).map(({ name, id, service, closed }) => {
     const count = code('({ count, isWhole }, { seen }) => ({ count: count + 1, isWhole: isWhole && seen === count })');
     const options = printer.options('invariant', {
       from: [code(printer.contractOf(name))],
@@ -91,7 +91,7 @@ function printInvariants(printer: Printer): Code[] {
       ...(printer.design.personal ? { settled: code('({ count }) => count > 0') } : { always: true }),
       name: 'decisions-see-the-past',
       of: 'streams',
-      expiresWith: printer.design.retention && `${printer.design.parts.find((part) => part.name === name)!.service}.${name}`,
+      expiresWith: printer.design.retention && (closed ? `${service}.${name}` : 'never'),
     });
     return code(`invariant('each decision has seen those before it', ${toSource(options)})`);
   });
