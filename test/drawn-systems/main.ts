@@ -4,12 +4,15 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { z } from 'zod';
+import { withBed } from '../bed/bed.ts';
+import { installProject } from '../bed/install.ts';
 import { DRAWN_FOLDER } from './play/project.ts';
-import { SIMULATED } from './play/simulated-run.ts';
+import { SERVED } from './play/served/play.ts';
+import { SIMULATED } from './play/simulated/run.ts';
 import { PlayerProcess } from './search/player-process.ts';
 import { describeReach } from './search/reach.ts';
 import { search } from './search/search.ts';
-import type { Sighting } from './search/tally.ts';
+import type { Sighting, Tally } from './search/tally.ts';
 import { writeExample } from './search/write-example.ts';
 
 const count = z.coerce.number().int().positive();
@@ -18,6 +21,7 @@ const variables = z.object({
   MINUTES: z.coerce.number().positive().optional(),
   SYSTEMS: count.optional(),
   PROCESSES: count.default(availableParallelism()),
+  TOPOLOGY: z.literal('serve').optional(),
   SHRINK: z.string().optional(),
 });
 const parsed = variables.safeParse(Object.fromEntries(Object.entries(process.env).filter(([, value]) => value)));
@@ -25,7 +29,7 @@ if (!parsed.success) {
   console.error(parsed.error.issues.map(({ path: [name], message }) => `${String(name)}: ${message}`).join('; '));
   process.exit(2);
 }
-const { SEED, SYSTEMS, MINUTES = SYSTEMS ? Infinity : 1, PROCESSES, SHRINK } = parsed.data;
+const { SEED, SYSTEMS, MINUTES = SYSTEMS ? Infinity : 1, PROCESSES, TOPOLOGY, SHRINK } = parsed.data;
 const progress = createProgress(process.stderr);
 
 function isShown({ name, isKnown }: Sighting): boolean {
@@ -53,19 +57,30 @@ async function showSmall({ name, first }: Sighting): Promise<void> {
   console.log(`  shrunk in ${runs} runs; again: make draw SEED=${trial.seed} SYSTEMS=1`);
 }
 
-const tally = await search({
-  from: SEED,
-  systems: SYSTEMS ?? Infinity,
-  until: Date.now() + MINUTES * 60_000,
-  processes: PROCESSES,
-  progress,
-  onSighting: nameBreach,
-});
-const reach = describeReach(tally.reach);
-const unreached = path.join(DRAWN_FOLDER, 'unreached.txt');
-mkdirSync(DRAWN_FOLDER, { recursive: true });
-writeFileSync(unreached, `${reach.lines.join('\n')}\n`);
-console.log([...tally.describe(), `packages/core: ${reach.summary}; see ${path.relative('.', unreached)}`].join('\n'));
+/** A run under `serve` takes a minute and does not repeat, so its system is written out as it is. */
+async function showWhole({ name, first }: Sighting): Promise<void> {
+  const folder = path.join(DRAWN_FOLDER, name);
+  await writeExample(folder, first.trial, SERVED);
+  console.log(`${name}: its system is in ${path.relative('.', folder)}; again: make draw TOPOLOGY=serve SEED=${first.trial.seed} SYSTEMS=1`);
+}
+
+function searchIn(installed: string | undefined): Promise<Tally> {
+  const limits = { from: SEED, systems: SYSTEMS ?? Infinity, until: Date.now() + MINUTES * 60_000 };
+  return search({ ...limits, processes: PROCESSES, installed, progress, onSighting: nameBreach });
+}
+
+function showReach({ reach }: Tally): void {
+  const { summary, lines } = describeReach(reach);
+  const file = path.join(DRAWN_FOLDER, 'unreached.txt');
+  mkdirSync(DRAWN_FOLDER, { recursive: true });
+  writeFileSync(file, `${lines.join('\n')}\n`);
+  console.log(`packages/core: ${summary}; see ${path.relative('.', file)}`);
+}
+
+const isServed = TOPOLOGY === 'serve';
+const tally = isServed ? await withBed('drawn', async (bed) => searchIn((await installProject(bed)).folder)) : await searchIn(undefined);
+console.log(tally.describe().join('\n'));
+if (!isServed) showReach(tally);
 const sightings = [...tally.sightings.values()];
-for (const sighting of sightings.filter(isShown)) await showSmall(sighting);
+for (const sighting of sightings.filter(isShown)) await (isServed ? showWhole(sighting) : showSmall(sighting));
 process.exitCode = sightings.some(({ isKnown }) => !isKnown) ? 1 : 0;

@@ -1,5 +1,5 @@
 import type { Design, Edition, Part, View } from '../design/design.ts';
-import { isIn, isPrivate, partsOf, servicesOf } from '../design/lookups.ts';
+import { isIn, isPrivate, partsOf } from '../design/lookups.ts';
 import { CUSTOMERS, TENANTS, toMark } from '../design/visits.ts';
 import type { Fact } from '../oracles/facts.ts';
 import type { Client, Reply, Request } from './client.ts';
@@ -83,27 +83,28 @@ function queriesOf({ name, indexes = [] }: View): [about: string, path: string][
   ];
 }
 
+/** The means of a place to erase a person, and to look into its stored data. */
+export interface Eraser {
+  /** @returns whether the erasure reports success */
+  erase(customer: string, tenant: string | undefined): Promise<boolean>;
+  /** Lists the places that have a text. */
+  search(text: string): Promise<string[]>;
+}
+
 /**
- * Erases one customer of a system with personal fields, and looks for their marked value.
- * @param search returns the places in the stored data that have a text.
- * @returns undefined unless each service reports success
+ * Erases one customer of a system with personal fields, and looks for their marked value in the stored data and in the answers.
+ * @returns undefined unless the erasure reports success
  */
 export async function erase(
   client: Client,
   { design, readings }: { design: Design; readings: Reading[] },
-  search: (text: string) => Promise<string[]>,
+  eraser: Eraser,
 ): Promise<Erasure | undefined> {
-  if (!design.personal) return undefined;
   const tenant = design.tenants && TENANTS[0];
-  const body = { subject: 'ada', accept: ['open-sagas', 'namesakes'] };
-  for (const service of servicesOf(design)) {
-    const { status } = await client.send({ method: 'POST', path: `/personal-data/${service}/erasures`, tenant, key: 'erasure', body });
-    // A service that only has views has no such route.
-    if (status >= 300 && status !== 404) return undefined;
-  }
+  if (!design.personal || !(await eraser.erase('ada', tenant))) return undefined;
   await client.sleep(CACHED_MS);
   const value = toMark(tenant, 'ada', 'private');
-  const left = await search(value);
+  const left = await eraser.search(value);
   for (const { request } of readings.filter(({ reply }) => reply.text.includes(value)))
     if ((await client.send(request)).text.includes(value)) left.push(`GET ${request.path}`);
   return { value, left };

@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { Jobs, PlayerMessage } from './player.ts';
 
 /** A player that says nothing for this long is in an endless loop. */
-const SILENT_MS = 300_000;
+const SILENT_MS = 600_000;
 
 /** Starts a player, and gives it one job at a time. */
 export class PlayerProcess implements Disposable {
@@ -11,10 +11,11 @@ export class PlayerProcess implements Disposable {
   readonly #child: ChildProcess;
   readonly #ready: Promise<unknown>;
 
-  constructor() {
+  /** @param installed a project with the package, to play under `serve` and not in the simulation. */
+  constructor(installed?: string) {
     // Nearly all objects of a run are short-lived, so V8's young generation is enlarged.
     const execArgv = ['--max-semi-space-size=64', '--min-semi-space-size=32', '--disable-warning=ExperimentalWarning'];
-    this.#child = fork(path.join(import.meta.dirname, 'player.ts'), { execArgv });
+    this.#child = fork(path.join(import.meta.dirname, 'player.ts'), installed ? [installed] : [], { execArgv });
     this.#ready = this.#nextOutput();
   }
 
@@ -26,7 +27,8 @@ export class PlayerProcess implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#child.kill('SIGKILL');
+    // A player with servers stops them at SIGTERM. One without has no listener, so it ends even in an endless loop.
+    this.#child.kill('SIGTERM');
   }
 
   #nextOutput(): Promise<unknown> {

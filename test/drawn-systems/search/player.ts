@@ -14,6 +14,8 @@ export interface Jobs {
 
 export type PlayerMessage = { output: unknown } | { runs: number };
 
+/** The project in which the package is installed, if the trials run under `serve`. */
+const installed = process.argv[2];
 const MOST_SHRINKING_RUNS = 700;
 
 // Only functions that are compiled from here on are counted, so the product is imported afterwards.
@@ -21,7 +23,7 @@ const session = new Session();
 session.connect();
 await session.post('Profiler.enable');
 await session.post('Profiler.startPreciseCoverage', { callCount: false, detailed: false });
-const { playSimulated } = await import('../play/simulated.ts');
+const { playSimulated } = await import('../play/simulated/play.ts');
 const { shrink } = await import('./shrink.ts');
 const post = (message: PlayerMessage) => process.send!(message);
 
@@ -29,6 +31,7 @@ const post = (message: PlayerMessage) => process.send!(message);
 Error.stackTraceLimit = 3;
 
 async function play(trial: Trial): Promise<Outcome> {
+  if (installed) return (await import('../play/served/play.ts')).playServed(trial, installed);
   const { run, ...outcome } = await playSimulated(trial);
   return outcome;
 }

@@ -10,6 +10,8 @@ export interface SearchOptions {
   systems: number;
   until: number;
   processes: number;
+  /** A project with the package, to play under `serve` and not in the simulation. */
+  installed: string | undefined;
   progress: Progress;
   onSighting(sighting: Sighting): void;
 }
@@ -17,12 +19,12 @@ export interface SearchOptions {
 const SYSTEMS_A_PROCESS = 250;
 
 /** Plays the systems of one seed after another. */
-export async function search({ from, systems, until, processes, progress, onSighting }: SearchOptions): Promise<Tally> {
+export async function search({ from, systems, until, processes, installed, progress, onSighting }: SearchOptions): Promise<Tally> {
   const tally = new Tally();
   let next = from;
   const isOver = () => next >= from + systems || Date.now() >= until;
   async function playSome(): Promise<void> {
-    using player = new PlayerProcess();
+    using player = new PlayerProcess(installed);
     for (let played = 0; played < SYSTEMS_A_PROCESS && !isOver(); played += 1) {
       const trial = drawTrial(next++);
       const outcome = await player.ask('play', trial).catch((error: Error) => error);

@@ -9,16 +9,16 @@ import { releaseScenario } from '@tradewind/simulation/releases/scenario.ts';
 import { platformScenario } from '@tradewind/simulation/run-simulation.ts';
 import type { Scenario, SeedOutcome } from '@tradewind/simulation/scenario.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
-import type { Design } from '../design/design.ts';
-import { servicesOf } from '../design/lookups.ts';
-import type { Visit } from '../design/visits.ts';
-import { judge } from '../oracles/judge.ts';
-import type { Finding, Observed } from '../oracles/observed.ts';
-import { judgeDeclaration, judgeRefusedRelease } from '../oracles/starts.ts';
-import { countWork } from './counts.ts';
-import { writeProject, type Project } from './project.ts';
-import { SIMULATED, SimulatedRun } from './simulated-run.ts';
-import type { Outcome, Trial } from './trial.ts';
+import type { Design } from '../../design/design.ts';
+import { servicesOf } from '../../design/lookups.ts';
+import type { Visit } from '../../design/visits.ts';
+import { judge } from '../../oracles/judge.ts';
+import type { Finding, Observed } from '../../oracles/observed.ts';
+import { judgeDeclaration, judgeRefusedRelease } from '../../oracles/starts.ts';
+import { countWork } from '../counts.ts';
+import { writeProject, type Project } from '../project.ts';
+import { SIMULATED, SimulatedRun } from './run.ts';
+import type { Outcome, Trial } from '../trial.ts';
 
 /** Prints a trial's system, loads it as a user's file, plays it in the simulation, and asks the oracles and the ledger. */
 export async function playSimulated(trial: Trial, { traced = false } = {}): Promise<Outcome & { run?: SeedOutcome }> {

@@ -10,15 +10,15 @@ import { createPortCaller } from '@tradewind/simulation/runtime/port-call.ts';
 import { portOperation } from '@tradewind/simulation/runtime/port-operation.ts';
 import type { SimulatedProcess } from '@tradewind/simulation/runtime/process.ts';
 import type { Simulation } from '@tradewind/simulation/runtime/simulation.ts';
-import { servicesOf } from '../design/lookups.ts';
-import type { Visit } from '../design/visits.ts';
-import { toFacts } from '../oracles/facts.ts';
-import type { Conditions, Observed } from '../oracles/observed.ts';
-import type { Client, Reply, Request } from './client.ts';
-import { Exchanges } from './exchanges.ts';
-import { erase, inspect } from './inspect.ts';
-import { Provider, type ProviderRequest } from './provider.ts';
-import type { Trial } from './trial.ts';
+import { servicesOf } from '../../design/lookups.ts';
+import type { Visit } from '../../design/visits.ts';
+import { toFacts } from '../../oracles/facts.ts';
+import type { Conditions, Observed } from '../../oracles/observed.ts';
+import type { Client, Reply, Request } from '../client.ts';
+import { Exchanges } from '../exchanges.ts';
+import { erase, inspect } from '../inspect.ts';
+import { Provider, type ProviderRequest } from '../provider.ts';
+import type { Trial } from '../trial.ts';
 
 /** A simulation jumps over long waits, so a beat can be far longer than any clock is wrong. */
 export const SIMULATED = { beatMs: 3_600_000, cron: '0 * * * *' };
@@ -80,10 +80,30 @@ export class SimulatedRun implements DriverRun<Visit> {
     const known = { design, edition, facts: toFacts(events), exchanges: this.#exchanges.all } as const;
     const calls = [...this.#provider.calls];
     const readings = await inspect(this.#client, known);
-    const stored = [durable.log, durable.tasks, ...servicesOf(design).map((name) => durable.of(name))];
-    const erasure = await erase(this.#client, { design, readings }, async (text) => [...findText(stored, text)]);
+    const erasure = await erase(this.#client, { design, readings }, {
+      erase: (customer, tenant) => this.#erase(customer, tenant),
+      search: async (text) => [...findText(this.#storedData(), text)],
+    });
     this.observed = { ...known, ...this.#conditions(), beatMs: SIMULATED.beatMs, skewMs: SKEW_MS, calls, readings, erasure };
     return [];
+  }
+
+  async #erase(subject: string, tenant: string | undefined): Promise<boolean> {
+    const body = { subject, accept: ['open-sagas', 'namesakes'] };
+    for (const service of servicesOf(this.#trial.design)) {
+      const { status } = await this.#send({ method: 'POST', path: `/personal-data/${service}/erasures`, tenant, key: 'erasure', body });
+      // A service that only has views has no such route.
+      if (status >= 300 && status !== 404) return false;
+    }
+    return true;
+  }
+
+  /** The topic of a source is its producer's, and not the system's. */
+  #storedData(): object {
+    const { durable } = this.#simulation;
+    const topics = new Map(durable.log.topics.entries().filter(([name]) => name.startsWith('tradewind.')));
+    const services = new Map(servicesOf(this.#trial.design).map((name) => [name, durable.of(name)]));
+    return { topics, tasks: durable.tasks, services };
   }
 
   #conditions(): Conditions {
