@@ -61,7 +61,9 @@ async function showSmall({ name, first }: Sighting): Promise<void> {
 async function showWhole({ name, first }: Sighting): Promise<void> {
   const folder = path.join(DRAWN_FOLDER, name);
   await writeExample(folder, first.trial, SERVED);
-  console.log(`${name}: its system is in ${path.relative('.', folder)}; again: make draw TOPOLOGY=serve SEED=${first.trial.seed} SYSTEMS=1`);
+  console.log(
+    `${name}: its system is in ${path.relative('.', folder)}; again: make draw TOPOLOGY=serve SEED=${first.trial.seed} SYSTEMS=1`,
+  );
 }
 
 function searchIn(installed: string | undefined): Promise<Tally> {
@@ -78,7 +80,9 @@ function showReach({ reach }: Tally): void {
 }
 
 const isServed = TOPOLOGY === 'serve';
-const tally = isServed ? await withBed('drawn', async (bed) => searchIn((await installProject(bed)).folder)) : await searchIn(undefined);
+const tally = isServed
+  ? await withBed('drawn', async (bed) => searchIn((await installProject(bed)).folder))
+  : await searchIn(undefined);
 console.log(tally.describe().join('\n'));
 if (!isServed) showReach(tally);
 const sightings = [...tally.sightings.values()];

@@ -1,7 +1,15 @@
 import type { Design, Habits, Part } from '../design/design.ts';
 import { EXTRAS, FIELD_OPTIONS } from '../print/options.ts';
 import type { Dice } from './dice.ts';
-import { drawAggregate, drawEntry, drawReaction, drawSchedule, drawView, drawWorker, type Draft } from './draw-parts.ts';
+import {
+  drawAggregate,
+  drawEntry,
+  drawReaction,
+  drawSchedule,
+  drawView,
+  drawWorker,
+  type Draft,
+} from './draw-parts.ts';
 import { drawRelease } from './draw-release.ts';
 import { drawSaga } from './draw-saga.ts';
 

@@ -136,7 +136,8 @@ export function drawReaction(draft: Draft): Reaction {
     ...partsOf(design, 'aggregate', 'worker', 'saga', 'webhook', 'source'),
   ]);
   const others = partsOf(design, 'reaction').filter(({ on }) => on === source.name);
-  const isDownstream = (part: Part) => source.kind === 'saga' || design.parts.indexOf(part) > design.parts.indexOf(source);
+  const isDownstream = (part: Part) =>
+    source.kind === 'saga' || design.parts.indexOf(part) > design.parts.indexOf(source);
   const targets = commandable(draft).filter(
     (part) => isDownstream(part) && !others.some(({ sends }) => sends?.to === part.name),
   );
@@ -187,7 +188,10 @@ export function drawView({ dice, design, place }: Draft): View {
     kind: 'view',
     ...place('list'),
     key,
-    sources: [{ part: first.name }, ...others.map(({ name }) => ({ part: name, needsRow: dice.flag('needsRow', 0.8) }))],
+    sources: [
+      { part: first.name },
+      ...others.map(({ name }) => ({ part: name, needsRow: dice.flag('needsRow', 0.8) })),
+    ],
     deletes,
     keyIsFunction: dice.flag('key functions'),
     weighs: dice.oneOf('weighs', ['constant', 'helper'], 0.8),

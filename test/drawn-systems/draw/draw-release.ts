@@ -17,7 +17,9 @@ const REVERSIBLE = ['renamed', 'versioned-for-rollback', 'reweighed-with-version
 
 /** Gives a design a second edition, with one or two changes. */
 export function drawRelease(dice: Dice, design: Design): void {
-  const steps = partsOf(design, 'saga').flatMap((saga) => flatten(saga.steps).map((step) => [step, saga.steps] as const));
+  const steps = partsOf(design, 'saga').flatMap((saga) =>
+    flatten(saga.steps).map((step) => [step, saga.steps] as const),
+  );
   const candidates = [
     ...design.parts.flatMap((part) => (CHANGES[part.kind] ?? []).map((change) => ({ item: part, change }))),
     ...steps.flatMap(([step, outermost]) => changesOf(step, outermost).map((change) => ({ item: step, change }))),

@@ -144,7 +144,12 @@ class Flow {
     };
     // Which of several events has ended the wait depends on the order in which they are read.
     if (entries.length === 1) this.#answers.push({ answer: 'Did', of: entries[0]! });
-    return { kind: 'waitFor', entries, deadline: dice.chance(0.7) ? deadline : undefined, early: dice.flag('early', 0.3) };
+    return {
+      kind: 'waitFor',
+      entries,
+      deadline: dice.chance(0.7) ? deadline : undefined,
+      early: dice.flag('early', 0.3),
+    };
   }
 
   #wait(): Wait {
@@ -165,7 +170,9 @@ class Flow {
   /** Draws rounds that go on until their wait has its event, or else until one of their steps is done. */
   #repeat(): Repeat {
     const outer = [...this.#answers];
-    const steps = this.#steps('repeat', 3).map((step) => (step.kind === 'send' ? { ...step, isKeyed: undefined } : step));
+    const steps = this.#steps('repeat', 3).map((step) =>
+      step.kind === 'send' ? { ...step, isKeyed: undefined } : step,
+    );
     const waited = steps.flatMap((step) => (step.kind === 'waitFor' && step.entries.length === 1 ? step.entries : []));
     const sent = steps.flatMap((step) => (step.kind === 'send' && !step.each ? step.to : []));
     const [awaited] = [...waited, ...sent];

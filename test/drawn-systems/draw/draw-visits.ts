@@ -50,7 +50,9 @@ function drawActions(dice: Dice, design: Design): Action[] {
   const parts = dice.chance(0.85) ? chosen.toSorted((a, b) => starts(b) - starts(a)) : chosen;
   const writes = parts.flatMap((part) => drawWrites(dice, part));
   const others = [
-    ...partsOf(design, 'saga').flatMap(({ name }) => dice.maybe('cancels', () => ({ part: name, does: 'cancel' }) as const) ?? []),
+    ...partsOf(design, 'saga').flatMap(
+      ({ name }) => dice.maybe('cancels', () => ({ part: name, does: 'cancel' }) as const) ?? [],
+    ),
     ...partsOf(design, 'saga', 'aggregate', 'view').flatMap(({ name }) =>
       dice.chance(0.3) ? ({ part: name, does: 'read' } as const) : [],
     ),
@@ -94,6 +96,11 @@ function drawFlood(dice: Dice, design: Design): Visit[] {
     ...drawVisitor(dice, `flood${index + 1}`),
     at: at + index * 5,
     thing: FIRST_OF_FLOOD + index,
-    actions: dice.times(1, dice.pick([1, 1, 2]), (number) => ({ number, part, does: 'do', amount: dice.between(1, 4) })),
+    actions: dice.times(1, dice.pick([1, 1, 2]), (number) => ({
+      number,
+      part,
+      does: 'do',
+      amount: dice.between(1, 4),
+    })),
   }));
 }

@@ -25,7 +25,9 @@ export function* judgeAggregates(observed: Observed): Iterable<Finding> {
 
 /** Lists the events of a part that change a state or a row. */
 export function changesOf({ facts }: Observed, { name, kind }: Part): Fact[] {
-  return facts.filter(({ part, verb }) => part === name && (verb === 'Did' || (verb === 'Undid' && kind === 'aggregate')));
+  return facts.filter(
+    ({ part, verb }) => part === name && (verb === 'Did' || (verb === 'Undid' && kind === 'aggregate')),
+  );
 }
 
 export function toEntry({ data }: Fact): string {
@@ -70,7 +72,11 @@ function* judgeState(observed: Observed, part: Aggregate, facts: Fact[]): Iterab
     (each) => each.part === part.name && each.about === idIn(part, data) && each.request.tenant === tenant,
   )!;
   const isGone = part.gone && facts.at(-1)!.verb === 'Undid';
-  const wrong = { oracle: 'what-is-served-equals-its-events', part: part.name, detail: `${stream} shows ${reply.text}` };
+  const wrong = {
+    oracle: 'what-is-served-equals-its-events',
+    part: part.name,
+    detail: `${stream} shows ${reply.text}`,
+  };
   if (reply.status !== (isGone ? 404 : 200)) return yield wrong;
   if (isGone) return;
   const { state } = JSON.parse(reply.text) as { state: State };
@@ -84,13 +90,20 @@ function* judgeReads(observed: Observed, part: Aggregate, facts: Fact[]): Iterab
   const [{ tenant, data: first }] = facts as [Fact];
   const reads = observed.exchanges.filter(
     ({ action, request, data }) =>
-      action.part === part.name && action.does === 'read' && request.tenant === tenant && idIn(part, data) === idIn(part, first),
+      action.part === part.name &&
+      action.does === 'read' &&
+      request.tenant === tenant &&
+      idIn(part, data) === idIn(part, first),
   );
   for (const { sent, reply, request, action } of reads) {
     if (reply.status !== 200 && (part.gone ?? action.intrudes)) continue;
     const missed = storedBefore(observed, facts, sent.number).find((fact) => !reply.text.includes(toEntry(fact)));
     if (missed)
-      yield { oracle: 'a-read-shows-earlier-writes', part: part.name, detail: `${request.path} lacks ${describeFact(missed)}` };
+      yield {
+        oracle: 'a-read-shows-earlier-writes',
+        part: part.name,
+        detail: `${request.path} lacks ${describeFact(missed)}`,
+      };
   }
 }
 
@@ -106,7 +119,8 @@ function* judgeQuestions(observed: Observed): Iterable<Finding> {
       const stream = changesOf(observed, asked).filter(
         ({ tenant, data }) => tenant === fact.tenant && idIn(asked, data) === idIn(asked, fact.data),
       );
-      const least = 'gone' in asked ? 0 : storedBefore(observed, stream, originOf(observed, fact.data)?.sent.number ?? 0).length;
+      const least =
+        'gone' in asked ? 0 : storedBefore(observed, stream, originOf(observed, fact.data)?.sent.number ?? 0).length;
       const { asked: count = 0 } = fact.data;
       if (count < least || count > stream.length)
         yield { oracle: 'an-answer-is-current', part: worker.name, detail: `${describeFact(fact)} was told ${count}` };

@@ -43,7 +43,10 @@ export function describeCall({ data, beganAt, endedAt, process }: Call): string 
 /** The provider holds what the workers' events say, a command is the same in each call, and an undo comes after its step. */
 export function* judgeCalls(observed: Observed): Iterable<Finding> {
   for (const worker of partsOf(observed.design, 'worker')) {
-    const byKey = Map.groupBy(observed.calls.filter((call) => call.worker === worker.name), ({ key }) => key);
+    const byKey = Map.groupBy(
+      observed.calls.filter((call) => call.worker === worker.name),
+      ({ key }) => key,
+    );
     const facts = observed.facts.filter(({ part }) => part === worker.name);
     const oracle = 'the-provider-holds-what-events-say';
     for (const fact of facts.filter(({ data }) => !byKey.get(data.key!)?.some(isApplied)))
@@ -70,11 +73,16 @@ function* judgeCommand(observed: Observed, calls: Call[], undone: Call[] | undef
   const [first] = calls as [Call];
   const { worker: part } = first;
   if (new Set([...calls, ...(undone ?? [])].map(({ data }) => [data.mark, data.amount, data.fee].join())).size > 1)
-    yield { oracle: 'an-undo-matches-its-step', part, detail: `the calls for ${describeCall(first)} differ in their data` };
+    yield {
+      oracle: 'an-undo-matches-its-step',
+      part,
+      detail: `the calls for ${describeCall(first)} differ in their data`,
+    };
   if (undone?.length === 0)
     yield { oracle: 'an-undo-follows-its-step', part, detail: `${describeCall(first)} undoes no call` };
   const late = undone?.find(
-    (call) => isApplied(call) && call.endedAt > first.beganAt && (call.beganAt > first.beganAt || !isAdrift(observed, call)),
+    (call) =>
+      isApplied(call) && call.endedAt > first.beganAt && (call.beganAt > first.beganAt || !isAdrift(observed, call)),
   );
   if (late) {
     const detail = `the step ${describeCall(late)} ends after its undo has begun: ${describeCall(first)}`;

@@ -104,7 +104,9 @@ function decide(step: Extract<Step, { condition: Condition }>, course: Course, s
 }
 
 function holds(condition: Condition, { answers }: Course, { input }: Setting): boolean {
-  return 'amountOver' in condition ? input.amount > condition.amountOver : answers.includes(condition.answer + condition.of);
+  return 'amountOver' in condition
+    ? input.amount > condition.amountOver
+    : answers.includes(condition.answer + condition.of);
 }
 
 function cancel(course: Course, reason: string): Course {
@@ -157,11 +159,17 @@ function waitFor(step: WaitFor, course: Course, setting: Setting): Course[] {
 /** A child that is cancelled has undone its own steps, and its parent's step is rejected. */
 function runChild(step: Child, parent: Course, setting: Setting, elapsedMs: number): Course[] {
   const own = walk(step.steps, { ...START, elapsedMs }, setting);
-  const interrupted = setting.operatorsCancel ? own.map((course) => cancel({ ...course, elapsedMs }, 'by-operator')) : [];
+  const interrupted = setting.operatorsCancel
+    ? own.map((course) => cancel({ ...course, elapsedMs }, 'by-operator'))
+    : [];
   return [...own, ...interrupted].map((child) => {
     const isCancelled = child.reasons.length > 0;
     const commands = child.commands.map((command) => ({ ...command, isVoid: isCancelled }));
-    const joined = { ...parent, commands: [...parent.commands, ...commands], elapsedMs: Math.max(parent.elapsedMs, child.elapsedMs) };
+    const joined = {
+      ...parent,
+      commands: [...parent.commands, ...commands],
+      elapsedMs: Math.max(parent.elapsedMs, child.elapsedMs),
+    };
     return isCancelled && !step.tolerated ? cancel(joined, 'rejected') : joined;
   });
 }

@@ -30,7 +30,11 @@ export class Effects {
   /** Claims all events that a function chooses. */
   takeAll(isChosen: (fact: Fact) => boolean): Fact[] {
     const chosen = this.left.filter(isChosen);
-    for (const [identity, facts] of this.#left) this.#left.set(identity, facts.filter((fact) => !chosen.includes(fact)));
+    for (const [identity, facts] of this.#left)
+      this.#left.set(
+        identity,
+        facts.filter((fact) => !chosen.includes(fact)),
+      );
     return chosen;
   }
 }
@@ -56,7 +60,9 @@ export function mayBeRefused(design: Design, { to, data }: Command): boolean {
 }
 
 export function reachesAnother(part: Part, { thingId, customerId }: Data): boolean {
-  return part.kind === 'aggregate' && part.id === 'thingId' && isPrivate(part.access) && !thingId.startsWith(customerId);
+  return (
+    part.kind === 'aggregate' && part.id === 'thingId' && isPrivate(part.access) && !thingId.startsWith(customerId)
+  );
 }
 
 /**

@@ -16,8 +16,14 @@ import { judgeViews } from './views.ts';
 /** Asks all oracles about a run. */
 export function judge(observed: Observed): Finding[] {
   const effects = new Effects(observed.facts);
-  const ofCauses = [judgeRequests, judgeReactions, judgeSchedules, judgeSagas].flatMap((each) => [...each(observed, effects)]);
-  const uncaused = effects.left.map((fact) => ({ oracle: 'each-effect-has-one-cause', part: fact.part, detail: describeFact(fact) }));
+  const ofCauses = [judgeRequests, judgeReactions, judgeSchedules, judgeSagas].flatMap((each) => [
+    ...each(observed, effects),
+  ]);
+  const uncaused = effects.left.map((fact) => ({
+    oracle: 'each-effect-has-one-cause',
+    part: fact.part,
+    detail: describeFact(fact),
+  }));
   const others = [judgeAggregates, judgeViews, judgeCalls, judgeLimits, judgeOrder, judgePace, judgePrivacy];
   return [...ofCauses, ...uncaused, ...others.flatMap((each) => [...each(observed)])];
 }

@@ -15,7 +15,9 @@ export function* judgeOrder(observed: Observed): Iterable<Finding> {
     const target = reaction.sends ? partNamed(design, reaction.sends.to) : reaction;
     for (const causes of Map.groupBy(causesOf(observed, reaction), ({ stream }) => stream).values()) {
       // The rounds of a repeat can send equal commands, whose effects cannot be told apart.
-      const distinct = causes.filter((cause) => causes.every((other) => other === cause || !isAlike(cause.data, other.data)));
+      const distinct = causes.filter((cause) =>
+        causes.every((other) => other === cause || !isAlike(cause.data, other.data)),
+      );
       if (target.kind === 'aggregate') yield* judgeEvents(observed, reaction, distinct);
       else yield* judgeCalls(observed, reaction, target as Calling & { name: string }, distinct);
     }
@@ -35,10 +37,20 @@ function* judgeEvents({ facts }: Observed, reaction: Reaction, causes: Fact[]): 
     effects.slice(index + 1).some((later) => later.stream === stream && later.version < version),
   );
   if (overtaken)
-    yield { oracle: ORACLE, part: reaction.name, detail: `${describeFact(overtaken)} is overtaken`, traits: ['by-default'] };
+    yield {
+      oracle: ORACLE,
+      part: reaction.name,
+      detail: `${describeFact(overtaken)} is overtaken`,
+      traits: ['by-default'],
+    };
 }
 
-function* judgeCalls(observed: Observed, reaction: Reaction, worker: Calling & { name: string }, causes: Fact[]): Iterable<Finding> {
+function* judgeCalls(
+  observed: Observed,
+  reaction: Reaction,
+  worker: Calling & { name: string },
+  causes: Fact[],
+): Iterable<Finding> {
   const each = worker.limits?.each;
   const isDeclared = each?.atOnce === 1;
   if (!isDeclared && (worker.priority ?? each)) return;
@@ -49,7 +61,10 @@ function* judgeCalls(observed: Observed, reaction: Reaction, worker: Calling & {
   });
   for (const older of calls) {
     const newer = calls.find(
-      (call) => call.position > older.position && keyOf(worker, call) === keyOf(worker, older) && overtakes(observed, call, older),
+      (call) =>
+        call.position > older.position &&
+        keyOf(worker, call) === keyOf(worker, older) &&
+        overtakes(observed, call, older),
     );
     if (!newer) continue;
     const traits = traitsOf({

@@ -27,7 +27,9 @@ export function* judgePace(observed: Observed): Iterable<Finding> {
 }
 
 function* judgeBackoff({ name }: Caller, calls: Call[]): Iterable<Finding> {
-  const hurried = calls.find(({ beganAt }, index) => (calls[index + BACKOFF.mostCalls]?.beganAt ?? Infinity) - beganAt < BACKOFF.withinMs);
+  const hurried = calls.find(
+    ({ beganAt }, index) => (calls[index + BACKOFF.mostCalls]?.beganAt ?? Infinity) - beganAt < BACKOFF.withinMs,
+  );
   if (!hurried) return;
   const detail = `${hurried.data.mark} has ${calls.length} calls`;
   const traits = traitsOf({ 'retry-after': hurried.result === 'turned-away' });
@@ -40,7 +42,12 @@ function* judgeRetry({ design }: Observed, part: Caller, [failed, retry]: Call[]
   if (!retry || failed!.result === 'dead-key' || !hasOnlyKeyLimits(part) || slowMs || busy) return;
   if (retry.beganAt - failed!.endedAt <= 2 * (part.retries?.waitMs ?? 200) + PROMPT_MS) return;
   const detail = `${describeCall(failed!)} fails, and is retried ${describeCall(retry)}`;
-  yield { oracle: 'a-keys-trouble-stays-its-own', part: part.name, detail, traits: traitsOf({ 'dead-keys': hasDeadKeys }) };
+  yield {
+    oracle: 'a-keys-trouble-stays-its-own',
+    part: part.name,
+    detail,
+    traits: traitsOf({ 'dead-keys': hasDeadKeys }),
+  };
 }
 
 function hasOnlyKeyLimits({ limits = {} }: Caller): boolean {

@@ -12,8 +12,18 @@ export function* judgePrivacy(observed: Observed): Iterable<Finding> {
   for (const { part, request, reply } of answers) yield* judgeAnswer(observed, partNamed(design, part), request, reply);
   for (const { action, reply, request } of exchanges) {
     const part = partNamed(design, action.part);
-    if (action.does === 'cancel' && action.intrudes && part.kind === 'saga' && isPrivate(part.access) && reply.status !== 404)
-      yield { oracle: 'no-request-changes-anothers-data', part: part.name, detail: `${request.path} gets ${reply.status}` };
+    if (
+      action.does === 'cancel' &&
+      action.intrudes &&
+      part.kind === 'saga' &&
+      isPrivate(part.access) &&
+      reply.status !== 404
+    )
+      yield {
+        oracle: 'no-request-changes-anothers-data',
+        part: part.name,
+        detail: `${request.path} gets ${reply.status}`,
+      };
   }
   if (erasure && erasure.left.length > 0) {
     const isDetail = observed.facts.some(({ verb, data }) => verb === 'Denied' && data.path.includes('order'));

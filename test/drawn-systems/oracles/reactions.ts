@@ -11,7 +11,9 @@ export function* judgeReactions(observed: Observed, effects: Effects): Iterable<
     const causes = causesOf(observed, reaction);
     const isNew = observed.design.release && reaction.change === 'added' && reaction.from !== 'beginning';
     for (const cause of causes) {
-      const problem = reaction.sends ? judgeSent(observed, effects, reaction, cause) : judgeRun(observed, reaction, cause);
+      const problem = reaction.sends
+        ? judgeSent(observed, effects, reaction, cause)
+        : judgeRun(observed, reaction, cause);
       if (problem && !(isNew && problem === NO_EFFECT))
         yield { oracle: 'each-cause-has-its-effect', part: reaction.name, detail: `${describeFact(cause)} ${problem}` };
     }
@@ -30,7 +32,11 @@ export function pathOf({ name, sends }: Reaction, { data }: Fact): string {
 }
 
 function judgeSent({ design }: Observed, effects: Effects, reaction: Reaction, cause: Fact): string | undefined {
-  const command = { to: reaction.sends!.to, tenant: cause.tenant, data: { ...cause.data, path: pathOf(reaction, cause) } };
+  const command = {
+    to: reaction.sends!.to,
+    tenant: cause.tenant,
+    data: { ...cause.data, path: pathOf(reaction, cause) },
+  };
   return takeAnswer(design, effects, command) || mayBeRefused(design, command) ? undefined : NO_EFFECT;
 }
 

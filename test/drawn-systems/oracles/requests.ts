@@ -13,8 +13,17 @@ export function* judgeRequests(observed: Observed, effects: Effects): Iterable<F
     if (!statusesOf(observed, part, exchange).includes(reply.status))
       yield { oracle: 'requests-get-their-answers', part: part.name, detail: `${told}: ${reply.text.slice(0, 300)}` };
     if (!isRepeatedAlike(observed, part, exchange))
-      yield { oracle: 'a-repeat-gets-the-same-answer', part: part.name, detail: `${told}, then ${exchange.repeat?.text}` };
-    if (part.kind !== 'saga' && request.method === 'POST' && reply.status < 300 && !takeEvent(observed, effects, exchange))
+      yield {
+        oracle: 'a-repeat-gets-the-same-answer',
+        part: part.name,
+        detail: `${told}, then ${exchange.repeat?.text}`,
+      };
+    if (
+      part.kind !== 'saga' &&
+      request.method === 'POST' &&
+      reply.status < 300 &&
+      !takeEvent(observed, effects, exchange)
+    )
       yield { oracle: 'each-cause-has-its-effect', part: part.name, detail: `${told}, and has no event` };
   }
 }

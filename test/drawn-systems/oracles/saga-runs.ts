@@ -27,7 +27,9 @@ export function listStarts(observed: Observed, saga: Saga): Start[] {
   const { design, facts, exchanges } = observed;
   const { startOn } = saga;
   if (startOn) {
-    const causes = facts.filter(({ verb, part, data }) => verb === 'Did' && part === startOn.part && data.amount !== startOn.skips);
+    const causes = facts.filter(
+      ({ verb, part, data }) => verb === 'Did' && part === startOn.part && data.amount !== startOn.skips,
+    );
     const byCase = Map.groupBy(causes, ({ tenant, data }) => `${tenant} ${data.caseId}`);
     return [...byCase.values()].map(([first]) => startBy(observed, first!, `${first!.data.path}>${saga.name}`));
   }
@@ -62,6 +64,9 @@ export function listSignals(observed: Observed, start: Start, entry: string, isE
     .filter(({ data }) => data.caseId === start.input.caseId)
     .map((fact) => {
       const request = directOriginOf(observed, fact)!;
-      return { storedBy: Math.min(request.answered.at, fact.at + observed.skewMs), isOwed: isKept || start.isBefore(request) };
+      return {
+        storedBy: Math.min(request.answered.at, fact.at + observed.skewMs),
+        isOwed: isKept || start.isBefore(request),
+      };
     });
 }

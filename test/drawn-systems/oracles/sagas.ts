@@ -49,7 +49,8 @@ class SagaRun {
     const { name: part, startOn } = this.#saga;
     const { caseId } = this.#start.input;
     const progress = this.#readProgress();
-    if (!progress) return yield { oracle: 'each-cause-has-its-effect', part, detail: `the saga ${caseId} has not started` };
+    if (!progress)
+      return yield { oracle: 'each-cause-has-its-effect', part, detail: `the saga ${caseId} has not started` };
     yield* this.#judgeUndos();
     if (this.#isExplained(progress)) return;
     const { status, outcome = 'open', reason = 'no reason' } = progress;
@@ -114,7 +115,10 @@ class SagaRun {
     if (this.#wasCancelled()) return [];
     return courses
       .filter(({ reasons, isWaiting }) => reasons.length === 0 && !isWaiting === (outcome === 'confirmed'))
-      .filter((course) => waived === RULES[0] || !this.#isSignalledBefore(course.isWaiting ? Infinity : commit(course).committedMs!))
+      .filter(
+        (course) =>
+          waived === RULES[0] || !this.#isSignalledBefore(course.isWaiting ? Infinity : commit(course).committedMs!),
+      )
       .map(({ commands }) => commands);
   }
 
@@ -127,7 +131,9 @@ class SagaRun {
   #wasCancelled(): boolean {
     const { tenant, input } = this.#start;
     return this.#observed.exchanges
-      .filter(({ action, reply }) => action.does === 'cancel' && action.part === this.#saga.name && reply.status === 202)
+      .filter(
+        ({ action, reply }) => action.does === 'cancel' && action.part === this.#saga.name && reply.status === 202,
+      )
       .some(({ request, data }) => request.tenant === tenant && data.caseId === input.caseId);
   }
 

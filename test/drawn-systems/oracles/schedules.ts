@@ -10,11 +10,16 @@ const DAY_MS = 86_400_000;
 export function* judgeSchedules(observed: Observed, effects: Effects): Iterable<Finding> {
   for (const schedule of partsOf(observed.design, 'schedule')) {
     const isSaga = partNamed(observed.design, schedule.to).kind === 'saga';
-    const isTick = ({ data, verb }: Fact) => data.path === `${schedule.name}>${schedule.to}` && verb === (isSaga ? 'Started' : 'Did');
+    const isTick = ({ data, verb }: Fact) =>
+      data.path === `${schedule.name}>${schedule.to}` && verb === (isSaga ? 'Started' : 'Did');
     // The start of a saga is claimed with its other events.
     const ticks = isSaga ? observed.facts.filter(isTick) : effects.takeAll(isTick);
     for (const [owner, own] of Map.groupBy(ticks, ({ data }) => data.mark.replace(/-at\d+$/, ''))) {
-      const problem = findProblem(observed, schedule, own.map(({ data }) => Number(data.mark.replace(/.*-at/, ''))));
+      const problem = findProblem(
+        observed,
+        schedule,
+        own.map(({ data }) => Number(data.mark.replace(/.*-at/, ''))),
+      );
       if (problem) yield { oracle: 'each-tick-acts-once', part: schedule.name, detail: `for ${owner}, ${problem}` };
     }
   }

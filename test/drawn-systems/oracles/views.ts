@@ -28,18 +28,34 @@ export function* judgeViews(observed: Observed): Iterable<Finding> {
   }
 }
 
-function* judgeLists(observed: Observed, view: View, { facts, lists }: { facts: Fact[]; lists: Reading[] }): Iterable<Finding> {
+function* judgeLists(
+  observed: Observed,
+  view: View,
+  { facts, lists }: { facts: Fact[]; lists: Reading[] },
+): Iterable<Finding> {
   const refused = lists.find(({ reply }) => reply.status !== 200);
-  if (refused) return yield { oracle: EQUALS_EVENTS, part: view.name, detail: `${refused.request.path}: ${refused.reply.text}` };
-  const pages = new Map(lists.map(({ about, reply }) => [about, JSON.parse(reply.text) as { items: Row[]; nextCursor?: unknown }]));
+  if (refused)
+    return yield { oracle: EQUALS_EVENTS, part: view.name, detail: `${refused.request.path}: ${refused.reply.text}` };
+  const pages = new Map(
+    lists.map(({ about, reply }) => [about, JSON.parse(reply.text) as { items: Row[]; nextCursor?: unknown }]),
+  );
   const { items: rows, nextCursor } = pages.get('all')!;
   if (nextCursor) return;
   const byKey = Map.groupBy(facts, ({ data }) => data[view.key]);
   for (const key of new Set([...byKey.keys(), ...rows.map(({ id }) => id)]))
-    yield* judgeRow(observed, view, byKey.get(key) ?? [], rows.find(({ id }) => id === key));
+    yield* judgeRow(
+      observed,
+      view,
+      byKey.get(key) ?? [],
+      rows.find(({ id }) => id === key),
+    );
   for (const index of view.indexes ?? [])
     if (!agrees(index, pages.get(index)!.items, rows))
-      yield { oracle: 'indexes-agree-with-rows', part: view.name, detail: `its ${index} gives ${JSON.stringify(pages.get(index))}` };
+      yield {
+        oracle: 'indexes-agree-with-rows',
+        part: view.name,
+        detail: `its ${index} gives ${JSON.stringify(pages.get(index))}`,
+      };
 }
 
 function* judgeRow(observed: Observed, view: View, all: Fact[], row: Row | undefined): Iterable<Finding> {
@@ -48,7 +64,11 @@ function* judgeRow(observed: Observed, view: View, all: Fact[], row: Row | undef
   const lanes = Map.groupBy(facts, (fact) => laneOf(observed, fact));
   // An event that needs a row may have come before the row, so a trail may lack the beginning of its stream.
   const folded = [...lanes].flatMap(([lane, own]) => own.slice(own.length - (trails[lane]?.length ?? 0)));
-  const expected = Object.fromEntries(Map.groupBy(folded, (fact) => laneOf(observed, fact)).entries().map(([lane, own]) => [lane, own.map(toEntry)]));
+  const expected = Object.fromEntries(
+    Map.groupBy(folded, (fact) => laneOf(observed, fact))
+      .entries()
+      .map(([lane, own]) => [lane, own.map(toEntry)]),
+  );
   const { name: part } = view;
   const lost = facts.find((fact) => !folded.includes(fact) && isOwed(observed, view, fact, facts));
   if (!isDeepStrictEqual(trails, expected) || (row && row.count !== folded.length))
@@ -78,7 +98,9 @@ function isOwed(observed: Observed, view: View, fact: Fact, ofRow: Fact[]): bool
 function precedes(observed: Observed, cause: Fact, effect: Fact): boolean {
   const { mark, path, slot = effect.data.slot } = cause.data;
   if (mark === effect.data.mark && slot === effect.data.slot && effect.data.path.startsWith(`${path}>`)) return true;
-  return (directOriginOf(observed, cause)?.answered.number ?? Infinity) < (originOf(observed, effect.data)?.sent.number ?? 0);
+  return (
+    (directOriginOf(observed, cause)?.answered.number ?? Infinity) < (originOf(observed, effect.data)?.sent.number ?? 0)
+  );
 }
 
 function agrees(index: NonNullable<View['indexes']>[number], items: Row[], rows: Row[]): boolean {
@@ -87,7 +109,8 @@ function agrees(index: NonNullable<View['indexes']>[number], items: Row[], rows:
   const totals = (list: Row[]) => list.map(({ total }) => total);
   if (index === 'by') return isDeepStrictEqual(items, of('ada'));
   if (index === 'search') return isDeepStrictEqual(ids(items), ids(of('eve')));
-  if (index === 'sort') return isDeepStrictEqual([ids(items), totals(items)], [ids(rows), totals(rows).sort((a, b) => b - a)]);
+  if (index === 'sort')
+    return isDeepStrictEqual([ids(items), totals(items)], [ids(rows), totals(rows).sort((a, b) => b - a)]);
   const groups = [...new Set(rows.map(({ customerId }) => customerId))].sort().map((customerId) => ({
     customerId,
     count: of(customerId).length,
@@ -99,7 +122,9 @@ function agrees(index: NonNullable<View['indexes']>[number], items: Row[], rows:
 /** A read with the token of a write shows that write. */
 function* judgeReads({ exchanges }: Observed, view: View, facts: Fact[]): Iterable<Finding> {
   for (const { action, after, data, reply, request } of exchanges) {
-    const written = facts.find((fact) => fact.data.mark === after?.data.mark && fact.data.path === `route>${fact.part}`);
+    const written = facts.find(
+      (fact) => fact.data.mark === after?.data.mark && fact.data.path === `route>${fact.part}`,
+    );
     if (action.part !== view.name || !written || action.intrudes || view.deletes || needsRow(view, written)) continue;
     if (written.data[view.key] === data[view.key] && !reply.text.includes(toEntry(written)) && view.change !== 'added')
       yield { oracle: 'a-read-shows-earlier-writes', part: view.name, detail: `${request.path} gives ${reply.text}` };

@@ -57,7 +57,15 @@ export class Exchanges {
     const sent = this.#now();
     const reply = await this.#client.send(request);
     const answered = request.inlet === 'source' ? NEVER : this.#now();
-    const exchange: Exchange = { action, data: toData(this.#design, visit, action), request, reply, sent, answered, after };
+    const exchange: Exchange = {
+      action,
+      data: toData(this.#design, visit, action),
+      request,
+      reply,
+      sent,
+      answered,
+      after,
+    };
     this.all.push(exchange);
     if (action.isRepeated) exchange.repeat = await this.#client.send(request);
     return exchange;
@@ -67,8 +75,12 @@ export class Exchanges {
   #findWriteFor({ part }: Action, earlier: Exchange[]): Exchange | undefined {
     const view = partNamed(this.#design, part);
     if (view.kind !== 'view') return undefined;
-    const folded = view.sources.map((source) => source.part).filter((name) => partNamed(this.#design, name).kind === 'aggregate');
-    return earlier.findLast(({ action, request, reply }) => folded.includes(action.part) && request.method === 'POST' && tokenOf(reply));
+    const folded = view.sources
+      .map((source) => source.part)
+      .filter((name) => partNamed(this.#design, name).kind === 'aggregate');
+    return earlier.findLast(
+      ({ action, request, reply }) => folded.includes(action.part) && request.method === 'POST' && tokenOf(reply),
+    );
   }
 
   #now(): Moment {

@@ -50,7 +50,9 @@ export async function inspect(client: Client, known: Known): Promise<Reading[]> 
 function listReads({ facts, exchanges }: Known, part: Part, tenant: string | undefined): Omit<Reading, 'reply'>[] {
   const known = [
     ...facts.filter((fact) => fact.tenant === tenant && isAbout(part, fact)).map(({ data }) => data),
-    ...exchanges.filter(({ request, action }) => request.tenant === tenant && action.part === part.name).map(({ data }) => data),
+    ...exchanges
+      .filter(({ request, action }) => request.tenant === tenant && action.part === part.name)
+      .map(({ data }) => data),
   ];
   const ids = [...new Set(known.map((data) => idIn(part, data)))];
   const read = (about: string, path: string, customer?: string) => ({
@@ -62,7 +64,9 @@ function listReads({ facts, exchanges }: Known, part: Part, tenant: string | und
     part.kind === 'view'
       ? queriesOf(part).map(([about, path]) => read(about, path))
       : ids.map((id) => read(id, `/inspect/${part.name}/${encodeURIComponent(id)}`));
-  const paths = ids.slice(0, 'access' in part && isPrivate(part.access) ? MOST_PROBES : 1).map((id) => `/${encodeURIComponent(id)}`);
+  const paths = ids
+    .slice(0, 'access' in part && isPrivate(part.access) ? MOST_PROBES : 1)
+    .map((id) => `/${encodeURIComponent(id)}`);
   const probes = CUSTOMERS.flatMap((customer) =>
     [...paths, ...(part.kind === 'view' ? [''] : [])].map((path) => read('probe', `/${part.name}${path}`, customer)),
   );
@@ -79,7 +83,10 @@ function queriesOf({ name, indexes = [] }: View): [about: string, path: string][
   const list = `/inspect/${name}?limit=200`;
   return [
     ['all', list],
-    ...indexes.map((index): [string, string] => [index, index === 'totals' ? `/inspect/${name}/totals` : list + QUERIES[index]]),
+    ...indexes.map((index): [string, string] => [
+      index,
+      index === 'totals' ? `/inspect/${name}/totals` : list + QUERIES[index],
+    ]),
   ];
 }
 

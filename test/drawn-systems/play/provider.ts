@@ -34,7 +34,14 @@ interface TrueClock {
 
 /** All habits end this long after the first call, so that the retries are over within a minute. */
 const TROUBLE_MS = 22_000;
-const STATUSES = { applied: 200, 'applied-unanswered': 500, failed: 503, 'dead-key': 503, 'turned-away': 429, aborted: 499 };
+const STATUSES = {
+  applied: 200,
+  'applied-unanswered': 500,
+  failed: 503,
+  'dead-key': 503,
+  'turned-away': 429,
+  aborted: 499,
+};
 
 /** The outside system of all workers. It records each call, and honours no idempotency key. */
 export class Provider {
@@ -66,7 +73,9 @@ export class Provider {
     await this.#clock.sleep(takesMs, signal).catch(() => undefined);
     call.endedAt = this.#clock.now();
     if (!signal?.aborted) call.result = decide(habits, call, attempt < 2 ? dice : undefined);
-    const retryAfter = { 'a-second': '1', zero: '0', past: new Date(call.endedAt - 60_000).toUTCString() }[habits.busy ?? 'zero'];
+    const retryAfter = { 'a-second': '1', zero: '0', past: new Date(call.endedAt - 60_000).toUTCString() }[
+      habits.busy ?? 'zero'
+    ];
     return { status: STATUSES[call.result], ...(call.result === 'turned-away' && { retryAfter }) };
   }
 }

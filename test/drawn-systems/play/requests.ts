@@ -30,7 +30,10 @@ export function toRequest(design: Design, visit: Visit, action: Action): Request
   const data = toData(design, visit, action);
   const tenant = tenantOf(design, visit);
   const isWrite = action.does === 'do' || action.does === 'undo';
-  const caller = { tenant, ...callerFor(part, action.intrudes && !isWrite ? otherThan(visit.customer) : visit.customer) };
+  const caller = {
+    tenant,
+    ...callerFor(part, action.intrudes && !isWrite ? otherThan(visit.customer) : visit.customer),
+  };
   if (action.does === 'read') return { method: 'GET', path: `/${part.name}/${idIn(part, data)}`, ...caller };
   const post = { method: 'POST', key: `${visit.name}.${action.number}`, ...caller } as const;
   if (action.does === 'cancel') return { ...post, path: `/${part.name}/${data.caseId}/cancel`, body: {} };

@@ -54,7 +54,9 @@ function decideOf(printer: Printer, part: Aggregate): Options {
   const noted = `${printer.contractOf(name)}.${messageName('Noted', name)}({})`;
   const events = isChatty ? `[${did}, ...Array.from({ length: ${CHATTER} }, () => ${noted})]` : did;
   return {
-    [messageName('Do', name)]: code(`(data, { count }) => { ${printDenial(printer, part, fact, denies)} return ${events}; }`),
+    [messageName('Do', name)]: code(
+      `(data, { count }) => { ${printDenial(printer, part, fact, denies)} return ${events}; }`,
+    ),
     [messageName('Undo', name)]: code(`(data, { count }) => ${printer.message('Undid', name)}({ ${fact} })`),
   };
 }
@@ -62,7 +64,9 @@ function decideOf(printer: Printer, part: Aggregate): Options {
 /** Prints the statement by which an aggregate or a worker says no. The reason of its event is meant for staff. */
 export function printDenial(printer: Printer, { name }: { name: string }, fact: string, denies?: Denial): string {
   if (!denies) return '';
-  const reason = printer.design.personal ? `'${SECRET}: ' + data.mark.replace(/[^~]*$/, 'private')` : `'${SECRET}-reason'`;
+  const reason = printer.design.personal
+    ? `'${SECRET}: ' + data.mark.replace(/[^~]*$/, 'private')`
+    : `'${SECRET}-reason'`;
   const statement = {
     event: () => `return ${printer.message('Denied', name)}({ ${fact}, reason: ${reason} });`,
     refusal: () => `throw new Refusal('amount-disliked', 'Not this amount.');`,
@@ -91,7 +95,9 @@ function evolveOf({ design }: Printer, part: Aggregate, weight: string): Options
   return {
     [messageName('Did', part.name)]: evolve('+'),
     [messageName('Undid', part.name)]: evolve('-'),
-    [messageName('Denied', part.name)]: keepsOwner ? code(`(state, data) => ({ ...state, customerId: ${OWNER} })`) : undefined,
+    [messageName('Denied', part.name)]: keepsOwner
+      ? code(`(state, data) => ({ ...state, customerId: ${OWNER} })`)
+      : undefined,
   };
 }
 

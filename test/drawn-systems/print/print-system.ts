@@ -18,7 +18,8 @@ export interface PrintedSystem {
   hasMisspelt: boolean;
 }
 
-const IMPORTS = `aggregate answer ask CallFailure contract get id invariant on personal port post Refusal RetryAfter route saga schedule
+const IMPORTS =
+  `aggregate answer ask CallFailure contract get id invariant on personal port post Refusal RetryAfter route saga schedule
   service settings source system versions view webhook worker z`.split(/\s+/);
 
 /**
@@ -80,19 +81,23 @@ function printPart(printer: Printer, part: Part): Printed {
 
 /** Prints an invariant that holds, so that the ledger has keys to judge: each decision of an aggregate has seen those before it. */
 function printInvariants(printer: Printer): Code[] {
-  return partsOf(printer.design, 'aggregate').slice(0, 1).map(({ name, id, service, closed }) => {
-    const count = code('({ count, isWhole }, { seen }) => ({ count: count + 1, isWhole: isWhole && seen === count })');
-    const options = printer.options('invariant', {
-      from: [code(printer.contractOf(name))],
-      key: id,
-      initial: { count: 0, isWhole: true },
-      on: { [messageName('Did', name)]: count, [messageName('Undid', name)]: count },
-      holds: code('({ isWhole }) => isWhole'),
-      ...(printer.design.personal ? { settled: code('({ count }) => count > 0') } : { always: true }),
-      name: 'decisions-see-the-past',
-      of: 'streams',
-      expiresWith: printer.design.retention && (closed ? `${service}.${name}` : 'never'),
+  return partsOf(printer.design, 'aggregate')
+    .slice(0, 1)
+    .map(({ name, id, service, closed }) => {
+      const count = code(
+        '({ count, isWhole }, { seen }) => ({ count: count + 1, isWhole: isWhole && seen === count })',
+      );
+      const options = printer.options('invariant', {
+        from: [code(printer.contractOf(name))],
+        key: id,
+        initial: { count: 0, isWhole: true },
+        on: { [messageName('Did', name)]: count, [messageName('Undid', name)]: count },
+        holds: code('({ isWhole }) => isWhole'),
+        ...(printer.design.personal ? { settled: code('({ count }) => count > 0') } : { always: true }),
+        name: 'decisions-see-the-past',
+        of: 'streams',
+        expiresWith: printer.design.retention && (closed ? `${service}.${name}` : 'never'),
+      });
+      return code(`invariant('each decision has seen those before it', ${toSource(options)})`);
     });
-    return code(`invariant('each decision has seen those before it', ${toSource(options)})`);
-  });
 }

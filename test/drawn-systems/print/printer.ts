@@ -75,7 +75,10 @@ export class Printer {
     const factor = factorIn(this.design, this.settings.edition, part);
     const less = this.discount ? ` - (data.${this.discount} ?? 0)` : '';
     if (part.weighs === 'constant')
-      return { expression: `(data.amount * ${part.name}Factor${less})`, declaration: `const ${part.name}Factor = ${factor};` };
+      return {
+        expression: `(data.amount * ${part.name}Factor${less})`,
+        declaration: `const ${part.name}Factor = ${factor};`,
+      };
     const inline = `(data.amount * ${factor}${less})`;
     return part.weighs === 'helper'
       ? { expression: `${part.name}Weight(data)`, declaration: `const ${part.name}Weight = (data) => ${inline};` }

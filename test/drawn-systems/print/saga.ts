@@ -1,4 +1,16 @@
-import type { Branch, Child, Condition, List, Placement, Repeat, Saga, Send, Step, Wait, WaitFor } from '../design/design.ts';
+import type {
+  Branch,
+  Child,
+  Condition,
+  List,
+  Placement,
+  Repeat,
+  Saga,
+  Send,
+  Step,
+  Wait,
+  WaitFor,
+} from '../design/design.ts';
 import { isIn, isScheduled, partNamed, publishes, REASONS } from '../design/lookups.ts';
 import { code, toSource, type Code, type Options } from './code.ts';
 import { messageName, toDuration, type Printed, type Printer } from './printer.ts';
@@ -9,7 +21,9 @@ export function printSaga(printer: Printer, part: Saga): Printed {
   const { name, formerly } = printer.naming(part);
   const flow = new FlowPrinter(printer, part);
   const publishing = (verb: 'Started' | 'Did' | 'Undid') =>
-    publishes(printer.design, part) ? code(`(input) => ${printer.message(verb, part.name)}(via('${part.name}', input))`) : undefined;
+    publishes(printer.design, part)
+      ? code(`(input) => ${printer.message(verb, part.name)}(via('${part.name}', input))`)
+      : undefined;
   const events = { started: publishing('Started'), confirmed: publishing('Did'), cancelled: publishing('Undid') };
   const declared = flow.saga(name, part.steps, { formerly, ...events }) + printTriggers(printer, part);
   return {
@@ -208,7 +222,11 @@ class FlowPrinter {
   #condition(condition: Condition): Code {
     if ('amountOver' in condition) return code(`(input) => input.amount > ${condition.amountOver}`);
     const { answer, of } = condition;
-    return code(answer === 'Did' ? this.#printer.message(answer, of) : `(_, answers) => answers.${messageName(answer, of)} !== undefined`);
+    return code(
+      answer === 'Did'
+        ? this.#printer.message(answer, of)
+        : `(_, answers) => answers.${messageName(answer, of)} !== undefined`,
+    );
   }
 
   #call(method: string, args: string[], options: Options): string {

@@ -14,7 +14,9 @@ export function printSchedule(printer: Printer, part: Schedule): Printed {
     missed: part.missed,
     ...(each && keyedOptions(printer, each)),
     ...(isSaga ? { start: code(to) } : { send: code(printer.message('Do', to)) }),
-    data: code(`({ runId, at }, ${each ? 'event' : `_, event = ${toSource(standingOrder(printer))}`}) => ({ ...event, ${tick} })`),
+    data: code(
+      `({ runId, at }, ${each ? 'event' : `_, event = ${toSource(standingOrder(printer))}`}) => ({ ...event, ${tick} })`,
+    ),
     retired: printer.changeOf(part) === 'retired' || undefined,
   });
   return { source: `const ${name} = schedule('${name}', ${toSource(options)});`, listed: [name] };

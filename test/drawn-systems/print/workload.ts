@@ -41,5 +41,9 @@ function printAction(design: Design, visit: Visit, action: Action, beatMs: numbe
   };
   const request = `await visitor.${calls[inlet ?? method]};`;
   const pauseMs = (action.afterMs ?? 0) + (action.afterBeats ?? 0) * beatMs;
-  return [...(pauseMs > 0 ? [`await visitor.sleep(${pauseMs});`] : []), request, ...(action.isRepeated ? [request] : [])];
+  return [
+    ...(pauseMs > 0 ? [`await visitor.sleep(${pauseMs});`] : []),
+    request,
+    ...(action.isRepeated ? [request] : []),
+  ];
 }

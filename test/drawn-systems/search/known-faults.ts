@@ -58,7 +58,9 @@ export const KNOWN_FAULTS: KnownFault[] = [
 export function classify(trial: Trial, finding: Finding): { name: string; isKnown: boolean } {
   const known = KNOWN_FAULTS.find(
     ({ oracle, traits = [], given }) =>
-      oracle === finding.oracle && traits.every((trait) => finding.traits?.includes(trait)) && (given?.(trial, finding) ?? true),
+      oracle === finding.oracle &&
+      traits.every((trait) => finding.traits?.includes(trait)) &&
+      (given?.(trial, finding) ?? true),
   );
   return { name: known?.name ?? finding.oracle, isKnown: known !== undefined };
 }

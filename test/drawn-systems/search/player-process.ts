@@ -20,7 +20,10 @@ export class PlayerProcess implements Disposable {
   }
 
   /** @throws Error if the player ends or hangs */
-  async ask<Job extends keyof Jobs>(job: Job, input: Parameters<Jobs[Job]>[0]): Promise<Awaited<ReturnType<Jobs[Job]>>> {
+  async ask<Job extends keyof Jobs>(
+    job: Job,
+    input: Parameters<Jobs[Job]>[0],
+  ): Promise<Awaited<ReturnType<Jobs[Job]>>> {
     await this.#ready;
     this.#child.send({ job, input });
     return (await this.#nextOutput()) as Awaited<ReturnType<Jobs[Job]>>;

@@ -46,9 +46,12 @@ const jobs: Jobs = {
     const { user, system } = process.cpuUsage(before);
     return { ...outcome, cpuMs: (user + system) / 1_000 };
   },
-  shrink: ({ trial, finding }) => shrink(trial, finding, { play, mostRuns: MOST_SHRINKING_RUNS, onRun: (runs) => post({ runs }) }),
+  shrink: ({ trial, finding }) =>
+    shrink(trial, finding, { play, mostRuns: MOST_SHRINKING_RUNS, onRun: (runs) => post({ runs }) }),
   reach: async () => toReach((await session.post('Profiler.takePreciseCoverage')).result),
 };
 
-process.on('message', async ({ job, input }: { job: keyof Jobs; input: never }) => post({ output: await jobs[job](input) }));
+process.on('message', async ({ job, input }: { job: keyof Jobs; input: never }) =>
+  post({ output: await jobs[job](input) }),
+);
 post({ output: 'ready' });

@@ -15,7 +15,9 @@ export function toReach(scripts: Profiler.ScriptCoverage[]): Reach {
     functions
       .filter(({ functionName }) => /^[#\w]/.test(functionName))
       .map(({ functionName, ranges: [range] }) => [`${range!.startOffset} ${functionName}`, range!.count > 0] as const);
-  return Object.fromEntries(own.map((script) => [path.relative(CORE, fileURLToPath(script.url)), Object.fromEntries(calledIn(script))]));
+  return Object.fromEntries(
+    own.map((script) => [path.relative(CORE, fileURLToPath(script.url)), Object.fromEntries(calledIn(script))]),
+  );
 }
 
 export function addReach(sum: Reach, reach: Reach): void {
@@ -25,8 +27,12 @@ export function addReach(sum: Reach, reach: Reach): void {
 
 /** Lists what a search has never reached: a line for each file that was not loaded, and for each with functions that were not called. */
 export function describeReach(reach: Reach): { summary: string; lines: string[] } {
-  const files = globSync('**/*.ts', { cwd: CORE, exclude: ['**/*.test.ts', '**/*.conformance.ts', '**/conformance/**', '**/node_modules/**'] });
-  const hasFunctions = (file: string) => /^(export )?(async )?(function|class) /m.test(readFileSync(path.join(CORE, file), 'utf8'));
+  const files = globSync('**/*.ts', {
+    cwd: CORE,
+    exclude: ['**/*.test.ts', '**/*.conformance.ts', '**/conformance/**', '**/node_modules/**'],
+  });
+  const hasFunctions = (file: string) =>
+    /^(export )?(async )?(function|class) /m.test(readFileSync(path.join(CORE, file), 'utf8'));
   const unloaded = files.filter((file) => !reach[file] && hasFunctions(file)).sort();
   const all = Object.values(reach).flatMap((functions) => Object.values(functions));
   const missed = Object.entries(reach)

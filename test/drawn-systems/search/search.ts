@@ -19,7 +19,15 @@ export interface SearchOptions {
 const SYSTEMS_A_PROCESS = 250;
 
 /** Plays the systems of one seed after another. */
-export async function search({ from, systems, until, processes, installed, progress, onSighting }: SearchOptions): Promise<Tally> {
+export async function search({
+  from,
+  systems,
+  until,
+  processes,
+  installed,
+  progress,
+  onSighting,
+}: SearchOptions): Promise<Tally> {
   const tally = new Tally();
   let next = from;
   const isOver = () => next >= from + systems || Date.now() >= until;
@@ -29,7 +37,14 @@ export async function search({ from, systems, until, processes, installed, progr
       const trial = drawTrial(next++);
       const outcome = await player.ask('play', trial).catch((error: Error) => error);
       tally.add(trial, outcome instanceof Error ? toOutcome(trial, outcome) : outcome).forEach(onSighting);
-      progress.show(`${tally.systems} systems, ${tally.sightings.values().filter(({ isKnown }) => !isKnown).toArray().length} new faults`);
+      progress.show(
+        `${tally.systems} systems, ${
+          tally.sightings
+            .values()
+            .filter(({ isKnown }) => !isKnown)
+            .toArray().length
+        } new faults`,
+      );
       if (outcome instanceof Error) return;
     }
     addReach(tally.reach, await player.ask('reach', null));
@@ -43,5 +58,10 @@ export async function search({ from, systems, until, processes, installed, progr
 }
 
 function toOutcome({ seed }: Trial, { message }: Error) {
-  return { findings: [{ oracle: 'a-run-ends', part: `seed ${seed}`, detail: message }], counts: {}, used: [], cpuMs: 0 };
+  return {
+    findings: [{ oracle: 'a-run-ends', part: `seed ${seed}`, detail: message }],
+    counts: {},
+    used: [],
+    cpuMs: 0,
+  };
 }

@@ -50,7 +50,8 @@ class Shrinking {
 
   async shrinkPlan(): Promise<void> {
     if (!this.trial.plan) return;
-    const adopt = (change: Partial<Trial['plan']>) => this.adopt({ ...this.trial, plan: { ...this.trial.plan!, ...change } });
+    const adopt = (change: Partial<Trial['plan']>) =>
+      this.adopt({ ...this.trial, plan: { ...this.trial.plan!, ...change } });
     const { faults, replicas, oneDatabase, stepTimeoutMs, release } = this.trial.plan;
     if (faults.length > 0 && !(await adopt({ faults: [] }))) await minimise(faults, (kept) => adopt({ faults: kept }));
     if (release?.rollback) await adopt({ release: { upgrades: release.upgrades } });
@@ -75,7 +76,8 @@ class Shrinking {
   async adopt(candidate: Trial): Promise<boolean> {
     for (let timing = 0; timing < this.timings && this.runs < this.#options.mostRuns; timing += 1) {
       const { plan } = candidate;
-      const trial = plan && timing > 0 ? { ...candidate, plan: { ...plan, timing: (plan.timing ?? 0) + timing } } : candidate;
+      const trial =
+        plan && timing > 0 ? { ...candidate, plan: { ...plan, timing: (plan.timing ?? 0) + timing } } : candidate;
       // A candidate that refers to what it has lost cannot be printed or judged.
       const outcome = await this.#options.play(trial).catch(() => undefined);
       if (!outcome) return false;
@@ -91,7 +93,8 @@ class Shrinking {
 
   /** Many smaller designs are refused for reasons of their own, so a refusal must keep its words. */
   #isSame(trial: Trial, finding: Finding): boolean {
-    const wordsOf = ({ oracle, detail }: Finding) => (oracle.endsWith('-starts') ? detail.replace(/\S*run-\S*/g, '').slice(0, 80) : '');
+    const wordsOf = ({ oracle, detail }: Finding) =>
+      oracle.endsWith('-starts') ? detail.replace(/\S*run-\S*/g, '').slice(0, 80) : '';
     return classify(trial, finding).name === this.#name && wordsOf(finding) === wordsOf(this.finding);
   }
 }

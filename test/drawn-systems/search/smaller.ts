@@ -42,6 +42,9 @@ export function withFewerServices(trial: Trial): Trial[] {
   const [kept, ...others] = new Set(trial.design.parts.map(({ service }) => service));
   return others.map((moved) => ({
     ...trial,
-    design: { ...trial.design, parts: trial.design.parts.map((part) => (part.service === moved ? { ...part, service: kept! } : part)) },
+    design: {
+      ...trial.design,
+      parts: trial.design.parts.map((part) => (part.service === moved ? { ...part, service: kept! } : part)),
+    },
   }));
 }

@@ -28,7 +28,8 @@ export class Tally {
     this.cpuMs += cpuMs;
     for (const [name, count] of Object.entries(counts)) this.#counts.set(name, (this.#counts.get(name) ?? 0) + count);
     // The options of a system that has not run have not met.
-    for (const option of counts['requests'] ? used : []) this.#met.set(option, new Set([...(this.#met.get(option) ?? []), ...used]));
+    for (const option of counts['requests'] ? used : [])
+      this.#met.set(option, new Set([...(this.#met.get(option) ?? []), ...used]));
     const trial = { ...drawn, plan };
     const before = new Set(this.sightings.keys());
     for (const finding of findings) {

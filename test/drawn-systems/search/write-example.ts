@@ -11,7 +11,11 @@ import { printWorkload } from '../print/workload.ts';
  * Writes a trial as a user's project. With a release, the first edition is in the folder `old`.
  * @returns the text of each file that differs from the others, by its path
  */
-export async function writeExample(folder: string, trial: Trial, settings: Omit<PrintOptions, 'edition'>): Promise<Map<string, string>> {
+export async function writeExample(
+  folder: string,
+  trial: Trial,
+  settings: Omit<PrintOptions, 'edition'>,
+): Promise<Map<string, string>> {
   const { design, visits } = trial;
   const print = (edition: Edition) => printSystem(design, { ...settings, edition }, './workload.ts').source;
   const workload = printWorkload(design, visits, settings.beatMs);
@@ -22,7 +26,11 @@ export async function writeExample(folder: string, trial: Trial, settings: Omit<
   const files = new Map<string, string>();
   for (const [name, source] of Object.entries(sources)) {
     const file = path.join(folder, name);
-    const text = await format(source.replaceAll(', {  })', ')'), { parser: 'typescript', singleQuote: true, printWidth: 120 });
+    const text = await format(source.replaceAll(', {  })', ')'), {
+      parser: 'typescript',
+      singleQuote: true,
+      printWidth: 120,
+    });
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, text);
     if (name !== 'old/workload.ts') files.set(file, text);

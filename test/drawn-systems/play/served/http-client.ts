@@ -9,8 +9,20 @@ const ANSWERED_WITHIN_MS = 180_000;
 
 /** Makes the client of a served system, whose attempts go to its processes in turn. */
 export function createHttpClient(system: ServedSystem, issuer: LocalIssuer): Client {
-  async function attempt({ method, path, body, key, headers, inlet, customer, roles, tenant }: Request): Promise<Reply> {
-    const token = await issuer.issue(customer === undefined ? { operator: 'admin', tenant } : { customer, roles, tenant });
+  async function attempt({
+    method,
+    path,
+    body,
+    key,
+    headers,
+    inlet,
+    customer,
+    roles,
+    tenant,
+  }: Request): Promise<Reply> {
+    const token = await issuer.issue(
+      customer === undefined ? { operator: 'admin', tenant } : { customer, roles, tenant },
+    );
     const response = await fetch(system.origin() + path, {
       method,
       headers: {

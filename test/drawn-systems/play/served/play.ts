@@ -66,14 +66,22 @@ class ServedRun {
     const server = await startDatabaseServer(this.#bed);
     const project = this.#writeProject('old', { PROVIDER_URL: url });
     const issuer = await trustIssuer(project, project.path('issuer'), 'https://login.example/');
-    const system = await launch(project, 'serve', { processes: PROCESSES, databaseUrl: await createOwnedDatabase(server) });
+    const system = await launch(project, 'serve', {
+      processes: PROCESSES,
+      databaseUrl: await createOwnedDatabase(server),
+    });
     const client = createHttpClient(system, issuer);
     const exchanges = new Exchanges(this.#design, client, SERVED.beatMs);
     const storm = new Storm(system);
     const { edition, refusal } = await this.#playVisits(exchanges, storm, system);
     const last = edition === 'new' ? this.#writeProject('new', project.env) : project;
     const ofLedger = await this.#awaitRest(last, provider, server.url('app'));
-    const known = { design: this.#design, edition, facts: toFacts(await readEvents(client, this.#design)), exchanges: exchanges.all };
+    const known = {
+      design: this.#design,
+      edition,
+      facts: toFacts(await readEvents(client, this.#design)),
+      exchanges: exchanges.all,
+    };
     const observed: Observed = {
       ...known,
       ...(await this.#inspect(client, known, last, server.url('app'))),
@@ -92,19 +100,30 @@ class ServedRun {
 
   #writeProject(edition: Edition, env: NodeJS.ProcessEnv): Project {
     const minute = new Date(this.#ticksFrom).getUTCMinutes() % 30;
-    const { source, used } = printSystem(this.#design, { beatMs: SERVED.beatMs, cron: `*/6 ${minute},${minute + 30} * * * *`, edition });
+    const { source, used } = printSystem(this.#design, {
+      beatMs: SERVED.beatMs,
+      cron: `*/6 ${minute},${minute + 30} * * * *`,
+      edition,
+    });
     for (const option of used) this.#used.add(option);
     const project = new Project(this.#bed, edition, { env });
     project.write('system.ts', source);
-    if (!existsSync(project.path('node_modules'))) symlinkSync(path.join(this.#installed, 'node_modules'), project.path('node_modules'));
+    if (!existsSync(project.path('node_modules')))
+      symlinkSync(path.join(this.#installed, 'node_modules'), project.path('node_modules'));
     return project;
   }
 
   /** A release comes in the middle of the visits, and the other faults before and after it. */
-  async #playVisits(exchanges: Exchanges, storm: Storm, { project }: ServedSystem): Promise<{ edition: Edition; refusal?: string }> {
+  async #playVisits(
+    exchanges: Exchanges,
+    storm: Storm,
+    { project }: ServedSystem,
+  ): Promise<{ edition: Edition; refusal?: string }> {
     const { visits, seed, isCalm } = this.#trial;
     await Promise.all(visits.filter(({ isSetUp }) => isSetUp).map((visit) => exchanges.play(visit)));
-    const playing = visits.filter(({ isSetUp }) => !isSetUp).map((visit) => sleep(visit.at * STRETCH).then(() => exchanges.play(visit)));
+    const playing = visits
+      .filter(({ isSetUp }) => !isSetUp)
+      .map((visit) => sleep(visit.at * STRETCH).then(() => exchanges.play(visit)));
     const blows = isCalm ? [] : drawBlows(new Dice(`storm ${seed}`), WORKLOAD_MS);
     const disturb = async () => {
       if (!this.#design.release) return storm.play(blows).then(() => ({ edition: 'old' as const }));
@@ -136,13 +155,23 @@ class ServedRun {
 
   async #inspect(client: Client, known: Parameters<typeof inspect>[1], project: Project, url: string) {
     const readings = await inspect(client, known);
-    const erasure = await erase(client, { design: this.#design, readings }, {
-      async erase(customer, tenant) {
-        const options = ['--confirm', customer, '--accept-open-sagas', '--accept-namesakes', ...(tenant ? ['--tenant', tenant] : [])];
-        return (await endOf(project.start('personal-data', 'erase', customer, ...options))).code === 0;
+    const erasure = await erase(
+      client,
+      { design: this.#design, readings },
+      {
+        async erase(customer, tenant) {
+          const options = [
+            '--confirm',
+            customer,
+            '--accept-open-sagas',
+            '--accept-namesakes',
+            ...(tenant ? ['--tenant', tenant] : []),
+          ];
+          return (await endOf(project.start('personal-data', 'erase', customer, ...options))).code === 0;
+        },
+        search: (text) => findText(url, text),
       },
-      search: (text) => findText(url, text),
-    });
+    );
     return { readings, erasure };
   }
 }

@@ -8,8 +8,12 @@ import type { Client } from '../client.ts';
 export async function readEvents(client: Client, design: Design): Promise<StoredEvent[]> {
   const events = new Map<string, StoredEvent>();
   for (const service of servicesOf(design)) {
-    for (let from = 'from=beginning'; ; ) {
-      const { status, text } = await client.send({ method: 'GET', path: `/log/${service}?upcast=false&${from}`, tenant: undefined });
+    for (let from = 'from=beginning'; ;) {
+      const { status, text } = await client.send({
+        method: 'GET',
+        path: `/log/${service}?upcast=false&${from}`,
+        tenant: undefined,
+      });
       // A service that only has views has no log.
       if (status === 404) break;
       const page = JSON.parse(text) as { events: (StoredEvent & { id: string })[]; cursor: string };
@@ -51,6 +55,7 @@ export async function findWaitingWork(url: string): Promise<string[]> {
   };
   const found: string[] = [];
   for (const [table, condition] of Object.entries(conditions))
-    for (const { name } of await listTables(url, table)) if ((await countRows(url, name, condition)) > 0) found.push(name);
+    for (const { name } of await listTables(url, table))
+      if ((await countRows(url, name, condition)) > 0) found.push(name);
   return found;
 }

@@ -51,7 +51,10 @@ export class Storm {
    */
   async release(next: Project): Promise<string | undefined> {
     for (const old of [...this.#system.processes]) {
-      const refusal = await this.#system.add(next).then(() => undefined, (error: Error) => error.message);
+      const refusal = await this.#system.add(next).then(
+        () => undefined,
+        (error: Error) => error.message,
+      );
       if (refusal !== undefined) return refusal;
       await old.stop();
       this.#noteStandstill(old);

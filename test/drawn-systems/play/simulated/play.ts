@@ -34,7 +34,11 @@ export async function playSimulated(trial: Trial, { traced = false } = {}): Prom
   const scenario = await loadScenario(trial, project, driver).catch(describeFault);
   const refusal = typeof scenario === 'string' ? scenario : undefined;
   if (typeof scenario === 'string' || project.old!.hasMisspelt)
-    return { findings: judgeDeclaration(design, project.old!.hasMisspelt, refusal), counts: { [refusal ? 'refused systems' : 'misspelt systems that start']: 1 }, used };
+    return {
+      findings: judgeDeclaration(design, project.old!.hasMisspelt, refusal),
+      counts: { [refusal ? 'refused systems' : 'misspelt systems that start']: 1 },
+      used,
+    };
   const plan = trial.plan ? fit(trial.plan, design) : drawPlan(trial, scenario);
   const run = await play(scenario, { ...plan, steps: trial.visits.filter(({ isSetUp }) => !isSetUp) }, traced);
   return { ...conclude(trial, run, played?.observed), used, plan, run };
@@ -61,7 +65,8 @@ function fit({ release, ...plan }: NonNullable<Trial['plan']>, design: Design): 
 
 async function play(scenario: Scenario<Plan>, plan: Plan, traced: boolean): Promise<SeedOutcome> {
   const unhandled: Breach[] = [];
-  const note = (error: unknown) => unhandled.push({ invariant: 'no-uncaught-error', subject: '', detail: describeFault(error) });
+  const note = (error: unknown) =>
+    unhandled.push({ invariant: 'no-uncaught-error', subject: '', detail: describeFault(error) });
   process.on('unhandledRejection', note);
   const outcome = await scenario.run(plan, { traced });
   // Node.js reports unhandled rejections only when the event loop turns.
@@ -70,10 +75,18 @@ async function play(scenario: Scenario<Plan>, plan: Plan, traced: boolean): Prom
   return { ...outcome, breaches: [...unhandled, ...outcome.breaches] };
 }
 
-function conclude({ design }: Trial, { breaches }: SeedOutcome, observed: Observed | undefined): Pick<Outcome, 'findings' | 'counts'> {
+function conclude(
+  { design }: Trial,
+  { breaches }: SeedOutcome,
+  observed: Observed | undefined,
+): Pick<Outcome, 'findings' | 'counts'> {
   const refused = breaches.find(({ invariant }) => invariant === 'the-release-rolls-out');
   if (refused) return { findings: judgeRefusedRelease(design, refused.detail), counts: { 'refused releases': 1 } };
-  const ofSimulation = breaches.map(({ invariant, subject, detail }): Finding => ({ oracle: invariant, part: subject, detail }));
+  const ofSimulation = breaches.map(({ invariant, subject, detail }): Finding => ({
+    oracle: invariant,
+    part: subject,
+    detail,
+  }));
   return observed
     ? { findings: [...ofSimulation, ...judge(observed)], counts: countWork(observed) }
     : { findings: ofSimulation, counts: { 'runs without a rest': 1 } };

@@ -41,7 +41,11 @@ export class SimulatedRun implements DriverRun<Visit> {
     this.#trial = trial;
     this.#simulation = simulation;
     this.#clients = clients;
-    this.#client = { send: (request) => this.#send(request), sleep: (ms) => clients.sleep(ms), now: simulation.clock.now };
+    this.#client = {
+      send: (request) => this.#send(request),
+      sleep: (ms) => clients.sleep(ms),
+      now: simulation.clock.now,
+    };
     this.#exchanges = new Exchanges(trial.design, this.#client, SIMULATED.beatMs);
     this.#provider = new Provider(trial.design.provider ?? {}, simulation.clock, trial.seed);
   }
@@ -62,7 +66,11 @@ export class SimulatedRun implements DriverRun<Visit> {
     const operation = portOperation('port:provider', 'call', port.errors);
     const call = (request: ProviderRequest, signal?: AbortSignal) => {
       const stamped = { ...request, process: process.name, beganAt: this.#client.now() };
-      return callPort(operation, () => this.#provider.take(stamped, signal), () => `${request.worker} ${request.data.mark}`);
+      return callPort(
+        operation,
+        () => this.#provider.take(stamped, signal),
+        () => `${request.worker} ${request.data.mark}`,
+      );
     };
     return { call };
   }
@@ -80,18 +88,36 @@ export class SimulatedRun implements DriverRun<Visit> {
     const known = { design, edition, facts: toFacts(events), exchanges: this.#exchanges.all } as const;
     const calls = [...this.#provider.calls];
     const readings = await inspect(this.#client, known);
-    const erasure = await erase(this.#client, { design, readings }, {
-      erase: (customer, tenant) => this.#erase(customer, tenant),
-      search: async (text) => [...findText(this.#storedData(), text)],
-    });
-    this.observed = { ...known, ...this.#conditions(), beatMs: SIMULATED.beatMs, skewMs: SKEW_MS, calls, readings, erasure };
+    const erasure = await erase(
+      this.#client,
+      { design, readings },
+      {
+        erase: (customer, tenant) => this.#erase(customer, tenant),
+        search: async (text) => [...findText(this.#storedData(), text)],
+      },
+    );
+    this.observed = {
+      ...known,
+      ...this.#conditions(),
+      beatMs: SIMULATED.beatMs,
+      skewMs: SKEW_MS,
+      calls,
+      readings,
+      erasure,
+    };
     return [];
   }
 
   async #erase(subject: string, tenant: string | undefined): Promise<boolean> {
     const body = { subject, accept: ['open-sagas', 'namesakes'] };
     for (const service of servicesOf(this.#trial.design)) {
-      const { status } = await this.#send({ method: 'POST', path: `/personal-data/${service}/erasures`, tenant, key: 'erasure', body });
+      const { status } = await this.#send({
+        method: 'POST',
+        path: `/personal-data/${service}/erasures`,
+        tenant,
+        key: 'erasure',
+        body,
+      });
       // A service that only has views has no such route.
       if (status >= 300 && status !== 404) return false;
     }
@@ -125,7 +151,9 @@ export class SimulatedRun implements DriverRun<Visit> {
       await feed(this.#simulation, { who: who!, id: key!, copies: 1 }, [name!, body!, { key: who! }]);
       return { status: 202, headers: {}, text: '' };
     }
-    const content = inlet ? { raw: toRawContent(JSON.stringify(body), headers) } : { as: callerOf(request), key, body, headers };
+    const content = inlet
+      ? { raw: toRawContent(JSON.stringify(body), headers) }
+      : { as: callerOf(request), key, body, headers };
     const { status, headers: answered, text } = await this.#clients.gateway.send({ method, path, who, ...content });
     return { status, headers: answered, text };
   }
