@@ -4,7 +4,10 @@
  */
 export interface Design {
   parts: Part[];
-  tenants?: true;
+  /** With `hasFirst`, the first tenant is the one that would own the data from before there were tenants. */
+  tenants?: { hasFirst?: true };
+  /** Customers say who they are in a header or a cookie, which `identify` reads. */
+  identifies?: 'header' | 'cookie';
   /** Each message has a personal field, and the reason of a denial is personal too. */
   personal?: true;
   retention?: true;
@@ -61,17 +64,19 @@ export interface Aggregate extends Placed, Weighing {
   /** Each decision has so many further events that snapshots are taken. */
   isChatty?: true;
   snapshots?: true;
-  unique?: { isDetailed?: true };
+  unique?: { isDetailed?: true; acrossTenants?: true };
   closed?: true;
   gone?: true;
   leavesSealed?: true;
-  change?: 'reweighed' | 'renamed' | 'versioned' | 'versioned-for-rollback';
+  change?: 'reweighed' | 'renamed' | 'renamed-messages' | 'versioned' | 'versioned-for-rollback';
 }
 
 /** A way in for the events of an outside system. */
 export interface Inlet extends Placed {
   kind: 'webhook' | 'source';
   isBatched?: true;
+  /** It sends a local command to an aggregate, which has the event. */
+  reports?: true;
   change?: 'renamed';
 }
 
@@ -98,6 +103,8 @@ export interface Worker extends Placed, Calling {
   denies?: Denial;
   /** The aggregate that it asks for the number of its events. */
   asks?: string;
+  /** It returns a local command for an aggregate, which has the event. */
+  reports?: true;
 }
 
 export interface Saga extends Placed {
@@ -108,6 +115,8 @@ export interface Saga extends Placed {
   cancelOn?: { part: string; early?: true };
   /** It has the events `started`, `confirmed` and `cancelled`, even if no other part needs them. */
   publishes?: true;
+  /** The routes that start and cancel it are declared with `route`. */
+  ownShape?: true;
   access?: Access;
   change?: 'renamed';
 }

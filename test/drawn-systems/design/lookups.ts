@@ -67,5 +67,7 @@ export function factorIn(design: Design, edition: Edition, part: Part): number {
 
 /** The amount with which an aggregate takes its unique value. */
 export const UNIQUE_AMOUNT = 4;
+/** What a service answers to a question if a function answers it, and not an aggregate. */
+export const FIXED_ANSWER = -1;
 /** The reasons that drawn sagas give for a cancellation. */
 export const REASONS = { rejected: 'said-no', signalled: 'signalled' };

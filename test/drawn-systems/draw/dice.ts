@@ -7,6 +7,7 @@ const USUAL_CHANCE = 0.4;
 export class Dice {
   readonly #seed: string;
   readonly #random;
+  readonly #features = new Map<string, boolean>();
 
   constructor(seed: string) {
     this.#seed = seed;
@@ -38,7 +39,7 @@ export class Dice {
 
   /** Whether this seed has a feature at all. */
   has(feature: string): boolean {
-    return seededRandom(`${this.#seed}:${feature}`).next() < 0.5;
+    return this.#features.getOrInsertComputed(feature, () => seededRandom(`${this.#seed}:${feature}`).next() < 0.5);
   }
 
   /** Draws an option that is either true or absent. */

@@ -20,7 +20,8 @@ export function drawDesign(dice: Dice): Design {
   const services = SERVICES.slice(0, dice.between(1, SERVICES.length));
   const design: Design = {
     parts: [],
-    tenants: dice.flag('tenants'),
+    tenants: dice.maybe('tenants', () => ({ hasFirst: dice.flag('first tenant', 0.6) })),
+    identifies: dice.oneOf('identify', ['header', 'cookie'], 0.25),
     personal: dice.flag('personal', 0.5),
     retention: dice.flag('retention', 0.25),
     discount: dice.maybe('discount', () => ({})),

@@ -54,21 +54,28 @@ export function drawAccess(dice: Dice): Access | undefined {
 export function drawEntry(draft: Draft): Aggregate | Inlet {
   const { dice, place } = draft;
   const kind = dice.oneOf('inlets', ['webhook', 'webhook', 'source']);
-  if (kind) return { kind, ...place('inlet'), isBatched: dice.flag('batches') };
+  if (kind) return { kind, ...place('inlet'), isBatched: dice.flag('batches'), reports: dice.flag('reports') };
   return { ...drawAggregate(draft), ...place('entry'), id: 'caseId', isEntry: true };
 }
 
 export function drawAggregate({ dice, design, place }: Draft): Aggregate {
   const snapshots = dice.flag('snapshots');
   const access = drawAccess(dice);
-  const unique = dice.maybe('unique', () => ({ isDetailed: dice.flag('detailed unique') }), 0.3);
+  const unique = dice.maybe(
+    'unique',
+    () => ({
+      isDetailed: dice.flag('detailed unique'),
+      acrossTenants: design.tenants && dice.flag('acrossTenants', 0.8),
+    }),
+    0.3,
+  );
   return {
     kind: 'aggregate',
     ...place('stock'),
     id: dice.pick(ID_FIELDS),
     denies: drawDenial(dice),
     access,
-    ownShape: access?.who === 'rule' ? undefined : dice.flag('own routes', 0.3),
+    ownShape: dice.flag('own routes', 0.3),
     weighs: dice.oneOf('weighs', ['constant', 'helper'], 0.8),
     keepsSet: dice.flag('sets'),
     isChatty: snapshots && dice.flag('chatty', 0.3),
@@ -94,6 +101,7 @@ export function drawWorker(draft: Draft): Worker {
     ...placed,
     ...drawCalling(draft),
     denies: drawDenial(dice),
+    reports: dice.flag('reports'),
     asks: dice.oneOf('questions', asked)?.name,
   };
 }

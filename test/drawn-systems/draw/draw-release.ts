@@ -3,7 +3,7 @@ import { flatten, partsOf } from '../design/lookups.ts';
 import type { Dice } from './dice.ts';
 
 const CHANGES: Record<string, string[]> = {
-  aggregate: ['reweighed', 'renamed', 'versioned', 'versioned-for-rollback'],
+  aggregate: ['reweighed', 'renamed', 'renamed-messages', 'versioned', 'versioned-for-rollback'],
   webhook: ['renamed'],
   source: ['renamed'],
   saga: ['renamed'],
@@ -13,7 +13,7 @@ const CHANGES: Record<string, string[]> = {
 };
 
 /** The changes after which the manual keeps the way back open. */
-const REVERSIBLE = ['renamed', 'versioned-for-rollback', 'reweighed-with-version', 'other-fee'];
+const REVERSIBLE = ['renamed', 'renamed-messages', 'versioned-for-rollback', 'reweighed-with-version', 'other-fee'];
 
 /** Gives a design a second edition, with one or two changes. */
 export function drawRelease(dice: Dice, design: Design): void {

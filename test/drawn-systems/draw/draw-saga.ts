@@ -22,6 +22,7 @@ export function drawSaga(draft: Draft): Saga {
       from: dice.oneOf('from', ['now', 'beginning']),
     },
     cancelOn: canceller && { part: canceller.name, early: dice.flag('early', 0.3) },
+    ownShape: dice.flag('own routes', 0.3),
     publishes: dice.flag('publishes'),
     access: drawAccess(dice),
   };

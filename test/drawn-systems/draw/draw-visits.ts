@@ -67,17 +67,21 @@ function drawActions(dice: Dice, design: Design): Action[] {
 }
 
 function drawWrites(dice: Dice, part: Part): Omit<Action, 'number' | 'amount'>[] {
-  const isOwned = 'access' in part && part.access?.who === 'owner';
-  const canIntrude = part.kind === 'saga' || (part.kind === 'aggregate' && part.id === 'thingId' && !part.gone);
   const first = {
     part: part.name,
     does: 'do' as const,
-    intrudes: isOwned && canIntrude ? dice.flag('intruders', 0.3) : undefined,
+    intrudes: guardsThings(part) ? dice.flag('intruders', 0.3) : undefined,
     isRepeated: dice.flag('repeats', 0.2),
     waits: part.kind === 'saga' ? dice.flag('Prefer') : undefined,
   };
   if (part.kind !== 'aggregate' || dice.chance(0.6)) return [first];
   return [first, ...dice.times(1, 2, () => ({ part: part.name, does: dice.pick(['do', 'do', 'undo']) }))];
+}
+
+/** Whether the routes of a part promise that no write reaches the thing of another customer. Anybody may create one that is gone. */
+function guardsThings(part: Part): boolean {
+  if (part.kind === 'saga') return part.access?.who === 'owner';
+  return part.kind === 'aggregate' && part.id === 'thingId' && isPrivate(part.access) && !part.gone;
 }
 
 function drawPause(dice: Dice): Pick<Action, 'afterMs' | 'afterBeats'> {

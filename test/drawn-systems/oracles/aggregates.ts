@@ -1,5 +1,5 @@
 import type { Aggregate, Design, Edition, Part } from '../design/design.ts';
-import { factorIn, isPrivate, partNamed, partsOf, UNIQUE_AMOUNT } from '../design/lookups.ts';
+import { factorIn, FIXED_ANSWER, isPrivate, partNamed, partsOf, UNIQUE_AMOUNT } from '../design/lookups.ts';
 import { idIn } from '../play/requests.ts';
 import { describeFact, type Fact } from './facts.ts';
 import { directOriginOf, originOf, traitsOf, type Finding, type Observed } from './observed.ts';
@@ -16,7 +16,9 @@ export function* judgeAggregates(observed: Observed): Iterable<Finding> {
     const streams = [...Map.groupBy(changesOf(observed, part), ({ stream }) => stream).values()];
     for (const facts of streams) yield* judgeStream(observed, part, facts);
     const holders = streams.flatMap((facts) => facts.findLast(({ verb }) => verb === 'Did') ?? []);
-    const tenants = holders.filter(({ data }) => data.amount === UNIQUE_AMOUNT).map(({ tenant }) => tenant);
+    const tenants = holders
+      .filter(({ data }) => data.amount === UNIQUE_AMOUNT)
+      .map(({ tenant }) => part.unique?.acrossTenants ?? tenant);
     if (part.unique && new Set(tenants).size < tenants.length)
       yield { oracle: 'a-unique-value-has-one-holder', part: part.name, detail: 'two aggregates have it' };
   }
@@ -122,7 +124,8 @@ function* judgeQuestions(observed: Observed): Iterable<Finding> {
       const least =
         'gone' in asked ? 0 : storedBefore(observed, stream, originOf(observed, fact.data)?.sent.number ?? 0).length;
       const { asked: count = 0 } = fact.data;
-      if (count < least || count > stream.length)
+      const isFixed = observed.design.extras?.includes('answer.run');
+      if (isFixed ? count !== FIXED_ANSWER : count < least || count > stream.length)
         yield { oracle: 'an-answer-is-current', part: worker.name, detail: `${describeFact(fact)} was told ${count}` };
     }
   }

@@ -1,5 +1,5 @@
-import type { Verb } from '../design/design.ts';
-import type { Data } from '../design/visits.ts';
+import type { Design, Verb } from '../design/design.ts';
+import { TENANTS, type Data } from '../design/visits.ts';
 
 /** What the oracles read of a stored CloudEvent. */
 export interface StoredEvent {
@@ -33,8 +33,9 @@ export interface Fact {
 const VERBS: Record<string, Verb> = { did: 'Did', denied: 'Denied', undid: 'Undid', started: 'Started' };
 
 /** Picks the events of the drawn contracts, and puts those of each stream in their order. */
-export function toFacts(events: StoredEvent[]): Fact[] {
-  const facts = events.flatMap(({ type, subject, streamversion = 0, time, tenant, data }) => {
+export function toFacts({ tenants }: Design, events: StoredEvent[]): Fact[] {
+  const first = tenants?.hasFirst && TENANTS[0];
+  const facts = events.flatMap(({ type, subject, streamversion = 0, time, tenant = first, data }) => {
     const [, verb = '', part = ''] = /\.(did|denied|undid|started)-([a-z]+\d+)\.v\d+$/.exec(type) ?? [];
     const fact = { verb: VERBS[verb]!, part, tenant, stream: subject, version: streamversion, at: Date.parse(time) };
     return part ? { ...fact, data: data as Fact['data'] } : [];

@@ -36,13 +36,17 @@ function* judgeAnswer(observed: Observed, part: Part, request: Request, { text }
   const { tenant, customer } = request;
   const access = 'access' in part ? part.access : undefined;
   const told = `${request.method} ${request.path} tells ${customer ?? 'an operator'} of ${tenant ?? 'all'}`;
-  // An aggregate that another customer has changed shows that, which is reported as the change.
-  const isChanged = observed.facts.some((fact) => fact.part === part.name && reachesAnother(part, fact.data));
-  const isConfined = customer !== undefined && (!access || isPrivate(access)) && !isChanged;
+  const isConfined = customer !== undefined && keepsCustomersApart(observed, part);
   const foreign = marksIn(text).find((each) => each.tenant !== tenant || (isConfined && each.customer !== customer));
   if (foreign) yield { oracle: 'no-value-reaches-another', part: part.name, detail: `${told} ${foreign.mark}` };
   if (customer !== undefined && access?.listsShown && text.includes(SECRET)) {
     const traits = traitsOf({ 'in-a-detail': new RegExp(`"detail":"${SECRET}`).test(text) });
     yield { oracle: 'a-route-shows-only-its-fields', part: part.name, detail: `${told} ${text.slice(0, 400)}`, traits };
   }
+}
+
+/** An aggregate that another customer has changed shows that, which is reported as the change. */
+function keepsCustomersApart({ facts }: Observed, part: Part): boolean {
+  const isOpen = 'access' in part && !isPrivate(part.access);
+  return !isOpen && !facts.some((fact) => fact.part === part.name && reachesAnother(part, fact.data));
 }

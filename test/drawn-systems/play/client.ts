@@ -5,6 +5,8 @@ export interface Request {
   tenant: string | undefined;
   customer?: string;
   roles?: string[];
+  /** The customer is named in the headers, and the request has no token. */
+  isIdentified?: true;
   key?: string;
   body?: object;
   headers?: Record<string, string>;

@@ -26,6 +26,16 @@ export function toData(design: Design, visit: Visit, action: Action): Data {
 }
 
 export function toRequest(design: Design, visit: Visit, action: Action): Request {
+  const request = toRequestWithToken(design, visit, action);
+  const { customer, roles = ['customer'], tenant = '' } = request;
+  if (!design.identifies || customer === undefined) return request;
+  const user = `${customer}.${roles[0]}.${tenant}`;
+  const credentials: Record<string, string> =
+    design.identifies === 'cookie' ? { cookie: `user=${user}`, 'sec-fetch-site': 'same-origin' } : { 'x-user': user };
+  return { ...request, isIdentified: true, headers: { ...request.headers, ...credentials } };
+}
+
+function toRequestWithToken(design: Design, visit: Visit, action: Action): Request {
   const part = partNamed(design, action.part);
   const data = toData(design, visit, action);
   const tenant = tenantOf(design, visit);
@@ -50,7 +60,7 @@ function contentOf(part: Part, { waits }: Action, item: { tenant: string | undef
 }
 
 /** Returns who calls the routes of a part on behalf of a customer. */
-export function callerFor(part: Part, customer: string): Pick<Request, 'customer' | 'roles'> {
+function callerFor(part: Part, customer: string): Pick<Request, 'customer' | 'roles'> {
   if (!('access' in part) || !part.access) return {};
   return part.access.who === 'staff' ? { customer, roles: ['clerk'] } : { customer };
 }

@@ -1,9 +1,10 @@
 import type { Aggregate, Denial } from '../design/design.ts';
-import { isPrivate, partsOf, UNIQUE_AMOUNT } from '../design/lookups.ts';
+import { FIXED_ANSWER, isPrivate, partsOf, UNIQUE_AMOUNT } from '../design/lookups.ts';
 import { SECRET } from '../design/visits.ts';
-import { code, toSource, type Options } from './code.ts';
-import { messageName, type Printed, type Printer } from './printer.ts';
-import { OWN_THING, printInspection, printOwnRoutes, printRoute } from './routes.ts';
+import { code, toSource, type Code, type Options } from './code.ts';
+import { printOwnRoutes } from './own-routes.ts';
+import type { Printed, Printer } from './printer.ts';
+import { OWN_THING, printInspection, printRoute } from './routes.ts';
 
 /** With this many events a decision, every second decision brings a snapshot about. */
 const CHATTER = 110;
@@ -13,7 +14,6 @@ export function printAggregate(printer: Printer, part: Aggregate): Printed {
   const { name, formerly } = printer.naming(part);
   const weight = printer.weight(part);
   const isReweighedOpenly = printer.changeOf(part) === 'reweighed' && !part.weighs;
-  const value = code('(state) => state.code');
   const options = printer.options('aggregate', {
     id: part.id,
     formerly,
@@ -21,7 +21,7 @@ export function printAggregate(printer: Printer, part: Aggregate): Printed {
     decide: decideOf(printer, part),
     evolve: evolveOf(printer, part, weight.expression),
     snapshots: part.snapshots && (isReweighedOpenly ? 'second' : 'first'),
-    unique: part.unique && { code: part.unique.isDetailed ? printer.options('unique', { value, version: 2 }) : value },
+    unique: part.unique && { code: uniqueRuleOf(printer, part.unique) },
     closed: printer.design.retention && part.closed && code('(state) => state.count > 0'),
     gone: part.gone && code('(state) => state.isUndone'),
     leavesSealed: printer.design.personal && part.leavesSealed,
@@ -29,8 +29,21 @@ export function printAggregate(printer: Printer, part: Aggregate): Printed {
   const declared = `const ${part.name} = aggregate(${printer.contractOf(part.name)}, '${name}', ${toSource(options)});`;
   return {
     source: `${weight.declaration}\n${declared}`,
-    listed: [part.name, ...routesOf(printer, part), printInspection(part.name), ...answersOf(printer, part)],
+    listed: [
+      part.name,
+      ...routesOf(printer, part),
+      printInspection(part.name),
+      ...answersOf(printer, part),
+      ...countersOf(printer, part),
+    ],
   };
+}
+
+function uniqueRuleOf(printer: Printer, { isDetailed, acrossTenants }: NonNullable<Aggregate['unique']>): Code {
+  const value = code('(state) => state.code');
+  return (isDetailed ?? acrossTenants)
+    ? printer.options('unique', { value, version: isDetailed && 2, acrossTenants })
+    : value;
 }
 
 function initialOf({ design }: Printer, { access, keepsSet, unique, gone }: Aggregate): Options {
@@ -51,13 +64,13 @@ function decideOf(printer: Printer, part: Aggregate): Options {
   const extra = printer.changeOf(part)?.startsWith('versioned') ? ', extra: 1' : '';
   const fact = `...via('${name}', data), seen: count`;
   const did = `${printer.message('Did', name)}({ ${fact}${extra} })`;
-  const noted = `${printer.contractOf(name)}.${messageName('Noted', name)}({})`;
+  const noted = `${printer.contractOf(name)}.${printer.nameOf('Noted', name)}({})`;
   const events = isChatty ? `[${did}, ...Array.from({ length: ${CHATTER} }, () => ${noted})]` : did;
   return {
-    [messageName('Do', name)]: code(
+    [printer.nameOf('Do', name)]: code(
       `(data, { count }) => { ${printDenial(printer, part, fact, denies)} return ${events}; }`,
     ),
-    [messageName('Undo', name)]: code(`(data, { count }) => ${printer.message('Undid', name)}({ ${fact} })`),
+    [printer.nameOf('Undo', name)]: code(`(data, { count }) => ${printer.message('Undid', name)}({ ${fact} })`),
   };
 }
 
@@ -75,7 +88,8 @@ export function printDenial(printer: Printer, { name }: { name: string }, fact: 
   return `if (data.amount === ${denies.amount}) ${statement}`;
 }
 
-function evolveOf({ design }: Printer, part: Aggregate, weight: string): Options {
+function evolveOf(printer: Printer, part: Aggregate, weight: string): Options {
+  const { design } = printer;
   const trail = `[...state.trail, data.mark + '#' + data.seen]`;
   const evolve = (sign: '+' | '-') => {
     const state = toSource({
@@ -93,9 +107,10 @@ function evolveOf({ design }: Printer, part: Aggregate, weight: string): Options
   // An aggregate that has an event and no owner is closed to all customers.
   const keepsOwner = isPrivate(part.access) && part.denies?.by === 'event';
   return {
-    [messageName('Did', part.name)]: evolve('+'),
-    [messageName('Undid', part.name)]: evolve('-'),
-    [messageName('Denied', part.name)]: keepsOwner
+    [printer.nameOf('Did', part.name)]: evolve('+'),
+    [printer.nameOf('Undid', part.name)]: evolve('-'),
+    [printer.nameOf('Old', part.name)]: printer.extra('message.retired', code('(state) => state')),
+    [printer.nameOf('Denied', part.name)]: keepsOwner
       ? code(`(state, data) => ({ ...state, customerId: ${OWNER} })`)
       : undefined,
   };
@@ -121,5 +136,14 @@ function routesOf(printer: Printer, part: Aggregate): string[] {
 function answersOf(printer: Printer, { name }: Aggregate): string[] {
   if (!partsOf(printer.design, 'worker').some(({ asks }) => asks === name)) return [];
   printer.used.add('answer');
+  if (printer.extra('answer.run', true)) {
+    const options = printer.options('answer', { uses: [], run: code(`() => ({ count: ${FIXED_ANSWER} })`) });
+    return [`answer(${printer.message('Count', name)}, ${toSource(options)})`];
+  }
   return [`answer(${printer.message('Count', name)}, ${name}, (state) => ({ count: state.count }))`];
+}
+
+function countersOf(printer: Printer, { name }: Aggregate): string[] {
+  if (!printer.extra('counter.help', true)) return [];
+  return [`counter('${name}_total', ${printer.message('Did', name)}, ${toSource(printer.options('counter', {}))})`];
 }

@@ -1,7 +1,7 @@
 import type { Part } from '../design/design.ts';
 import { partsOf, publishes, servicesOf } from '../design/lookups.ts';
 import { code, toSource, type Value } from './code.ts';
-import { messageName, toVariable, type Printer } from './printer.ts';
+import { toFirstName, toVariable, type Printer } from './printer.ts';
 
 type Messages = [name: string, schema: Value][];
 
@@ -39,14 +39,14 @@ function printContract(printer: Printer, service: string): string {
   const questions = partsOf({ parts }, 'aggregate')
     .filter(({ name }) => asked.includes(name))
     .map(({ name, id }): Messages[number] => [
-      messageName('Count', name),
+      printer.nameOf('Count', name),
       printer.options('question', {
         question: code(`z.object({ ${id}: z.string() })`),
         answer: code('z.object({ count: z.int() }).optional()'),
       }),
     ]);
   const commands = partsOf({ parts }, 'aggregate', 'worker').flatMap(({ name }): Messages =>
-    ['Do', 'Undo'].map((verb) => [messageName(verb, name), printCommand(printer, service, verb + name)]),
+    ['Do', 'Undo'].map((verb) => printMessage(printer, verb, name, 'order')),
   );
   const group = (messages: Messages) => (messages.length > 0 ? Object.fromEntries(messages) : undefined);
   const options = printer.options('contract', {
@@ -57,34 +57,45 @@ function printContract(printer: Printer, service: string): string {
   return `const ${toVariable(service)} = contract('${service}', ${toSource(options)});`;
 }
 
-function printCommand(printer: Printer, service: string, name: string): Value {
-  const type = printer.extra('message.type', `com.example.${service}.${name.toLowerCase()}`);
-  const isDetailed = type ?? printer.extra('message.summary', true);
-  return isDetailed ? printer.options('message', { schema: code('order'), type }) : code('order');
+/** Prints a message with its schema alone, or with options. Only commands get another type, since the oracles know events by theirs. */
+function printMessage(printer: Printer, verb: string, part: string, schema: string): Messages[number] {
+  const [name, first] = [printer.nameOf(verb, part), toFirstName(verb, part)];
+  const options = {
+    formerly: name === first ? undefined : first,
+    type: schema === 'order' ? printer.extra('message.type', `com.example.${first.toLowerCase()}`) : undefined,
+    retired: verb === 'Old' || undefined,
+  };
+  const isDetailed = Object.values(options).some(Boolean) || printer.extra('message.summary', true);
+  if (!isDetailed) return [name, code(schema)];
+  const text = printer.options('message', { schema: code(schema), ...options }).text;
+  return [name, code(text.replace('schema: versions(', '...versions('))];
 }
 
 function eventsOf(printer: Printer, part: Part): Messages {
-  const named = (verbs: string[], schema = 'fact'): Messages =>
-    verbs.map((verb) => [messageName(verb, part.name), code(schema)]);
-  const denied = 'denies' in part && part.denies?.by === 'event' ? named(['Denied'], 'denial') : [];
-  switch (part.kind) {
-    case 'aggregate':
-      return [
-        ...named(['Did'], printVersions(printer, part)),
-        ...named(['Undid']),
-        ...denied,
-        ...named(part.isChatty ? ['Noted'] : [], 'z.object({})'),
-      ];
-    case 'worker':
-      return [...named(['Did', 'Undid']), ...denied];
-    case 'webhook':
-    case 'source':
-      return named(['Did']);
-    case 'saga':
-      return named(publishes(printer.design, part) ? ['Started', 'Did', 'Undid'] : []);
-    default:
-      return [];
-  }
+  const schemas: Record<string, string> = {
+    Did: printVersions(printer, part),
+    Denied: 'denial',
+    Noted: 'z.object({})',
+  };
+  return verbsOf(printer, part).map((verb) => printMessage(printer, verb, part.name, schemas[verb] ?? 'fact'));
+}
+
+function verbsOf(printer: Printer, part: Part): string[] {
+  const optional = {
+    Denied: 'denies' in part && part.denies?.by === 'event',
+    Noted: 'isChatty' in part,
+    Old: part.kind === 'aggregate' && printer.extra('message.retired', true),
+  };
+  const answers = ['Did', 'Undid', ...Object.entries(optional).flatMap(([verb, isThere]) => (isThere ? verb : []))];
+  const ofSaga = part.kind === 'saga' && publishes(printer.design, part) ? ['Started', 'Did', 'Undid'] : [];
+  const verbs: Record<string, string[]> = {
+    aggregate: answers,
+    worker: answers,
+    webhook: ['Did'],
+    source: ['Did'],
+    saga: ofSaga,
+  };
+  return verbs[part.kind] ?? [];
 }
 
 function printVersions(printer: Printer, part: Part): string {

@@ -1,10 +1,11 @@
 import type { Design, Part } from '../design/design.ts';
 import { isIn, partsOf, servicesOf } from '../design/lookups.ts';
+import { TENANTS } from '../design/visits.ts';
 import { printAggregate } from './aggregate.ts';
-import { code, toSource, type Code } from './code.ts';
+import { code, toSource, type Code, type Value } from './code.ts';
 import { printContracts } from './contracts.ts';
 import { printInlet } from './inlet.ts';
-import { messageName, Printer, toVariable, type Printed, type PrintOptions } from './printer.ts';
+import { Printer, toVariable, type Printed, type PrintOptions } from './printer.ts';
 import { printSaga } from './saga.ts';
 import { printSchedule } from './schedule.ts';
 import { printView } from './view.ts';
@@ -19,8 +20,8 @@ export interface PrintedSystem {
 }
 
 const IMPORTS =
-  `aggregate answer ask CallFailure contract get id invariant on personal port post Refusal RetryAfter route saga schedule
-  service settings source system versions view webhook worker z`.split(/\s+/);
+  `aggregate answer ask CallFailure contract counter get id identify invariant on personal port post Problem Refusal RetryAfter route saga schedule
+  service settings source system versions view webhook withLocalCommands worker z`.split(/\s+/);
 
 /**
  * Prints one edition of a design as a user would declare it.
@@ -34,9 +35,10 @@ export function printSystem(design: Design, settings: PrintOptions, workload?: s
     .filter((part) => isIn(design, settings.edition, part))
     .map((part) => ({ service: part.service, ...printPart(printer, part) }));
   const callsOut = parts.some(({ source }) => source.includes('await call('));
-  const shared = { tenants: design.tenants, retention: design.retention && '90d' };
-  const services = servicesOf(design).map((name) => {
+  const shared = { tenants: design.tenants && tenantsOf(printer), retention: design.retention && '90d' };
+  const services = servicesOf(design).map((name, index) => {
     const listed = parts.filter(({ service }) => service === name).flatMap((part) => part.listed.map(code));
+    if (index === 0 && design.identifies) listed.push(printIdentify(printer));
     return code(`service(${toVariable(name)}, ${toSource(listed)}, ${toSource(printer.options('service', shared))})`);
   });
   const options = printer.options('system', {
@@ -57,6 +59,24 @@ export function printSystem(design: Design, settings: PrintOptions, workload?: s
   const imports = IMPORTS.filter((name) => new RegExp(`(?<![.\\w'])${name}\\b(?!:)`).test(body));
   const source = `import { ${imports.join(', ')} } from 'tradewind';\n\n${body}\n`;
   return { source, used: printer.used, hasMisspelt: printer.hasMisspelt };
+}
+
+function tenantsOf(printer: Printer): Value {
+  return printer.design.tenants?.hasFirst ? printer.options('tenants', { first: TENANTS[0] }) : true;
+}
+
+/** The credentials are `CUSTOMER.ROLE.TENANT`, in plain text. */
+function printIdentify(printer: Printer): Code {
+  const { identifies, tenants } = printer.design;
+  const words = `${identifies === 'cookie' ? 'cookies.user' : `headers['x-user']`}.split('.')`;
+  const given = identifies === 'cookie' ? '{ cookies }' : '{ headers }';
+  const options = printer.options('identify', {
+    ...(identifies === 'cookie' ? { cookies: ['user'] } : { headers: ['x-user'] }),
+    uses: [],
+    tenantOf: tenants && code(`(${given}) => ${words}[2]`),
+    caller: code(`(${given}) => ({ customer: ${words}[0], roles: [${words}[1]] })`),
+  });
+  return code(`identify(${toSource(options)})`);
 }
 
 function printPart(printer: Printer, part: Part): Printed {
@@ -91,7 +111,7 @@ function printInvariants(printer: Printer): Code[] {
         from: [code(printer.contractOf(name))],
         key: id,
         initial: { count: 0, isWhole: true },
-        on: { [messageName('Did', name)]: count, [messageName('Undid', name)]: count },
+        on: { [printer.nameOf('Did', name)]: count, [printer.nameOf('Undid', name)]: count },
         holds: code('({ isWhole }) => isWhole'),
         ...(printer.design.personal ? { settled: code('({ count }) => count > 0') } : { always: true }),
         name: 'decisions-see-the-past',

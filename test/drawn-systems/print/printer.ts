@@ -58,7 +58,14 @@ export class Printer {
 
   /** Prints a reference to a message, such as `north.DidStock1`. */
   message(verb: Verb | 'Do' | 'Undo' | 'Count', part: string): string {
-    return `${this.contractOf(part)}.${messageName(verb, part)}`;
+    return `${this.contractOf(part)}.${this.nameOf(verb, part)}`;
+  }
+
+  /** Returns the name that a message has in this edition. A release renames a part's first command and its event. */
+  nameOf(verb: string, part: string): string {
+    const isRenamed =
+      ['Do', 'Did'].includes(verb) && this.changeOf(partNamed(this.design, part)) === 'renamed-messages';
+    return (isRenamed ? 'New' : '') + toFirstName(verb, part);
   }
 
   toMs(beats: number): number {
@@ -105,7 +112,7 @@ export class Printer {
   }
 }
 
-export function messageName(verb: string, part: string): string {
+export function toFirstName(verb: string, part: string): string {
   return verb + part.charAt(0).toUpperCase() + part.slice(1);
 }
 

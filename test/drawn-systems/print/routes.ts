@@ -1,4 +1,5 @@
-import type { Access, Aggregate } from '../design/design.ts';
+import type { Access } from '../design/design.ts';
+import { SECRET } from '../design/visits.ts';
 import { code, toSource, type Options } from './code.ts';
 import type { Printer } from './printer.ts';
 
@@ -30,7 +31,7 @@ export function printInspection(name: string, parameter = '/{id}'): string {
   return `get('/inspect/${name}${parameter}', ${name})`;
 }
 
-function whoMayCall({ who }: Access, rule?: string): Options {
+export function whoMayCall({ who }: Access, rule?: string): Options {
   if (who === 'rule' && rule) return { roles: ['customer'], allow: code(rule) };
   if (who === 'owner' || who === 'rule') return { owner: 'customerId' };
   return { roles: { shared: ['customer'], staff: ['clerk'], everybody: [] }[who], shared: true };
@@ -41,37 +42,6 @@ function fieldsTaken(printer: Printer, { listsTaken }: Access): Options {
   const optional = [printer.design.personal && 'note', printer.discount].filter((field) => field !== undefined);
   return {
     takes: ['caseId', 'thingId', 'customerId', 'amount', 'mark', 'path', ...optional],
-    fixed: { secret: 'staff-only-fixed' },
+    fixed: { secret: `${SECRET}-fixed` },
   };
-}
-
-/** Prints the routes of an aggregate with `route`. They take and answer what `post` and `get` would, but for the secret. */
-export function printOwnRoutes(printer: Printer, { name, access }: Aggregate): string[] {
-  const common = { uses: [code(name)], ...(access && whoMayCall(access)) };
-  const answers = { 200: code('z.object({ count: z.int(), trail: z.array(z.string()) })') };
-  const body = '{ count: state.count, trail: [...state.trail] }';
-  const print = (method: string, path: string, options: Options) => {
-    const operationId = printer.extra('route.operationId', (method + path).toLowerCase().replaceAll(/\W/g, ''));
-    return `route('${method}', '${path}', ${toSource(printer.options('route', { ...common, operationId, ...options }))})`;
-  };
-  const write = (verb: 'Do' | 'Undo') =>
-    print('POST', `/${name}/${verb.toLowerCase()}`, {
-      body: code('order'),
-      bodyLimit: printer.extra('route.bodyLimit', 4_096),
-      key: printer.extra('route.key', 'required'),
-      conditional: printer.extra('route.conditional', false),
-      refusals: printer.extra('route.refusals', code(`{ 'amount-disliked': 409 }`)),
-      answers,
-      write: code(`({ body }) => ${printer.message(verb, name)}(body)`),
-      answer: code(`({ state, version }) => ({ status: 200, body: ${body}, version })`),
-    });
-  const read = print('GET', `/${name}/{id}`, {
-    params: printer.extra('route.params', code('z.object({ id: z.string() })')),
-    answers: { ...answers, 404: code('null') },
-    read: code(`async ({ params }, { use }) => {
-      const state = (await use(${name}).load(params.id))?.state;
-      return state ? { status: 200, body: ${body} } : { status: 404 };
-    }`),
-  });
-  return [write('Do'), write('Undo'), read];
 }

@@ -13,7 +13,8 @@ import type {
 } from '../design/design.ts';
 import { isIn, isScheduled, partNamed, publishes, REASONS } from '../design/lookups.ts';
 import { code, toSource, type Code, type Options } from './code.ts';
-import { messageName, toDuration, type Printed, type Printer } from './printer.ts';
+import { printOwnSagaRoute } from './own-routes.ts';
+import { toDuration, type Printed, type Printer } from './printer.ts';
 import { OWN_THING, printInspection, printRoute } from './routes.ts';
 import { printMapping } from './worker.ts';
 
@@ -45,10 +46,15 @@ function printTriggers(printer: Printer, { name, startOn, cancelOn }: Saga): str
 function routesOf(printer: Printer, part: Saga): string[] {
   const { name } = part;
   const common = { access: part.access, rule: OWN_THING };
-  const start = () => printRoute(printer, 'post', { ...common, path: `/${name}/do`, target: name, takesData: true });
+  const write = (does: 'do' | 'cancel') => {
+    if (part.ownShape) return printOwnSagaRoute(printer, part, does);
+    return does === 'do'
+      ? printRoute(printer, 'post', { ...common, path: `/${name}/do`, target: name, takesData: true })
+      : printRoute(printer, 'post', { ...common, path: `/${name}/{id}/cancel`, target: `${name}.cancel` });
+  };
   return [
-    ...(part.startOn || isScheduled(printer.design, part) ? [] : [start()]),
-    printRoute(printer, 'post', { ...common, path: `/${name}/{id}/cancel`, target: `${name}.cancel` }),
+    ...(part.startOn || isScheduled(printer.design, part) ? [] : [write('do')]),
+    write('cancel'),
     printRoute(printer, 'get', { ...common, path: `/${name}/{id}`, target: name, shown: ['caseId', 'mark'] }),
   ];
 }
@@ -114,7 +120,8 @@ class FlowPrinter {
       mayStay: effect === 'mayStay' || undefined,
       ...this.#placement(step),
     });
-    return effect === 'undo' ? `${sent}\n${this.#undo(step, data)}` : sent;
+    const hasUndo = effect === 'undo' || (effect === 'mayStay' && printer.extra('undo.retired', true));
+    return hasUndo ? `${sent}\n${this.#undo(step, data)}` : sent;
   }
 
   #undo(step: Send, data: Code | undefined): string {
@@ -126,6 +133,8 @@ class FlowPrinter {
       detail: rejected && printer.extra('undo.detail', code(`() => 'not undone'`)),
       data,
       name: printer.extra('undo.name', `free-${step.to}`),
+      key: step.isKeyed && 'caseId',
+      retired: step.effect === 'mayStay' || undefined,
     });
   }
 
@@ -225,7 +234,7 @@ class FlowPrinter {
     return code(
       answer === 'Did'
         ? this.#printer.message(answer, of)
-        : `(_, answers) => answers.${messageName(answer, of)} !== undefined`,
+        : `(_, answers) => answers.${this.#printer.nameOf(answer, of)} !== undefined`,
     );
   }
 

@@ -1,7 +1,8 @@
 import type { Part, View } from '../design/design.ts';
 import { isPrivate, partNamed } from '../design/lookups.ts';
+import { SECRET } from '../design/visits.ts';
 import { code, toSource, type Options, type Value } from './code.ts';
-import { messageName, type Printed, type Printer } from './printer.ts';
+import type { Printed, Printer } from './printer.ts';
 import { OWN_THING, printInspection, printRoute } from './routes.ts';
 
 export function printView(printer: Printer, part: View): Printed {
@@ -37,7 +38,7 @@ function rowOf(printer: Printer, part: View): Options {
     customerId: code('z.string()'),
     count: code('z.int()'),
     total: code('z.int()'),
-    secret: code('z.string()'),
+    secret: code(`z.enum(['${SECRET}'])`),
     note: hasNote(printer, part) && code('note'),
     since: printer.extra('view.durations', code('z.iso.datetime()')),
     trails: code('z.record(z.string(), z.array(z.string()))'),
@@ -46,7 +47,8 @@ function rowOf(printer: Printer, part: View): Options {
 
 function indexesOf(printer: Printer, { name, indexes = [], access }: View): Options {
   const only = (index: (typeof indexes)[number], make: () => Value) => (indexes.includes(index) ? make() : undefined);
-  const duration = () => printer.options('durations', { from: 'since', to: 'since', help: 'No time.', buckets: [1] });
+  const duration = () =>
+    printer.options('durations', { from: 'since', to: 'since', help: 'No time.', by: 'secret', buckets: [1] });
   return {
     by: isPrivate(access) || indexes.includes('by') ? ['customerId'] : undefined,
     sort: only('sort', () => ['total']),
@@ -77,7 +79,7 @@ function handlersOf(printer: Printer, part: View, { part: name, needsRow }: View
       customerId: code(`[row?.customerId ?? data.customerId, data.customerId].sort()[0]`),
       count: code('(row?.count ?? 0) + 1'),
       total: code(`(row?.total ?? 0) ${sign} ${weight}`),
-      secret: 'staff-only-row',
+      secret: SECRET,
       note: hasNote(printer, part) && code('data.note'),
       since: printer.extra('view.durations', '2026-01-01T00:00:00Z'),
       trails: code(`{ ...row?.trails, [lane]: [...(row?.trails[lane] ?? []), data.mark + '#' + data.seen] }`),
@@ -90,8 +92,8 @@ function handlersOf(printer: Printer, part: View, { part: name, needsRow }: View
   };
   const undid = part.deletes ? code('() => undefined') : handler('-');
   return [
-    [messageName('Did', name), handler('+')] as const,
-    ...(source.kind === 'aggregate' ? [[messageName('Undid', name), undid] as const] : []),
+    [printer.nameOf('Did', name), handler('+')] as const,
+    ...(source.kind === 'aggregate' ? [[printer.nameOf('Undid', name), undid] as const] : []),
   ];
 }
 

@@ -1,6 +1,7 @@
 import type { Calling, Reaction, Worker } from '../design/design.ts';
 import { partNamed } from '../design/lookups.ts';
 import { printDenial } from './aggregate.ts';
+import { printReport } from './book.ts';
 import { code, toSource, type Options } from './code.ts';
 import { toDuration, type Printed, type Printer } from './printer.ts';
 
@@ -35,13 +36,14 @@ export function printWorker(printer: Printer, part: Worker): Printed {
   const { name, asks, denies } = part;
   const fact = `...via('${name}', data), key: context.key`;
   const question = printQuestion(printer, part);
+  const report = printReport(printer, part);
   const doing = printer.options('worker', {
     ...optionsOf(printer, part),
-    uses: [code('provider'), ...(asks ? [code(`${name}Question`)] : [])],
+    uses: ['provider', ...(asks ? [`${name}Question`] : []), ...report.books].map(code),
     run: code(`async (data, context) => {
       ${printCall(printer, name, part)}
       ${printDenial(printer, part, fact, denies)}
-      return ${printer.message('Did', name)}({ ${fact}${question.field} });
+      return ${report.message}({ ${fact}${question.field} });
     }`),
   });
   const undoing = printer.options('worker', {
@@ -53,6 +55,7 @@ export function printWorker(printer: Printer, part: Worker): Printed {
   });
   return {
     source: `${question.declaration}
+      ${report.declaration}
       const ${name} = worker(${printer.message('Do', name)}, ${toSource(doing)});
       const undo${name} = worker(${printer.message('Undo', name)}, ${toSource(undoing)});`,
     listed: [name, `undo${name}`],

@@ -30,9 +30,9 @@ export function printWorkload(design: Design, visits: Visit[], beatMs: number): 
 }
 
 function printAction(design: Design, visit: Visit, action: Action, beatMs: number): string[] {
-  const { method, path, body, customer, roles, key, headers, inlet } = toRequest(design, visit, action);
+  const { method, path, body, customer, roles, key, headers, inlet, isIdentified } = toRequest(design, visit, action);
   const json = (value: unknown) => JSON.stringify(value);
-  const options = json({ customer, roles, key, headers });
+  const options = json({ ...(isIdentified ? { customer: null } : { customer, roles }), key, headers });
   const calls = {
     GET: `get('${path}', ${options})`,
     POST: `post('${path}', ${json(body)}, ${options})`,

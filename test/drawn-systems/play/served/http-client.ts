@@ -9,24 +9,16 @@ const ANSWERED_WITHIN_MS = 180_000;
 
 /** Makes the client of a served system, whose attempts go to its processes in turn. */
 export function createHttpClient(system: ServedSystem, issuer: LocalIssuer): Client {
-  async function attempt({
-    method,
-    path,
-    body,
-    key,
-    headers,
-    inlet,
-    customer,
-    roles,
-    tenant,
-  }: Request): Promise<Reply> {
+  async function attempt(request: Request): Promise<Reply> {
+    const { method, path, body, key, headers, inlet, isIdentified, customer, roles, tenant } = request;
     const token = await issuer.issue(
       customer === undefined ? { operator: 'admin', tenant } : { customer, roles, tenant },
     );
     const response = await fetch(system.origin() + path, {
       method,
       headers: {
-        ...(!inlet && { authorization: `Bearer ${token}`, ...(key && { 'idempotency-key': key }) }),
+        ...(!inlet && !isIdentified && { authorization: `Bearer ${token}` }),
+        ...(!inlet && key && { 'idempotency-key': key }),
         ...(body && { 'content-type': 'application/json' }),
         ...headers,
       },

@@ -79,7 +79,7 @@ class ServedRun {
     const known = {
       design: this.#design,
       edition,
-      facts: toFacts(await readEvents(client, this.#design)),
+      facts: toFacts(this.#design, await readEvents(client, this.#design)),
       exchanges: exchanges.all,
     };
     const observed: Observed = {

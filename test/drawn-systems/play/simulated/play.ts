@@ -24,7 +24,7 @@ import type { Outcome, Trial } from '../trial.ts';
 export async function playSimulated(trial: Trial, { traced = false } = {}): Promise<Outcome & { run?: SeedOutcome }> {
   const { design } = trial;
   using project = writeProject(design, SIMULATED);
-  const used = [...new Set([...project.old!.used, ...(project.new?.used ?? [])])];
+  const used = [...project.old!.used.union((project.new ?? project.old!).used)];
   let played: SimulatedRun | undefined;
   const driver: Driver<Visit> = {
     kind: 'driver',
@@ -32,13 +32,10 @@ export async function playSimulated(trial: Trial, { traced = false } = {}): Prom
     begin: (simulation, clients) => (played = new SimulatedRun(trial, simulation, clients)),
   };
   const scenario = await loadScenario(trial, project, driver).catch(describeFault);
-  const refusal = typeof scenario === 'string' ? scenario : undefined;
-  if (typeof scenario === 'string' || project.old!.hasMisspelt)
-    return {
-      findings: judgeDeclaration(design, project.old!.hasMisspelt, refusal),
-      counts: { [refusal ? 'refused systems' : 'misspelt systems that start']: 1 },
-      used,
-    };
+  const { hasMisspelt } = project.old!;
+  if (typeof scenario === 'string')
+    return { findings: judgeDeclaration(design, hasMisspelt, scenario), counts: { 'refused systems': 1 }, used };
+  if (hasMisspelt) return { findings: judgeDeclaration(design, hasMisspelt, undefined), counts: {}, used };
   const plan = trial.plan ? fit(trial.plan, design) : drawPlan(trial, scenario);
   const run = await play(scenario, { ...plan, steps: trial.visits.filter(({ isSetUp }) => !isSetUp) }, traced);
   return { ...conclude(trial, run, played?.observed), used, plan, run };

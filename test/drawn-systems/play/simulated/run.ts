@@ -18,6 +18,7 @@ import type { Client, Reply, Request } from '../client.ts';
 import { Exchanges } from '../exchanges.ts';
 import { erase, inspect } from '../inspect.ts';
 import { Provider, type ProviderRequest } from '../provider.ts';
+import { findText } from './find-text.ts';
 import type { Trial } from '../trial.ts';
 
 /** A simulation jumps over long waits, so a beat can be far longer than any clock is wrong. */
@@ -85,7 +86,7 @@ export class SimulatedRun implements DriverRun<Visit> {
     const { design } = this.#trial;
     const events = servicesOf(design).flatMap((name) => durable.of(name).store.events.map(({ event }) => event));
     const edition = plan.release ? finalVersionOf(plan) : 'old';
-    const known = { design, edition, facts: toFacts(events), exchanges: this.#exchanges.all } as const;
+    const known = { design, edition, facts: toFacts(design, events), exchanges: this.#exchanges.all } as const;
     const calls = [...this.#provider.calls];
     const readings = await inspect(this.#client, known);
     const erasure = await erase(
@@ -93,7 +94,7 @@ export class SimulatedRun implements DriverRun<Visit> {
       { design, readings },
       {
         erase: (customer, tenant) => this.#erase(customer, tenant),
-        search: async (text) => [...findText(this.#storedData(), text)],
+        search: async (text) => findText(this.#storedData(), text),
       },
     );
     this.observed = {
@@ -164,19 +165,8 @@ function sourcesNamed({ system }: Simulation, name: string): string[] {
   return system.services.flatMap(({ parts }) => parts.flatMap((part) => (part.name?.endsWith(name) ? part.name : [])));
 }
 
-function callerOf({ customer, tenant, roles }: Request): string {
+function callerOf({ customer, tenant, roles, isIdentified }: Request): string | undefined {
+  if (isIdentified) return undefined;
   const user = customer === undefined ? 'operator:admin' : `customer:${customer}`;
   return user + (tenant ? `;tenant=${tenant}` : '') + (roles ? `;roles=${roles.join(',')}` : '');
-}
-
-/** Lists the places that have a text, in all that can be reached from a value. */
-function* findText(value: unknown, text: string, place = '', seen = new Set<unknown>()): Iterable<string> {
-  if (typeof value === 'string' || Buffer.isBuffer(value)) return yield* value.includes(text) ? [place] : [];
-  if (typeof value !== 'object' || value === null || seen.has(value)) return;
-  seen.add(value);
-  const entries = value instanceof Map || value instanceof Set ? value.entries() : Object.entries(value);
-  for (const [key, each] of entries) {
-    const name = typeof key === 'string' ? key : '';
-    yield* findText(name.includes(text) ? name : each, text, `${place}/${name}`, seen);
-  }
 }

@@ -1,0 +1,78 @@
+import type { Access, Aggregate, Saga } from '../design/design.ts';
+import { code, toSource, type Options } from './code.ts';
+import type { Printer } from './printer.ts';
+import { whoMayCall } from './routes.ts';
+
+/** Prints the routes of an aggregate with `route`. They take what `post` would, and answer with its trail. */
+export function printOwnRoutes(printer: Printer, part: Aggregate): string[] {
+  const { name } = part;
+  const answers = { 200: code('z.object({ count: z.int(), trail: z.array(z.string()) })') };
+  const body = '{ count: state.count, trail: [...state.trail] }';
+  const isChecked = part.access?.who === 'rule';
+  const check = `const state = (await use(${name}).load(body.${part.id}))?.state;
+    if ([body, state ?? body].some(({ customerId }) => customerId !== caller.id)) throw new Problem('forbidden', 'Not yours.');`;
+  const write = (verb: 'Do' | 'Undo') =>
+    printOwnRoute(printer, part, `POST /${name}/${verb.toLowerCase()}`, {
+      ...writingOptions(printer),
+      conditional: printer.extra('route.conditional', false),
+      refusals: printer.extra('route.refusals', code(`{ 'amount-disliked': 409 }`)),
+      answers,
+      write: code(
+        isChecked
+          ? `async ({ body, caller }, { use }) => { ${check} return ${printer.message(verb, name)}(body); }`
+          : `({ body }) => ${printer.message(verb, name)}(body)`,
+      ),
+      answer: code(`({ state, version }) => ({ status: 200, body: ${body}, version })`),
+    });
+  const read = printOwnRoute(printer, part, `GET /${name}/{id}`, {
+    params: printer.extra('route.params', code('z.object({ id: z.string() })')),
+    answers: { ...answers, 404: code('null') },
+    read: code(`async ({ params${isChecked ? ', caller' : ''} }, { use }) => {
+      const state = (await use(${name}).load(params.id))?.state;
+      return state${isChecked ? '?.customerId === caller.id' : ''} ? { status: 200, body: ${body} } : { status: 404 };
+    }`),
+  });
+  return [write('Do'), write('Undo'), read];
+}
+
+/** Prints the route that starts a saga, or cancels it, with `route`. */
+export function printOwnSagaRoute(printer: Printer, part: Saga, does: 'do' | 'cancel'): string {
+  const { name } = part;
+  const common = { answers: { 202: code('null') }, answer: code('() => ({ status: 202 })') };
+  // A rule is a function of the declared routes, so these have an owner in its place.
+  const owned = { name, access: part.access?.who === 'rule' ? { who: 'owner' as const } : part.access };
+  return does === 'do'
+    ? printOwnRoute(printer, owned, `POST /${name}/do`, {
+        ...writingOptions(printer),
+        write: code(`({ body }) => ({ start: ${name}, input: body })`),
+        ...common,
+      })
+    : printOwnRoute(printer, owned, `POST /${name}/{id}/cancel`, {
+        write: code(`({ params }) => ({ cancel: ${name}, id: params.id })`),
+        ...common,
+      });
+}
+
+function writingOptions(printer: Printer): Options {
+  return {
+    body: code('order'),
+    bodyLimit: printer.extra('route.bodyLimit', 4_096),
+    key: printer.extra('route.key', 'required'),
+  };
+}
+
+function printOwnRoute(
+  printer: Printer,
+  { name, access }: { name: string; access?: Access },
+  line: string,
+  options: Options,
+): string {
+  const [method, path] = line.split(' ');
+  const all = printer.options('route', {
+    uses: [code(name)],
+    ...(access?.who === 'rule' ? { roles: ['customer'], checksCaller: true } : access && whoMayCall(access)),
+    operationId: printer.extra('route.operationId', line.toLowerCase().replaceAll(/\W/g, '')),
+    ...options,
+  });
+  return `route('${method}', '${path}', ${toSource(all)})`;
+}
