@@ -35,6 +35,8 @@ export interface WatchedCall {
   id: string;
   correlationId: string;
   isLate: boolean;
+  /** Is aborted when the runtime stops waiting for the call. */
+  signal: AbortSignal;
 }
 
 /** Runs a worker's code for a simulation. `run` settles when that code has returned, even if that is after its deadline. */

@@ -17,3 +17,9 @@ export interface Breach {
    */
   ofAnswer?: true;
 }
+
+/** Adds a breach to a list, unless that has one of the same invariant and subject. */
+export function reportOnce(breaches: Breach[], breach: Breach): void {
+  if (!breaches.some(({ invariant, subject }) => invariant === breach.invariant && subject === breach.subject))
+    breaches.push(breach);
+}

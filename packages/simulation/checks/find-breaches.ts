@@ -9,6 +9,8 @@ import { judgeAfterRelease } from '../releases/verdict.ts';
 import { checkLosses, withoutExcused } from '../restores/verdict.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Breach } from './breach.ts';
+import { checkOpenWaits } from './missed-events.ts';
+import { checkUndos } from './undos.ts';
 import { checkViewOrder } from './view-order.ts';
 
 /**
@@ -37,6 +39,9 @@ export async function findBreaches(
     ...checkDeadLetters(simulation),
     ...ledgerBreaches(ledger).flatMap((breach) => (system.versions ? judgeAfterRelease(system, breach) : breach)),
     ...checkViewOrder(simulation),
+    ...checkUndos(simulation),
+    ...simulation.owners.findBreaches(),
+    ...(restless ? [] : checkOpenWaits(simulation)),
     ...atRest,
   ];
   return { breaches: withoutExcused(simulation, breaches.filter(isReported)), ledger };

@@ -1,16 +1,14 @@
 import { WINDOW_MS } from '@tradewind/core/commands/runtime/backlog/choose.ts';
-import { LEASE_MS } from '@tradewind/core/commands/runtime/backlog/holder.ts';
 import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
 import type { ServicePorts } from '@tradewind/core/services/runtime/service-ports.ts';
-import type { Bounds, WatchCall } from '@tradewind/core/workers/limits.ts';
+import type { AllBounds, Bounds, WatchCall, WatchedCall } from '@tradewind/core/workers/limits.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { CurrentCall } from '../system/current-call.ts';
-import type { Breach } from './breach.ts';
+import { reportOnce, type Breach } from './breach.ts';
+import { LeaseRecord } from './leases.ts';
 import { TurnWatch } from './turns.ts';
-
-const INVARIANT = 'workers-keep-their-limits';
 
 /** The parts of a simulation that the watch uses. */
 interface Watched {
@@ -21,10 +19,9 @@ interface Watched {
   currentCall: CurrentCall;
 }
 
-interface Call {
-  worker: string;
-  key: string;
+interface Call extends WatchedCall {
   at: number;
+  /** Whether the worker's code has yet to return, even if the runtime has stopped waiting for it. */
   isRunning(): boolean;
   /** Whether the call's process has been silent for so long that the others may have taken its slots. */
   hasLapsed(): boolean;
@@ -46,40 +43,54 @@ export class LimitWatch {
     const { store } = ports;
     if (!store || plan.restorable) return ports;
     const turns = (this.#turns ??= new TurnWatch(this.#simulation));
-    const heartbeats = new Map<string, { at: number; lapses: number }>();
-    const lapsesOf = (queue: string) => {
-      const { at = clock.now(), lapses = 0 } = heartbeats.get(queue) ?? {};
-      return { past: lapses, all: lapses + Number(clock.now() - at >= LEASE_MS) };
-    };
+    const leases = new Map<string, LeaseRecord>();
+    const leaseOf = (queue: string) => leases.getOrInsertComputed(queue, () => new LeaseRecord(clock));
     const stepBacklog: EventStore['stepBacklog'] = (queue, step) => {
-      const [stepping, at] = [store.stepBacklog(queue, step), clock.now()];
+      const stepping = store.stepBacklog(queue, step);
+      const askedAt = clock.now();
       if (!step.holder) return stepping;
       return stepping.then((view) => {
-        heartbeats.set(queue, { at, lapses: lapsesOf(queue).all });
+        leaseOf(queue).noteStep(step, view, askedAt);
         turns.noteStep(queue, view);
         return view;
       });
     };
     const watchCall: WatchCall = (begun, run) => {
-      const { worker, limits, key } = begun;
-      if (!limits) return currentCall.during(begun, run);
-      turns.noteCall(begun);
-      const { past } = lapsesOf(worker);
+      if (!begun.limits) return currentCall.during(begun, run);
       let hasEnded = false;
-      const isRunning = () => !hasEnded && !process.dead;
-      const hasLapsed = () => lapsesOf(worker).all > past;
-      this.#calls = this.#calls.filter((call) => call.isRunning() || this.#isRecent(call));
-      this.#calls.push({ worker, key, at: clock.now(), isRunning, hasLapsed });
-      const calls = this.#calls.filter((call) => call.worker === worker && !call.hasLapsed());
-      const ofKey = calls.filter((call) => call.key === key);
-      this.#check(worker, calls, limits);
-      this.#check(`${worker} for ${key}`, ofKey, limits.each ?? {});
-      const running = currentCall.during(begun, run);
       const end = () => void (hasEnded = true);
+      const lease = leaseOf(begun.worker);
+      const isRunning = () => !hasEnded && !process.dead;
+      const call = { ...begun, at: clock.now(), isRunning, hasLapsed: lease.watchFor(begun.id) };
+      if (this.#checkLease(call, lease)) this.#noteCall(call, begun.limits);
+      const running = currentCall.during(begun, run);
       running.then(end, end);
       return running;
     };
     return { ...ports, store: { ...store, stepBacklog }, watchCall };
+  }
+
+  /**
+   * Reports a call whose command is no longer its process's, if that process can tell by its own clock that its lease has lapsed.
+   * @returns whether the call may begin
+   */
+  #checkLease({ worker, id, hasLapsed }: Call, { holder }: LeaseRecord): boolean {
+    const { durable, breaches } = this.#simulation;
+    const row = durable.of(worker.replace(/\..*/, '')).store.backlogs.get(worker)?.rows.get(id);
+    if (!hasLapsed() || row?.holder === holder) return true;
+    const detail = `${id} is called by a process whose lease has lapsed, and which has lost that command to another`;
+    reportOnce(breaches, { invariant: 'calls-need-their-lease', subject: worker, detail });
+    return false;
+  }
+
+  #noteCall(begun: Call, limits: AllBounds): void {
+    const { worker, key } = begun;
+    this.#turns?.noteCall(begun);
+    this.#calls = [...this.#calls.filter((call) => call.isRunning() || this.#isRecent(call)), begun];
+    const calls = this.#calls.filter((call) => call.worker === worker && !call.hasLapsed());
+    const ofKey = calls.filter((call) => call.key === key);
+    this.#check(worker, calls, limits);
+    this.#check(`${worker} for ${key}`, ofKey, limits.each ?? {});
   }
 
   #isRecent({ at }: Call): boolean {
@@ -87,15 +98,16 @@ export class LimitWatch {
   }
 
   #check(subject: string, calls: Call[], { atOnce = Infinity, perSecond = Infinity }: Bounds): void {
-    const { breaches } = this.#simulation;
-    const running = calls.filter((call) => call.isRunning()).length;
+    const report = (invariant: string, detail: string) =>
+      reportOnce(this.#simulation.breaches, { invariant, subject, detail });
+    const running = calls.filter((call) => call.isRunning());
+    const overdue = running.filter(({ signal }) => signal.aborted).length;
     const recent = calls.filter((call) => this.#isRecent(call)).length;
-    if (running <= atOnce && recent <= perSecond) return;
-    if (breaches.some((each) => each.invariant === INVARIANT && each.subject === subject)) return;
-    const detail =
-      running > atOnce
-        ? `${running} calls run at once, and its limit is ${atOnce}`
-        : `${recent} calls began within a second, and its limit is ${perSecond}`;
-    breaches.push({ invariant: INVARIANT, subject, detail });
+    const tooMany = `${running.length} calls run at once, and its limit is ${atOnce}`;
+    if (running.length - overdue > atOnce) report('workers-keep-their-limits', tooMany);
+    else if (running.length > atOnce)
+      report('overdue-calls-keep-their-place', `${tooMany}: ${overdue} of them went on after their signal was aborted`);
+    if (recent > perSecond)
+      report('workers-keep-their-limits', `${recent} calls began within a second, and its limit is ${perSecond}`);
   }
 }

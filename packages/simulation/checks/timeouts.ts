@@ -14,6 +14,7 @@ import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Breach } from './breach.ts';
 import { findSaga } from './find-saga.ts';
+import { checkWait, readInputsFor } from './missed-events.ts';
 
 type Append = Parameters<EventStore['append']>;
 
@@ -22,6 +23,7 @@ interface Simulation {
   durable: SystemMemory;
   clock: Clock;
   breaches: Breach[];
+  activeFaults: { databaseSkewMs: number };
   declarationOf(service: string): DeclaredService | undefined;
 }
 
@@ -79,9 +81,12 @@ export class TimeoutWatch {
       return declared?.kind === 'command' && declared.declaresNoLimit;
     };
     if (steps.every(hasNoLimit)) report('only-declared-limits-end-sagas', 'which has no limit');
-    // A service whose clock is wrong has another idea of what is in time.
-    const { faults } = this.#simulation.plan;
-    if (faults.some((fault) => fault.kind === 'clock-jump' && fault.replica.service === service)) return;
+    // A service whose clock is wrong, or whose database's is, has another idea of what is in time.
+    const { plan, durable, breaches, activeFaults } = this.#simulation;
+    if (plan.faults.some((fault) => fault.kind === 'clock-jump' && fault.replica.service === service)) return;
+    if (activeFaults.databaseSkewMs !== 0) return;
+    for (const { step, commandId } of steps)
+      breaches.push(...checkWait(durable, { definition, id, step }, this.#begunAt.get(commandId) ?? -Infinity));
     if (steps.every((step) => this.#hasAnswerInTime(timeout, step)))
       report('an-answer-in-time-wins', 'although its answer was stored in time');
     if (steps.every((step) => this.#fellDueInAbsence(timeout, step)))
@@ -103,14 +108,10 @@ export class TimeoutWatch {
     const isUsed = (event: Envelope) => own.some((each) => each.event.causationid === event.id);
     const inputs = new SagaInputs(definition);
     const ends = (event: Envelope) =>
-      readOrNone(inputs, event)
-        .flatMap((each) => ('id' in each && each.id === id ? (each.rivals ?? [each.input]) : []))
-        .some(
-          (input) =>
-            'step' in input &&
-            baseOf(input.step) === step &&
-            (!('isAnswer' in input) || event.causationid === commandId),
-        );
+      readInputsFor(inputs, event, id).some(
+        (input) =>
+          'step' in input && baseOf(input.step) === step && (!('isAnswer' in input) || event.causationid === commandId),
+      );
     return [...own, ...published].some(
       ({ at, event }) => at > begunAt && Math.max(at, Date.parse(event.time)) < dueAt && ends(event) && !isUsed(event),
     );
@@ -147,13 +148,4 @@ function givesUp({ type, causationid, data }: Pick<Envelope, 'type' | 'causation
 
 function awaitedBy({ data }: Timer): AwaitedStep[] {
   return (data as TimerData | null)?.awaited ?? [];
-}
-
-/** An event with sealed fields may be unreadable here. */
-function readOrNone(inputs: SagaInputs, event: Envelope): ReturnType<SagaInputs['read']> {
-  try {
-    return inputs.read(event);
-  } catch {
-    return [];
-  }
 }

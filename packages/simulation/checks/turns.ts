@@ -3,7 +3,9 @@ import { receiptLevels } from '@tradewind/core/commands/runtime/receipt-store.ts
 import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
 import type { WatchedCall } from '@tradewind/core/workers/limits.ts';
 import type { BacklogView } from '@tradewind/event-store/backlog.ts';
-import type { Breach } from './breach.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Plan } from '../plan/plan.ts';
+import { reportOnce, type Breach } from './breach.ts';
 
 /** A process that has not seen a new key yet may pass it over, so a key may be passed over by another this often. */
 const MAX_PASSES = 3;
@@ -12,27 +14,41 @@ const MAX_PASSES = 3;
 export class TurnWatch {
   readonly #durable: SystemMemory;
   readonly #breaches: Breach[];
-  /** The commands that have had a call, in the order of their first ones, by worker and key. */
-  readonly #called = new Map<string, string[]>();
+  readonly #plan: Plan;
+  /** For each worker, key, reaction and stream: the commands that have had a call, with the positions of their events. */
+  readonly #called = new Map<string, Map<string, number>>();
   /** For each worker and key that could start a call: how often each other key has started one instead. */
   readonly #passes = new Map<string, Map<string, Map<string, number>>>();
 
-  constructor({ durable, breaches }: { durable: SystemMemory; breaches: Breach[] }) {
+  constructor({ durable, breaches, plan }: { durable: SystemMemory; breaches: Breach[]; plan: Plan }) {
+    this.#plan = plan;
     this.#durable = durable;
     this.#breaches = breaches;
   }
 
-  /** A reaction's command gets its first call only after the one before it has ended, by an answer or as a dead letter. */
+  /**
+   * A reaction's calls for one key follow the positions of their events in a stream. A command gets its first call only after
+   * the one before it has ended, by an answer or as a dead letter, and none once a later one has been called.
+   */
   noteCall({ worker, limits, key, id, isLate }: WatchedCall): void {
-    const [subject, service] = [`${worker} for ${key}`, worker.replace(/\..*/, '')];
-    const called = this.#called.get(subject) ?? [];
-    if (limits?.each?.atOnce !== 1 || !id.startsWith(`${service}.on.`) || isLate || called.includes(id)) return;
-    this.#called.set(subject, [...called, id]);
+    const service = worker.replace(/\..*/, '');
+    if (limits?.each?.atOnce !== 1 || !id.startsWith(`${service}.on.`) || isLate) return;
+    const subject = `${worker} for ${key}`;
+    const [reaction, event] = this.#findCause(id);
+    if (event?.streamversion === undefined) return;
+    const called = this.#called.getOrInsert(`${subject} ${reaction} ${event.source} ${event.subject}`, new Map());
+    const position = event.streamversion;
     const { levels, backlogs } = this.#durable.of(service).store;
-    const rankOf = (each: string) => backlogs.get(worker)?.rows.get(each)?.rank ?? Infinity;
-    const isOpen = (each: string) => !receiptLevels.pick((name) => levels.get(name)?.data, each).answer;
-    const overtaken = called.find((each) => rankOf(each) < rankOf(id) && isOpen(each));
-    if (overtaken) this.#report('keys-keep-their-order', subject, `${id} is called while ${overtaken} has not ended`);
+    const isOpen = (each: string) =>
+      backlogs.get(worker)?.rows.has(each) && !receiptLevels.pick((name) => levels.get(name)?.data, each).answer;
+    const report = (detail: string) => this.#report('keys-keep-their-order', subject, detail);
+    for (const [other, itsPosition] of called) {
+      if (itsPosition > position)
+        report(`event ${position} of ${event.subject} gets a call after event ${itsPosition} has had one`);
+      else if (itsPosition < position && !called.has(id) && isOpen(other))
+        report(`${id} is called while ${other} has not ended`);
+    }
+    called.set(id, position);
   }
 
   /** Compares the rows that a step has claimed with those that it has left, although their keys use no limit. */
@@ -53,8 +69,15 @@ export class TurnWatch {
     this.#passes.set(worker, passes);
   }
 
+  /** Takes the id of a reaction's command apart. @returns the reaction's group, and the event if a store has it */
+  #findCause(commandId: string): [string, Envelope | undefined] {
+    const [, group = '', eventId] = /^([^:]+):(.+)$/s.exec(commandId) ?? [];
+    const stores = Object.keys(this.#plan.replicas).map((service) => this.#durable.of(service).store);
+    const [found] = stores.flatMap(({ events }) => events.findLast(({ event }) => event.id === eventId) ?? []);
+    return [group, found?.event];
+  }
+
   #report(invariant: string, subject: string, detail: string): void {
-    if (!this.#breaches.some((each) => each.invariant === invariant && each.subject === subject))
-      this.#breaches.push({ invariant, subject, detail });
+    reportOnce(this.#breaches, { invariant, subject, detail });
   }
 }

@@ -84,10 +84,11 @@ export function faultyStore(
   );
   return {
     ...faulty,
-    append: (writes, effects) =>
-      isHitByBug(simulation, writes, effects)
-        ? Promise.reject(new TypeError(PLANTED_BUG))
-        : faulty.append(writes, effects),
+    append(writes, effects) {
+      if (isHitByBug(simulation, writes, effects)) return Promise.reject(new TypeError(PLANTED_BUG));
+      simulation.sagaCommands.note(effects);
+      return faulty.append(writes, effects);
+    },
     // An outbox scan waits for the preceding removal of outbox rows, as it would on a real connection.
     scan(lane, floor, limit) {
       const removal = removals.get(lane);

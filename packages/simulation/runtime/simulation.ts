@@ -14,6 +14,8 @@ import type { Task } from '@tradewind/tasks/port.ts';
 import type { History } from '@tradewind/upkeep/evolution/stored/history.ts';
 import type { Breach } from '../checks/breach.ts';
 import { LimitWatch } from '../checks/limits.ts';
+import { OwnerWatch } from '../checks/owners.ts';
+import { SagaCommandRecord } from '../checks/saga-commands.ts';
 import { TimeoutWatch } from '../checks/timeouts.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import type { Fault } from '../plan/faults.ts';
@@ -70,6 +72,8 @@ export class Simulation {
   readonly sentCommands: Task[] = [];
   readonly currentCall = new CurrentCall();
   readonly limits = new LimitWatch(this);
+  readonly sagaCommands = new SagaCommandRecord();
+  readonly owners = new OwnerWatch(this);
   readonly timeouts = new TimeoutWatch(this);
   readonly logger: Logger;
   readonly replicas: Replica[];

@@ -25,6 +25,7 @@ import { faultyTasks } from '../ports/tasks.ts';
 import { plainTextTokens } from '../ports/tokens.ts';
 import { scanMemory } from '../ports/work-scan.ts';
 import { checkAtStart } from '../releases/check-at-start.ts';
+import type { SharedStories } from '../story/shared-stories.ts';
 import type { SimulatedProcess } from './process.ts';
 import type { RunningService } from './replica.ts';
 import type { Simulation } from './simulation.ts';
@@ -144,7 +145,12 @@ class Adapters {
     return isScanned ? [scanMemory(this.#simulation, this.#first, declared)] : [];
   }
 
-  readonly observeCommits = () => ({ sending: this.#simulation.stories?.note.bind(this.#simulation.stories) });
+  readonly observeCommits = () => ({
+    sending: (steps: Parameters<SharedStories['note']>[0]) => {
+      this.#simulation.stories?.note(steps);
+      for (const { effects } of steps) this.#simulation.sagaCommands.note(effects);
+    },
+  });
 
   readonly evictAllBut = async (present: string[]) => {
     if (this.#ofBrokers) evictAllBut(this.#simulation.durable.log, present, this.#ofBrokers);

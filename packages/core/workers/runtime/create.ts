@@ -44,13 +44,14 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     const events = new EventWriter(context, correlationid, lineage).events(checkEvents(contract, result ?? undefined));
     return { write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events }, transaction };
   };
-  const toWatched = (data: unknown, lineage: Lineage, isLate: boolean): WatchedCall => ({
+  const toWatched = (data: unknown, lineage: Lineage, isLate: boolean, signal: AbortSignal): WatchedCall => ({
     worker: command.queue,
     limits,
     key: place?.(data, lineage).key ?? '',
     id: lineage.causationid,
     correlationId: lineage.correlationid,
     isLate,
+    signal,
   });
   const worker: RunningWorker = {
     isConfined: () => confinement.holds,
@@ -76,7 +77,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
             });
           const run = () => inTenant(lineage.tenant, () => (confined ? confinement.run(call) : call()));
           const traced = () => within(runtime.tracer, lineage.traceparent, run);
-          return context.watchCall ? context.watchCall(toWatched(data, lineage, isLate), traced) : traced();
+          return context.watchCall ? context.watchCall(toWatched(data, lineage, isLate, signal), traced) : traced();
         });
         return await toExecution(worked, lineage);
       } catch (refusal) {

@@ -11,7 +11,7 @@ import type { StateFile } from '../tables.ts';
 import type { Checkpoint, LastRecord } from './checkpoint.ts';
 
 /** Raise this when the ledger's own tables change their form or their meaning. */
-const FORMAT = 2;
+const FORMAT = 3;
 
 export interface Continuing {
   /** Once the last full check is this old, the next check reads all data again. Default: no limit. */

@@ -12,7 +12,7 @@ export interface Lane {
 }
 
 /** Limits of the search through all orders of one row's events. */
-const MAX_EVENTS = 64;
+export const MAX_EVENTS = 64;
 const MAX_STEPS = 5_000;
 
 export function foldStep(fold: Fold, envelope: Envelope, row: Row, onFailure?: (error: unknown) => void): Row {
@@ -47,11 +47,11 @@ export function explainRow(
     rows.add(row);
   }
   const events = partitions.reduce((sum, { length }) => sum + length, 0);
-  const found = events <= MAX_EVENTS ? search(fold, byKey(partitions), stored, start) : 'unknown';
+  const found = events <= MAX_EVENTS ? search(fold, byKey(partitions), { stored, start }) : 'unknown';
   return found === 'unknown' && rows.size === 1 ? 'impossible' : found;
 }
 
-function* byTime(lanes: Lane[]): Iterable<Envelope> {
+export function* byTime(lanes: Lane[]): Iterable<Envelope> {
   const heads = lanes.map((lane) => ({ lane, index: 0, envelope: lane.at(0) }));
   const timeOf = ({ envelope }: (typeof heads)[number]) => (envelope ? Date.parse(envelope.time) : Infinity);
   for (;;) {
@@ -74,12 +74,21 @@ function* eventsOf(lane: Lane): Iterable<Envelope> {
  * Splits partitions by record key. Only the events of one key are sure to be handled in order, since the rest of a
  * partition overtakes a key whose records are parked.
  */
-function byKey(partitions: Lane[]): Envelope[][] {
+export function byKey(partitions: Lane[]): Envelope[][] {
   return partitions.flatMap((lane) => [...Map.groupBy(eventsOf(lane), ({ partitionkey }) => partitionkey).values()]);
 }
 
+/** What a search looks for: an order that leads from `start` to `stored`. */
+interface Goal {
+  stored: Row;
+  start: Row;
+  /** Whether an event may come next, on this row and after so many events of each lane. By default each may. */
+  allows?(event: Envelope, after: { row: Row; taken: number[] }): boolean;
+}
+
 /** Searches the interleavings depth first, visiting each pair of progress and row once. */
-function search(fold: Fold, lanes: Envelope[][], stored: Row, start: Row): 'possible' | 'impossible' | 'unknown' {
+export function search(fold: Fold, lanes: Envelope[][], goal: Goal): 'possible' | 'impossible' | 'unknown' {
+  const { stored, start, allows = () => true } = goal;
   const open = [{ taken: lanes.map(() => 0), row: start }];
   const seen = new Set<string>();
   let steps = 0;
@@ -87,9 +96,10 @@ function search(fold: Fold, lanes: Envelope[][], stored: Row, start: Row): 'poss
     const { taken, row } = node;
     const next = taken.flatMap((count, lane) => {
       const envelope = lanes[lane]?.[count];
-      return envelope ? [{ taken: taken.with(lane, count + 1), row: foldStep(fold, envelope, row) }] : [];
+      if (!envelope || !allows(envelope, { row, taken })) return [];
+      return [{ taken: taken.with(lane, count + 1), row: foldStep(fold, envelope, row) }];
     });
-    if (next.length === 0 && row === stored) return 'possible';
+    if (row === stored && lanes.every(({ length }, lane) => taken[lane] === length)) return 'possible';
     if ((steps += next.length) > MAX_STEPS) return 'unknown';
     for (const each of next) {
       const name = `${each.taken.join()} ${each.row}`;

@@ -14,6 +14,8 @@ export interface RowState {
   folded: Row;
   /** The event on which that fold failed, and why. */
   failure?: string;
+  /** Set if that fold has met an event while there was no row, which has made none. */
+  foundNoRow?: true | undefined;
   /** Set if the log has a record for this row that the view has not reached yet. */
   lags?: true;
   /** Set if a record for this row has a parked key, so the view may or may not have folded it. */
@@ -26,6 +28,16 @@ const SHOWN = 200;
 
 export function differs({ stored, folded, parked }: RowState): boolean {
   return !parked && stored !== folded;
+}
+
+/** Whether only the events of a row can tell if it is right. The view and the fold may both have missed one of them. */
+export function needsEvents(row: RowState): boolean {
+  return differs(row) || (row.foundNoRow === true && row.stored !== null && !row.parked);
+}
+
+export function describeMissed(stored: Row, { missed, maker }: { missed: Envelope; maker: Envelope }): string {
+  const has = stored === null ? 'there is no row' : `the row is ${stored.slice(0, SHOWN)}`;
+  return `${has}, and lacks ${missed.type} of ${missed.subject}: that was read before the older ${maker.type}, which makes the row`;
 }
 
 export function describe({ stored, folded, failure }: RowState): string {

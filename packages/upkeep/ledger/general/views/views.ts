@@ -18,8 +18,9 @@ import { readPartition } from '../../read-partition.ts';
 import type { Counts, KeptTable, StateTable } from '../../tables.ts';
 import { lacksEvents, withOlderEvents, noteFolded } from './history.ts';
 import { explainRow, foldStep } from './interleavings.ts';
+import { findMissedEvent } from './missed-events.ts';
 import { RowEvents } from './row-events.ts';
-import { differs, describe, describeFailure, type RowState } from './row-state.ts';
+import { differs, describe, describeFailure, describeMissed, needsEvents, type RowState } from './row-state.ts';
 
 type Tally = Pick<Finding, 'breaches' | 'judged' | 'inFlight'>;
 
@@ -119,10 +120,10 @@ class ViewCheck {
     });
     const events = new RowEvents(this.#context);
     await this.#excuseExpired();
-    if (differing > 0 && (await this.#anyDiffers()))
+    if (differing > 0 && (await this.#anyNeedsEvents()))
       await this.#replay({}, this.#context.table(), (key, record, standing) => {
         const row = this.#rows.get(key);
-        if (standing === 'folded' && row && differs(row)) events.add(key, record);
+        if (standing === 'folded' && row && needsEvents(row)) events.add(key, record);
       });
     return this.#judge(events, breaches);
   }
@@ -158,10 +159,11 @@ class ViewCheck {
     return { round: this.#round, start, stored: null, folded: start };
   }
 
-  /** @returns 1 if the record makes the row differ from the stored one, -1 if it ends that, and otherwise 0 */
+  /** @returns 1 if the record makes the row need its events for a verdict, -1 if it ends that, and otherwise 0 */
   #fold(key: string, { envelope }: LogRecord, standing: Standing): number {
     const row = this.#inThisRound(this.#rows.get(key));
-    const differed = differs(row);
+    const needed = needsEvents(row);
+    const hadRow = row.folded !== null;
     const isNotice = expiryIn(envelope) !== undefined;
     if (standing === 'folded' && this.#context.expiry && envelope.time >= (row.newest?.time ?? ''))
       row.newest = { time: envelope.time, isNotice };
@@ -172,8 +174,9 @@ class ViewCheck {
             row.failure = describeFailure(envelope, error);
           });
     else row[standing] = true;
+    if (standing === 'folded' && !isNotice && !hadRow && row.folded === null) row.foundNoRow = true;
     this.#rows.set(key, row);
-    return Number(differs(row)) - Number(differed);
+    return Number(needsEvents(row)) - Number(needed);
   }
 
   /** The events of an expired row are gone in part, so only this is known of it: it must go with its notice. */
@@ -189,12 +192,12 @@ class ViewCheck {
     );
     for (const [key] of expired.entries()) {
       const row = this.#inThisRound(this.#rows.get(key));
-      this.#rows.set(key, { ...row, folded: row.stored });
+      this.#rows.set(key, { ...row, folded: row.stored, foundNoRow: undefined });
     }
   }
 
-  async #anyDiffers(): Promise<boolean> {
-    for await (const [, row] of this.#rows.due()) if (differs(row)) return true;
+  async #anyNeedsEvents(): Promise<boolean> {
+    for await (const [, row] of this.#rows.due()) if (needsEvents(row)) return true;
     return false;
   }
 
@@ -208,15 +211,23 @@ class ViewCheck {
       const verdict = differs(row)
         ? explainRow(this.#view.fold.withoutKeys, events.of(key), row.stored, row.start)
         : 'possible';
-      if (verdict === 'impossible')
+      const wrong = verdict === 'impossible' ? describe(row) : this.#describeMissed(row, events, key);
+      if (wrong)
         breaches.add(
           `${this.#service}.${this.#view.name} ${describeKey(key)}`.trim(),
-          describe(row),
+          wrong,
           String(hashOf([row.stored, row.folded])),
         );
       if (row.lags || row.parked) return { counts: { inFlight: 1 }, open: true };
       return { counts: verdict === 'unknown' ? {} : { judged: 1 }, open: false };
     });
+  }
+
+  /** Only a row whose events are all at hand, from before it was made, can show that it has missed one. */
+  #describeMissed(row: RowState, events: RowEvents, key: string): string | undefined {
+    if (!needsEvents(row) || row.start) return undefined;
+    const found = findMissedEvent(this.#view.fold.withoutKeys, events.of(key), row.stored);
+    return found && describeMissed(row.stored, found);
   }
 
   async #readParkingLot(): Promise<void> {

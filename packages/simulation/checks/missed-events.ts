@@ -1,0 +1,74 @@
+import type { SagaDefinition } from '@tradewind/core/sagas/definition.ts';
+import { baseOf } from '@tradewind/core/sagas/domain/instance.ts';
+import { eventsReadBy } from '@tradewind/core/sagas/needs.ts';
+import { SagaInputs } from '@tradewind/core/sagas/runtime/inputs.ts';
+import type { TimerData } from '@tradewind/core/sagas/timer.ts';
+import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
+import type { StoredEvent } from '@tradewind/event-store/memory/durable.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import type { Breach } from './breach.ts';
+import { findSaga } from './find-saga.ts';
+
+/** A saga's wait for an event. */
+export interface Wait {
+  definition: SagaDefinition;
+  id: string;
+  step: string;
+}
+
+/** Checks the sagas that still wait when the system is at rest: none of them waits for an event that has come. */
+export function* checkOpenWaits({ system, durable, plan, activeFaults }: Simulation): Iterable<Breach> {
+  // A restore loses events, an old version skips some, and a clock that has stepped does not tell what came first.
+  if (plan.restorable || plan.release || activeFaults.databaseSkewMs !== 0) return;
+  for (const { name, parts } of system.services)
+    for (const { data } of durable.of(name).store.timers.values()) {
+      const { saga = '', id = '', awaited = [] } = (data ?? {}) as TimerData;
+      const definition = findSaga(parts, saga)?.definition;
+      if (!definition) continue;
+      for (const { step } of awaited) yield* checkWait(durable, { definition, id, step }, Infinity);
+    }
+}
+
+/**
+ * Reports an event that would have ended a wait, and that its saga has not taken. It counts if it was stored after what started
+ * the saga, and by the time `until`. A wait in a `repeat` is not judged, since an event may be meant for an earlier round.
+ */
+export function checkWait(durable: SystemMemory, wait: Wait, until: number): Breach[] {
+  const { definition, id, step } = wait;
+  const declared = definition.steps.get(step);
+  if (declared?.kind !== 'event' || declared.within !== undefined) return [];
+  const publishers = new Set(eventsReadBy(definition).map(({ service }) => service));
+  const read = [...publishers].flatMap((service) => durable.of(service).store.events);
+  const own = durable
+    .of(definition.contract.service)
+    .store.events.filter(({ event }) => event.subject === `${definition.name}-${id}`);
+  const causeAt = findCause(own, read)?.at ?? Infinity;
+  const taken = new Set(own.map(({ event }) => event.causationid));
+  const inputs = new SagaInputs(definition);
+  const missed = read.find(
+    ({ at, event }) => at > causeAt && at <= until && !taken.has(event.id) && endsWait(inputs, event, wait),
+  );
+  if (!missed) return [];
+  const detail = `${definition.title} ${id} has not ended ${step}, although ${missed.event.type} came after what started it`;
+  return [{ invariant: 'sagas-miss-no-event', subject: id, detail }];
+}
+
+/** Returns the event that has started a saga, or else the start itself. */
+function findCause(own: StoredEvent[], read: StoredEvent[]): StoredEvent | undefined {
+  const start = own.find(({ event }) => event.type.startsWith('tradewind.engine.saga-started.'));
+  return read.find(({ event }) => event.id === start?.event.causationid) ?? start;
+}
+
+function endsWait(inputs: SagaInputs, event: Envelope, { id, step }: Wait): boolean {
+  return readInputsFor(inputs, event, id).some((input) => 'step' in input && baseOf(input.step) === step);
+}
+
+/** Returns what an event can be for one saga. An event with sealed fields may be unreadable here, and is nothing then. */
+export function readInputsFor(inputs: SagaInputs, event: Envelope, id: string) {
+  try {
+    return inputs.read(event).flatMap((each) => ('id' in each && each.id === id ? (each.rivals ?? [each.input]) : []));
+  } catch {
+    return [];
+  }
+}

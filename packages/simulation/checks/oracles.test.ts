@@ -1,0 +1,191 @@
+import { describe, expect, test } from '@jest/globals';
+import { aggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import { post } from '@tradewind/core/routes/post.ts';
+import { saga } from '@tradewind/core/sagas/saga.ts';
+import { service } from '@tradewind/core/services/service.ts';
+import { view } from '@tradewind/core/views/view.ts';
+import { contract } from '@tradewind/messages/contract.ts';
+import type { Duration } from '@tradewind/messages/duration.ts';
+import { z } from 'zod';
+import { market, setPrices } from '../conformance/market.ts';
+import { play, withVisit } from '../conformance/play.ts';
+import type { Fault } from '../plan/faults.ts';
+import { releaseScenario } from '../releases/scenario.ts';
+import type { Breach } from './breach.ts';
+
+// Each invariant here fires on a known gap of the runtime, and holds in a run that differs in one thing.
+
+const namesOf = ({ breaches }: { breaches: Breach[] }) => [...new Set(breaches.map(({ invariant }) => invariant))];
+
+describe('a payment that is read before its order', () => {
+  const order = z.object({ orderId: z.string() });
+  const orders = contract('orders', { commands: { Place: order }, events: { Placed: order } });
+  const billing = contract('billing', { commands: { Pay: order }, events: { Paid: order } });
+  const desk = contract('desk', {});
+  const lag: Fault = { kind: 'topic-lag', at: 0, service: 'orders', lagMs: 2_000, ms: 1_000 };
+
+  const shop = (reader: Parameters<typeof service<typeof desk>>[1], paths = ['/orders', '/payments']) => {
+    const stateless = { id: 'orderId', initial: {}, evolve: {} } as const;
+    const carts = aggregate(orders, 'cart', { ...stateless, decide: { Place: orders.Placed } });
+    const bills = aggregate(billing, 'bill', { ...stateless, decide: { Pay: billing.Paid } });
+    const services = [
+      service(orders, [carts, post('/orders', orders.Place)]),
+      service(billing, [bills, post('/payments', billing.Pay)]),
+      service(desk, reader),
+    ];
+    return withVisit(services, async ({ post: send, sleep }) => {
+      for (const path of paths) await send(path, { orderId: 'o1' }).then(() => sleep(500));
+    });
+  };
+  const waiting = (options: { timeout?: Duration; early?: true }) => [
+    saga(desk, 'order', { input: order, id: 'orderId' })
+      .startOn(orders.Placed, (data) => data, { from: 'beginning' })
+      .waitFor(billing.Paid, { key: 'orderId', ...options }),
+  ];
+
+  test.each([{}, { timeout: '1h' as const }])('is missed by a saga that waits with %j', async (options) => {
+    expect((await play(shop(waiting(options)), [lag])).breaches).toEqual([
+      { invariant: 'sagas-miss-no-event', subject: 'o1', detail: expect.stringMatching(/not ended paid, .*paid/) },
+    ]);
+    expect((await play(shop(waiting({ ...options, early: true })), [lag])).breaches).toEqual([]);
+    expect((await play(shop(waiting(options), ['/payments', '/orders']), [lag])).breaches).toEqual([]);
+  });
+
+  test.each([
+    ['orders first', [orders, billing]],
+    ['billing first', [billing, orders]],
+  ] as const)('is missed by a view, which the ledger sees if it reads %s', async (_, from) => {
+    const status = view('status', {
+      from: [...from],
+      row: z.object({ isPaid: z.boolean() }),
+      key: 'orderId',
+      on: { Placed: () => ({ isPaid: false }), Paid: (row) => row && { isPaid: true } },
+    });
+    const ofLedger = async (...run: Parameters<typeof play>) =>
+      (await play(...run)).breaches.filter(({ invariant }) => invariant === 'views-equal-their-fold');
+    expect(await ofLedger(shop([status]), [lag])).toContainEqual(
+      expect.objectContaining({ detail: expect.stringMatching(/lacks .*paid.* before the older .*placed/) }),
+    );
+    expect(await ofLedger(shop([status]), [])).toEqual([]);
+    expect(await ofLedger(shop([status], ['/payments', '/orders']), [])).toEqual([]);
+  });
+});
+
+describe('a saga that takes money from an account', () => {
+  const money = z.object({ accountId: z.string(), customerId: z.string(), cents: z.int() });
+  const bank = contract('bank', {
+    commands: { Open: money, Take: money, Return: money },
+    events: { Opened: money, Taken: money, Returned: money },
+  });
+  const orders = contract('orders', {});
+
+  function shop({ customer = 'ada', fee = 0 }) {
+    const accounts = aggregate(bank, 'account', {
+      id: 'accountId',
+      initial: { customerId: '', cents: 0 },
+      decide: { Open: bank.Opened, Take: bank.Taken, Return: bank.Returned },
+      evolve: {
+        Opened: (_, { customerId, cents }) => ({ customerId, cents }),
+        Taken: (state, { cents }) => ({ ...state, cents: state.cents - cents }),
+        Returned: (state, { cents }) => ({ ...state, cents: state.cents + cents }),
+      },
+    });
+    const data = (input: z.output<typeof money>) => ({ ...input, cents: input.cents + fee });
+    const ordering = saga(orders, 'order', { input: money.extend({ orderId: z.string() }), id: 'orderId' })
+      .step(bank.Take, { done: bank.Taken, data })
+      .undo(bank.Return, { done: bank.Returned, data })
+      .waitFor(bank.Opened, { key: 'accountId', timeout: '1h' });
+    const services = [
+      service(bank, [accounts, post('/accounts', bank.Open)]),
+      service(orders, [post('/orders', ordering, { owner: 'customerId', takes: ['accountId', 'cents'] })]),
+    ];
+    return withVisit(services, async ({ post: send }) => {
+      await send('/accounts', { accountId: 'a1', customerId: 'ada', cents: 900 });
+      await send('/orders', { accountId: 'a1', cents: 100 }, { customer });
+    });
+  }
+
+  test("must not reach another customer's", async () => {
+    expect((await play(shop({ customer: 'eve' }), [])).breaches).toEqual([
+      {
+        invariant: 'owners-stay-apart',
+        subject: 'POST /orders',
+        detail: 'the customer eve has changed account-a1, which belongs to ada',
+      },
+    ]);
+    expect((await play(shop({ customer: 'ada' }), [])).breaches).toEqual([]);
+  });
+
+  test('must return as much, after a release has changed its fee', async () => {
+    const upgradeTo = (fee: number) => {
+      const versions = { old: shop({ fee: 20 }), new: shop({ fee }) };
+      const scenario = releaseScenario(versions, { order: [], rollsBack: false });
+      const drawn = scenario.createPlan(1);
+      const upgrades = (drawn.release?.upgrades ?? []).map(({ replica }) => ({ replica, afterMs: 1_000 }));
+      const steps = drawn.steps.map((step) => ({ ...step, at: 0 }));
+      return scenario.run({ ...drawn, steps, faults: [], release: { upgrades } });
+    };
+    expect((await upgradeTo(5)).breaches).toMatchObject([
+      {
+        invariant: 'undos-match-their-steps',
+        detail: 'return of orders.order has cents 105, but its step was sent with 120',
+      },
+    ]);
+    expect((await upgradeTo(20)).breaches).toEqual([]);
+  });
+});
+
+describe('a worker with limits', () => {
+  const inOrder = { each: { by: 'productId', atOnce: 1 } } as const;
+
+  test('has one call too many if an overdue call goes on', async () => {
+    const visit = setPrices([
+      ['tea', 100],
+      ['rye', 100],
+    ]);
+    const hang: Fault = { kind: 'hung-call', at: 0, target: 'port:market', nth: 1, ms: 10_000 };
+    const withDeadline = (deadline: Duration) => market(visit, { limits: { atOnce: 1 }, deadline }).simulated;
+    expect(namesOf(await play(withDeadline('2s'), [hang]))).toEqual(['overdue-calls-keep-their-place']);
+    expect(namesOf(await play(withDeadline('20s'), [hang]))).toEqual([]);
+  });
+
+  test.each([
+    [-10_000, ['keys-keep-their-order'], [100, 300, 200]],
+    [10_000, [], [100, 200, 300]],
+  ])(
+    "is judged by the positions of its events if the database's clock steps by %i ms",
+    async (byMs, broken, offered) => {
+      const visit = setPrices(
+        [
+          ['tea', 100],
+          ['tea', 200],
+          ['tea', 300],
+        ],
+        1_000,
+      );
+      const { simulated, offers } = market(visit, { limits: inOrder, takesMs: 4_000 });
+      const outcome = await play(simulated, [{ kind: 'database-clock-jump', at: 1_500, byMs }], { oneDatabase: true });
+      expect([namesOf(outcome), offers.map(({ cents }) => cents)]).toEqual([broken, offered]);
+    },
+  );
+
+  test.each([
+    [20_000, ['calls-need-their-lease']],
+    [5_000, []],
+  ])('must begin no call for what it has lost in a freeze of %i ms', async (ms, broken) => {
+    const found = new Set<string>();
+    for (const index of [0, 1]) {
+      const { simulated } = market(
+        setPrices([
+          ['tea', 100],
+          ['tea', 200],
+        ]),
+        { limits: inOrder },
+      );
+      const aim = { replica: { service: 'feed', index }, operation: 'store:feed.append', calls: 1 };
+      const freeze: Fault = { kind: 'freeze', at: 0, ...aim, moment: 'after', ms };
+      for (const name of namesOf(await play(simulated, [freeze], { replicas: { feed: 2 } }))) found.add(name);
+    }
+    expect([...found]).toEqual(broken);
+  });
+});
