@@ -16,7 +16,7 @@ export function printInlet(printer: Printer, part: Inlet): Printed {
     key: part.reports ? undefined : 'caseId',
     handle: code(`(item) => ${report.message}(via('${part.name}', item.data))`),
   });
-  const declared = `${part.kind}(${printer.contractOf(part.name)}, '${name}', ${toSource(options)})`;
+  const declared = `${part.kind}(${report.contract}, '${name}', ${toSource(options)})`;
   return { source: `${report.declaration}\nconst ${part.name} = ${declared};`, listed: [part.name, ...report.books] };
 }
 

@@ -12,6 +12,7 @@ interface KnownFault {
 
 const ORDER = 'effects-keep-the-order-of-their-stream';
 const LIMITS = 'the-provider-sees-the-limits-hold';
+const LEDGER_VIEWS = 'views-equal-their-fold';
 const RELEASE = 'a-release-serves-what-its-code-computes';
 
 function hasFault(kind: string) {
@@ -22,11 +23,20 @@ function needsRows({ design }: Trial): boolean {
   return partsOf(design, 'view').some(({ sources }) => sources.some(({ needsRow }) => needsRow));
 }
 
+function says(words: RegExp) {
+  return (_: Trial, { detail }: Finding) => words.test(detail);
+}
+
+function reweighsHelper({ design }: Trial): boolean {
+  return partsOf(design, 'view').some(({ weighs, change }) => design.release && weighs && change === 'reweighed');
+}
+
 /** The faults of the runtime that are known and not cured yet. A search counts them, and fails only for others. */
 export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'payment-overtakes-its-order', oracle: 'an-event-in-time-is-not-lost', traits: ['starts-on-an-event'] },
   { name: 'late-event-ends-next-round', oracle: 'an-event-ends-only-its-own-wait' },
   { name: 'view-loses-later-event', oracle: 'a-view-loses-no-event', traits: ['needs-a-row'] },
+  { name: 'view-loses-later-event', oracle: LEDGER_VIEWS, given: says(/was read before the older/) },
   { name: 'view-needs-rows-in-any-order', oracle: 'views-ignore-the-order-of-keys', given: needsRows },
   { name: 'reaction-keeps-older-value', oracle: ORDER, traits: ['by-default'] },
   { name: 'newer-passes-overdue-call', oracle: ORDER, traits: ['overdue'] },
@@ -50,7 +60,9 @@ export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'rejection-escapes-shows', oracle: 'a-route-shows-only-its-fields', traits: ['in-a-detail'] },
   { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },
   { name: 'renamed-field-loses-values', oracle: RELEASE, traits: ['renamed-field'] },
+  { name: 'renamed-field-loses-values', oracle: LEDGER_VIEWS, given: ({ design }) => design.discount?.change !== undefined },
   { name: 'changed-helper-keeps-old-rows', oracle: RELEASE, traits: ['changed-helper'] },
+  { name: 'changed-helper-keeps-old-rows', oracle: LEDGER_VIEWS, given: reweighsHelper },
   { name: 'harmless-edit-stops-start', oracle: 'a-harmless-release-starts', traits: ['linted'] },
 ];
 
