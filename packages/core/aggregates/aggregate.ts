@@ -1,6 +1,7 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType, type Contract, type DataOf, type EventIn } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { checkFieldOfSome } from '@tradewind/messages/named-field.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { dispatcher } from '../commands/dispatcher.ts';
 import type { RunningAggregate } from '../commands/execution.ts';
@@ -160,6 +161,8 @@ export function aggregate<
     ({ definition: { schema } }) => 'shape' in schema && !(rules.id in asRecord(schema.shape)),
   );
   if (nameless) refuseDeclaration(`${nameOf(nameless)} lacks the field ${rules.id}, which names a ${name}`);
+  if (rules.correlatedBy !== undefined)
+    checkFieldOfSome(`correlatedBy of the aggregate ${name}`, rules.correlatedBy, commands);
   checkEvolved(contract, rules);
   const queued = commands.filter(({ isLocal }) => !isLocal);
   const declared: Aggregate<Emitted<D>, C, State, keyof D & string> = {

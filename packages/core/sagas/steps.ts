@@ -2,6 +2,7 @@ import { nameOf, type CommandType, type EventType } from '@tradewind/messages/co
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import type { CodedError } from '@tradewind/messages/errors.ts';
+import { checkFieldOfEach, checkFieldOfSome } from '@tradewind/messages/named-field.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
 import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
 import { hasOwnQueue } from '../commands/queues.ts';
@@ -73,6 +74,8 @@ function answersOf(what: string, options: CommandOptions): Pick<CommandStep, 'do
   if (both) refuseDeclaration(`${what} has ${nameOf(both)} as done and as rejected`);
   const twice = tolerated.find((answer) => done.includes(answer) || rejected.includes(answer));
   if (twice) refuseDeclaration(`${what} tolerates ${nameOf(twice)}: list it neither as done nor as rejected`);
+  if (options.key !== undefined)
+    checkFieldOfSome(`the key of ${what}`, options.key, [...done, ...rejected, ...tolerated]);
   return { done, rejected, tolerated };
 }
 
@@ -90,6 +93,7 @@ export function eventStep(saga: string, awaited: EventType | readonly EventType[
     refuseDeclaration(`waitFor of the saga ${saga} needs an event, and as key the field that has the id of the saga`);
   const { name = kebabCase(event.formerly ?? event.type), key, timeout } = options;
   const what = `the step ${name} of the saga ${saga}`;
+  checkFieldOfEach(`the key of ${what}`, key, [event, ...others]);
   const due = deadlineOf(what, options);
   const early = options.early === true;
   return {

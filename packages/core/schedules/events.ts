@@ -47,6 +47,8 @@ export interface Running {
 
 export interface ScheduleState {
   running?: Running | undefined;
+  /** The time of the last tick that has run, also before the schedule was started anew. */
+  lastRun?: number;
   /** The last event that started or ended the schedule. */
   last?: Trigger;
   /** The highest version of such an event, for each stream that had one. */
@@ -64,7 +66,11 @@ export const scheduleFold = {
       case 'ScheduleChanged':
         return { ...state, running: state.running && { ...state.running, ...data } };
       case 'ScheduleTicked':
-        return { ...state, running: state.running && { ...state.running, next: data.next } };
+        return {
+          ...state,
+          ...(data.ran && { lastRun: data.at }),
+          running: state.running && { ...state.running, next: data.next },
+        };
       case 'ScheduleEnded':
         return { ...noting(state, data.trigger), running: undefined };
     }
@@ -82,4 +88,12 @@ function noting(state: ScheduleState, last: Trigger | undefined): ScheduleState 
 export function isNews({ seen, last }: ScheduleState, { stream, version, key, at }: Trigger): boolean {
   if (version <= (seen[stream] ?? 0)) return false;
   return !last || last.key === key || last.stream === stream || last.at <= at;
+}
+
+/**
+ * Whether a tick would have the id of the last run, which names its second. That happens if a schedule with `atStart` is started
+ * twice within a second. A second run would send the same command again with other data.
+ */
+export function hasRunAt({ lastRun }: ScheduleState, at: number): boolean {
+  return lastRun !== undefined && Math.floor(lastRun / 1_000) === Math.floor(at / 1_000);
 }

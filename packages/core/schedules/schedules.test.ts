@@ -215,6 +215,23 @@ test('a second start begins anew with its data, and reading the log again change
   expect(bed.stored('bills')).toHaveLength(stored);
 });
 
+test('two starts within a second have one first tick, whose command keeps its data when it is tried again', async () => {
+  const tried: (number | undefined)[] = [];
+  const failsOnce = worker(bills.Bill, {
+    run({ cents }) {
+      if (tried.push(cents) === 1) throw new Error('the bank is away');
+    },
+  });
+  const fee = schedule('fee', { ...forEachPlan, every: 'month', atStart: true, missed: 'all', send: bills.Bill });
+  await bed.start(service(bills, [failsOnce, fee]));
+  const replica = await bed.start(ofPlans);
+  for (const cents of [5, 7]) await bed.request(replica, 'POST /open', { body: { planId: 'p', cents } });
+  await bed.clock.sleep(5_000);
+  const ticks = bed.stored('bills').filter(({ type }) => type.includes('schedule-ticked'));
+  expect(ticks.map(({ data }) => data)).toMatchObject([{ ran: true }, { ran: false }]);
+  expect(tried).toEqual([5, 5]);
+});
+
 test('the personal data of the starting event is stored sealed, and reaches the run in clear', async () => {
   const card = z.object({ planId: id, holder: personal(z.string(), { subject: 'planId' }) });
   const cards = contract('cards', { commands: { Add: card, Remind: card }, events: { Added: card } });

@@ -1,6 +1,7 @@
 import { kafkaConfig } from '@tradewind/log/kafka/config.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { checkFieldOfSome } from '@tradewind/messages/named-field.ts';
 import { toVariable } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { z } from 'zod';
@@ -86,6 +87,8 @@ export function source<
   const storedAs = toStoredName('source', name, { ...definition });
   const { topic = storedAs, uses = [] } = { ...definition };
   checkDefinition(name, { ...definition, topic });
+  if (definition.key !== undefined)
+    checkFieldOfSome(`the key of the source ${name}`, definition.key, Object.values(contract.events));
   const group = `${contract.service}.source.${storedAs}`;
   const listed = { name, topic, group, brokersVariable: toVariable(name, 'KAFKA_BROKERS') };
   const cluster = settings(

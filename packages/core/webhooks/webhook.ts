@@ -1,5 +1,6 @@
 import type { Contract, EventIn } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { checkFieldOfSome } from '@tradewind/messages/named-field.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { dispatcher } from '../commands/dispatcher.ts';
 import { toRouteSpec } from '../http/route.ts';
@@ -80,6 +81,8 @@ export function webhook<
   if (!Array.isArray(headers) || [definition.verify, definition.id, definition.handle].some((each) => !each))
     refuseDeclaration(`the webhook ${name} needs a list of headers, and the functions verify, id and handle`);
   checkChallenge(name, definition.challenge);
+  if (definition.key !== undefined)
+    checkFieldOfSome(`the key of the webhook ${name}`, definition.key, Object.values(contract.events));
   const doubts = reviewOptions(`the webhook ${name}`, definition, OPTIONS);
   const route = toRouteSpec('post', path, { roles: [], ...(bodyLimit !== undefined && { bodyLimit }) });
   if (route.params.length > 0) refuseDeclaration(`the path ${path} of the webhook ${name} cannot have parameters`);

@@ -1,4 +1,6 @@
+import type { CommandType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { checkFieldOfEach } from '@tradewind/messages/named-field.ts';
 
 /** Upper bounds on the calls of a worker, over all processes of its service. */
 export interface Bounds {
@@ -47,23 +49,29 @@ export type WatchCall = <Result>(call: WatchedCall, run: () => Promise<Result>) 
  * @returns the function that finds the key in a command's data, if the limits have keys.
  * @throws CodedError `declaration-invalid`
  */
-export function checkLimits<Data>(limits: Limits<Data>, worker: string): ((command: Data) => string) | undefined {
+export function checkLimits<Data>(
+  limits: Limits<Data>,
+  worker: string,
+  command: CommandType,
+): ((command: Data) => string) | undefined {
   const { each } = limits;
   const given = [limits.atOnce, limits.perSecond, each?.atOnce, each?.perSecond].filter((n) => n !== undefined);
   if ((given.length === 0 && !each) || given.some((n) => !Number.isInteger(n) || n < 1))
     refuseDeclaration(`the limits of the worker ${worker} need atOnce or perSecond, as whole numbers from 1 on`);
-  return each && checkKeys(each, worker);
+  return each && checkKeys(each, worker, command);
 }
 
 function checkKeys<Data>(
   { by, keep, atOnce }: NonNullable<Limits<Data>['each']>,
   worker: string,
+  type: CommandType,
 ): (command: Data) => string {
   if (keep !== undefined && (keep !== 'latest' || atOnce !== 1))
     refuseDeclaration(`limits.each of the worker ${worker} can only have keep: 'latest', and needs atOnce: 1 for that`);
   if (typeof by === 'function') return (command) => String(by(command));
   if (typeof by !== 'string')
     refuseDeclaration(`limits.each of the worker ${worker} needs by: a field of its command, or a function`);
+  if (by !== 'tenant') checkFieldOfEach(`limits.each.by of the worker ${worker}`, by, [type]);
   // A command without the field `tenant` has one key for each tenant.
   return (command) => String(command[by as keyof Data]);
 }

@@ -123,7 +123,7 @@ export function worker<
   const storedAs = kebabCase(command.formerly ?? command.type);
   const deadlineMs =
     deadline === undefined ? undefined : toMilliseconds(deadline, `the deadline of the worker ${name}`);
-  const keyIn = limits && checkLimits(limits, name);
+  const keyIn = limits && checkLimits(limits, name, command);
   const retry = retries && toRetryPolicy(retries, name);
   const { queued, needs } = bindQueue(name, command, definition.queue);
   return {

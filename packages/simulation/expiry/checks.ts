@@ -91,12 +91,16 @@ export class ExpiryChecks {
 
   *#findMissingStreams(): Iterable<Breach> {
     for (const { declared, store, events } of this.#before) {
-      const ended = new Set(events.filter((event) => is(event, engine.events.SagaEnded)).map(({ subject }) => subject));
+      const streamsWith = (type: EventType) =>
+        new Set(events.filter((event) => is(event, type)).map(({ subject }) => subject));
+      // A stream that has only kept early events is no saga.
+      const unstarted = streamsWith(engine.events.SagaEventKept).difference(streamsWith(engine.events.SagaStarted));
+      const expiring = unstarted.union(streamsWith(engine.events.SagaEnded));
       const lasting = declared.parts.filter(
         ({ kind, expires }) => kind === 'saga' || (kind === 'aggregate' && !expires),
       );
       const isOpen = ({ subject }: Envelope) =>
-        !ended.has(subject) && lasting.some(({ storedAs }) => subject.startsWith(`${storedAs}-`));
+        !expiring.has(subject) && lasting.some(({ storedAs }) => subject.startsWith(`${storedAs}-`));
       for (const { subject } of events.filter((event) => isOpen(event) && !store.streams.has(event.subject)))
         yield { invariant: 'open-streams-stay', subject, detail: `it is gone from ${declared.name}` };
     }

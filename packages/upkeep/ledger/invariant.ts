@@ -8,6 +8,7 @@ import {
 import { readExpiresWith, type ExpiresWith } from '@tradewind/core/retention/expires-with.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { checkFieldOfEach } from '@tradewind/messages/named-field.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { Audit } from './audit.ts';
 import { findNonJson } from './json.ts';
@@ -85,9 +86,11 @@ export function invariant<C extends Contract, State, Name extends EventName<C>>(
   const handled = handledEvents(subject, from, on);
   const services = new Set(handled.map(({ event }) => event.service));
   if (always) checkAlways(subject, services, rest.settled);
+  const events = handled.map(({ event }) => event);
+  if (typeof rest.key === 'string') checkFieldOfEach(`the key of ${subject}`, rest.key, events);
   const folds = {
     subject,
-    events: handled.map(({ event }) => event),
+    events,
     expiresWith: readExpiresWith(subject, rest.expiresWith, rest.key),
     keyOf: rest.key,
   };

@@ -68,7 +68,7 @@ export const EXTRAS: Record<string, Value> = {
   'view.durations': undefined,
 };
 
-/** The options that name a field of a message, a state or a row. */
+/** The options that name a field of a message, a state or a row. The items of a list have no schema by which `by` could be checked. */
 export const FIELD_OPTIONS = [
   'aggregate.id',
   'aggregate.correlatedBy',
@@ -84,9 +84,10 @@ export const FIELD_OPTIONS = [
   'worker.limits.each.by',
   'saga.id',
   'step.key',
-  'step.by',
   'waitFor.key',
   'schedule.key',
+  'undo.key',
+  'invariant.key',
   'view.key',
   'view.by',
   'view.sort',

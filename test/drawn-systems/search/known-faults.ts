@@ -47,11 +47,6 @@ export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'dead-keys-delay-a-retry', oracle: 'a-keys-trouble-stays-its-own', traits: ['dead-keys'] },
   { name: 'urgent-waits-behind-its-key', oracle: 'urgent-commands-go-first', traits: ['behind-its-key'] },
   {
-    name: 'misspelt-key-drops-commands',
-    oracle: 'a-misspelt-field-is-refused',
-    given: (_, { part }) => part === 'worker.limits.each.by',
-  },
-  {
     name: 'undo-differs-from-its-step',
     oracle: 'an-undo-matches-its-step',
     given: ({ design }) => design.release !== undefined,
@@ -60,7 +55,11 @@ export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'rejection-escapes-shows', oracle: 'a-route-shows-only-its-fields', traits: ['in-a-detail'] },
   { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },
   { name: 'renamed-field-loses-values', oracle: RELEASE, traits: ['renamed-field'] },
-  { name: 'renamed-field-loses-values', oracle: LEDGER_VIEWS, given: ({ design }) => design.discount?.change !== undefined },
+  {
+    name: 'renamed-field-loses-values',
+    oracle: LEDGER_VIEWS,
+    given: ({ design }) => design.discount?.change !== undefined,
+  },
   { name: 'changed-helper-keeps-old-rows', oracle: RELEASE, traits: ['changed-helper'] },
   { name: 'changed-helper-keeps-old-rows', oracle: LEDGER_VIEWS, given: reweighsHelper },
   { name: 'harmless-edit-stops-start', oracle: 'a-harmless-release-starts', traits: ['linted'] },

@@ -13,7 +13,7 @@ import type { PartContext } from '../../parts/part.ts';
 import { LONGEST_TIMER_MS, runIdOf, streamOf, type ScheduleTimer } from '../../parts/schedule-names.ts';
 import { readStreamId } from '../../parts/stream-id.ts';
 import type { ScheduleDefinition } from '../definition.ts';
-import { isNews, scheduleEvents, scheduleFold } from '../events.ts';
+import { hasRunAt, isNews, scheduleEvents, scheduleFold } from '../events.ts';
 import type { Running, ScheduleEvent, ScheduleState } from '../events.ts';
 import { chooseTick, describeRule, ticksOf } from '../ticks.ts';
 
@@ -176,7 +176,9 @@ export class ScheduleRuns {
     if (running.next === null || running.next > until || (await this.#isPaused(id))) return undefined;
     this.#warnOfOtherRule(running);
     const times = { first: running.next, until: Math.min(until, this.#endOfRule(running)), now: this.#now };
-    const { at, runs, next } = chooseTick(ticksOf(running.rule, running.began), this.#definition.missed, times);
+    const tick = chooseTick(ticksOf(running.rule, running.began), this.#definition.missed, times);
+    const { at, next } = tick;
+    const runs = tick.runs && !hasRunAt(before.state, at);
     const tasks = runs ? await this.#run(id, running, at) : [];
     const events = [ScheduleTicked({ at, ran: runs, next }), ...this.#adoptionOf({ ...running, next })];
     return this.#commit(id, before, { events, tasks });

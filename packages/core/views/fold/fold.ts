@@ -3,6 +3,7 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import { copyJson } from '@tradewind/messages/copy-json.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { id } from '@tradewind/messages/id.ts';
+import { checkFieldOfEach } from '@tradewind/messages/named-field.ts';
 import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import { isStorableText } from '@tradewind/messages/storable-text.ts';
 import { z } from 'zod';
@@ -37,6 +38,7 @@ function createPlainFold(view: string, { from, row: schema, key, on, expiresWith
     definition: each.event.definition,
   }));
   const events = handled.map(({ event }) => event);
+  if (typeof key === 'string') checkFieldOfEach(`the key of the view ${view}`, key, events);
   const folds = {
     subject: `the view ${view}`,
     events,
