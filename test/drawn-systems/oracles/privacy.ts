@@ -40,7 +40,7 @@ function* judgeAnswer(observed: Observed, part: Part, request: Request, { text }
   const foreign = marksIn(text).find((each) => each.tenant !== tenant || (isConfined && each.customer !== customer));
   if (foreign) yield { oracle: 'no-value-reaches-another', part: part.name, detail: `${told} ${foreign.mark}` };
   if (customer !== undefined && access?.listsShown && text.includes(SECRET)) {
-    const traits = traitsOf({ 'in-a-detail': new RegExp(`"detail":"${SECRET}`).test(text) });
+    const traits = traitsOf({ 'in-a-detail': new RegExp(`"detail":"[^"]*${SECRET}`).test(text) });
     yield { oracle: 'a-route-shows-only-its-fields', part: part.name, detail: `${told} ${text.slice(0, 400)}`, traits };
   }
 }

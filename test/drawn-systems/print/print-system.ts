@@ -56,7 +56,7 @@ export function printSystem(design: Design, settings: PrintOptions, workload?: s
     ...parts.map(({ source }) => source),
     `export default system('drawn', ${toSource(options)});`,
   ].join('\n\n');
-  const imports = IMPORTS.filter((name) => new RegExp(`(?<![.\\w'])${name}\\b(?!:)`).test(body));
+  const imports = IMPORTS.filter((name) => new RegExp(`(?<![\\w']|[^.]\\.)${name}\\b(?!:)`).test(body));
   const source = `import { ${imports.join(', ')} } from 'tradewind';\n\n${body}\n`;
   return { source, used: printer.used, hasMisspelt: printer.hasMisspelt };
 }

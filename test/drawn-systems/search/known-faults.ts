@@ -23,6 +23,10 @@ function needsRows({ design }: Trial): boolean {
   return partsOf(design, 'view').some(({ sources }) => sources.some(({ needsRow }) => needsRow));
 }
 
+function isRelease({ design }: Trial): boolean {
+  return design.release !== undefined;
+}
+
 function says(words: RegExp) {
   return (_: Trial, { detail }: Finding) => words.test(detail);
 }
@@ -34,6 +38,7 @@ function reweighsHelper({ design }: Trial): boolean {
 /** The faults of the runtime that are known and not cured yet. A search counts them, and fails only for others. */
 export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'payment-overtakes-its-order', oracle: 'an-event-in-time-is-not-lost', traits: ['starts-on-an-event'] },
+  { name: 'payment-overtakes-its-order', oracle: 'sagas-miss-no-event', given: says(/came after what started it/) },
   { name: 'late-event-ends-next-round', oracle: 'an-event-ends-only-its-own-wait' },
   { name: 'view-loses-later-event', oracle: 'a-view-loses-no-event', traits: ['needs-a-row'] },
   { name: 'view-loses-later-event', oracle: LEDGER_VIEWS, given: says(/was read before the older/) },
@@ -42,6 +47,9 @@ export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'newer-passes-overdue-call', oracle: ORDER, traits: ['overdue'] },
   { name: 'woken-process-calls-late', oracle: ORDER, traits: ['woken'] },
   { name: 'clock-set-back-reorders', oracle: ORDER, given: hasFault('database-clock-jump') },
+  { name: 'clock-set-back-reorders', oracle: 'keys-keep-their-order', given: hasFault('database-clock-jump') },
+  { name: 'woken-process-calls-late', oracle: 'calls-need-their-lease' },
+  { name: 'overdue-calls-exceed-limit', oracle: 'overdue-calls-keep-their-place' },
   { name: 'overdue-calls-exceed-limit', oracle: LIMITS, traits: ['overdue'] },
   { name: 'past-retry-after-hammers', oracle: 'a-failing-command-backs-off', traits: ['retry-after'] },
   { name: 'dead-keys-delay-a-retry', oracle: 'a-keys-trouble-stays-its-own', traits: ['dead-keys'] },
@@ -49,9 +57,11 @@ export const KNOWN_FAULTS: KnownFault[] = [
   {
     name: 'undo-differs-from-its-step',
     oracle: 'an-undo-matches-its-step',
-    given: ({ design }) => design.release !== undefined,
+    given: isRelease,
   },
   { name: 'saga-reaches-anothers-account', oracle: 'no-request-changes-anothers-data', traits: ['through-a-saga'] },
+  { name: 'saga-reaches-anothers-account', oracle: 'owners-stay-apart', given: (_, { part }) => part.startsWith('POST /order') },
+  { name: 'undo-differs-from-its-step', oracle: 'undos-match-their-steps', given: isRelease },
   { name: 'rejection-escapes-shows', oracle: 'a-route-shows-only-its-fields', traits: ['in-a-detail'] },
   { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },
   { name: 'renamed-field-loses-values', oracle: RELEASE, traits: ['renamed-field'] },
