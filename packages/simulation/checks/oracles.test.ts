@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { aggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import type { Part } from '@tradewind/core/parts/part.ts';
 import { post } from '@tradewind/core/routes/post.ts';
 import { saga } from '@tradewind/core/sagas/saga.ts';
 import { service } from '@tradewind/core/services/service.ts';
@@ -24,7 +25,7 @@ describe('a payment that is read before its order', () => {
   const desk = contract('desk', {});
   const lag: Fault = { kind: 'topic-lag', at: 0, service: 'orders', lagMs: 2_000, ms: 1_000 };
 
-  const shop = (reader: Parameters<typeof service<typeof desk>>[1], paths = ['/orders', '/payments']) => {
+  const shop = (reader: Part[], paths = ['/orders', '/payments']) => {
     const stateless = { id: 'orderId', initial: {}, evolve: {} } as const;
     const carts = aggregate(orders, 'cart', { ...stateless, decide: { Place: orders.Placed } });
     const bills = aggregate(billing, 'bill', { ...stateless, decide: { Pay: billing.Paid } });
