@@ -11,7 +11,6 @@ import type { System } from '@tradewind/core/systems/system.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Task } from '@tradewind/tasks/port.ts';
-import type { History } from '@tradewind/upkeep/evolution/stored/history.ts';
 import type { Breach } from '../checks/breach.ts';
 import { LimitWatch } from '../checks/limits.ts';
 import { OwnerWatch } from '../checks/owners.ts';
@@ -87,7 +86,7 @@ export class Simulation {
   /** The versions that have read each topic with each consumer group during a release, by `GROUP TOPIC`. */
   readonly readers = new Map<string, Set<Version>>();
   /** During a release: what each service's store remembers of the declarations that have started on it. */
-  readonly startHistories = new Map<string, History>();
+  readonly startHistories = new Map<string, unknown>();
   /** Wraps each service's store, beneath the faults. */
   aroundStore: <Store extends EventStore>(store: Store, service: string) => Store = (store) => store;
   /** Wraps each process's log, above the faults. */

@@ -6324,14 +6324,22 @@ declare module 'tradewind/internal/core/workers/limits.ts' {
   export interface AllBounds extends Bounds {
     each?: Bounds;
   }
-  /** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
-  export type WatchCall = (call: {
+  /** A call of a worker's code, as a simulation sees it. */
+  export interface WatchedCall {
+    /** The worker's queue. */
     worker: string;
-    limits: AllBounds;
+    limits: AllBounds | undefined;
+    /** The key within the limits. */
     key: string;
+    /** The id of the command. */
     id: string;
+    correlationId: string;
     isLate: boolean;
-  }) => () => void;
+    /** Is aborted when the runtime stops waiting for the call. */
+    signal: AbortSignal;
+  }
+  /** Runs a worker's code for a simulation. `run` settles when that code has returned, even if that is after its deadline. */
+  export type WatchCall = <Result>(call: WatchedCall, run: () => Promise<Result>) => Promise<Result>;
   export {};
 }
 
@@ -6966,6 +6974,7 @@ declare module 'tradewind/internal/host/replicas/port.ts' {
 }
 
 declare module 'tradewind/internal/log/group/store.ts' {
+  import type { LogRecord } from 'tradewind/log/port.ts';
   export interface TopicPartition {
     topic: string;
     partition: number;
@@ -6976,6 +6985,11 @@ declare module 'tradewind/internal/log/group/store.ts' {
     holder?: string;
     /** A fencing token that grows with each new holder. */
     epoch: number;
+  }
+  /** The records of one fetch. `more` says that there may be more to read at once. */
+  export interface FetchResult {
+    records: LogRecord[];
+    more: boolean;
   }
 }
 
@@ -8675,7 +8689,8 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
   import type { ServicePorts } from 'tradewind/internal/core/services/runtime/service-ports.ts';
   import type { Plan } from 'tradewind/internal/simulation/plan/plan.ts';
   import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
-  import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
+  import type { CurrentCall } from 'tradewind/internal/simulation/system/current-call.ts';
+  import { type Breach } from 'tradewind/internal/simulation/checks/breach.ts';
   /** The parts of a simulation that the watch uses. */
   interface Watched {
     clock: {
@@ -8684,6 +8699,7 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
     plan: Plan;
     durable: SystemMemory;
     breaches: Breach[];
+    currentCall: CurrentCall;
   }
   /** Counts the calls of the workers that have limits, in true time and over all processes, and reports one too many. */
   export class LimitWatch {
@@ -8693,6 +8709,32 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
     watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts;
   }
   export {};
+}
+
+declare module 'tradewind/internal/simulation/checks/owners.ts' {
+  import type { PublicRoute } from 'tradewind/internal/core/systems/runtime/manifest.ts';
+  import type { GatewayReply, GatewayRequest } from 'tradewind/internal/simulation/client/gateway-client.ts';
+  import type { Simulation } from 'tradewind/internal/simulation/runtime/simulation.ts';
+  import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
+  /** Checks that a request through a route with `owner` neither shows nor changes what another customer owns. */
+  export class OwnerWatch {
+    #private;
+    constructor(simulation: Simulation);
+    noteExchange({ method, path, as }: GatewayRequest, route: PublicRoute, { status, body }: GatewayReply): void;
+    /** After a restore, a stream may have other events than those which an answer has named, so such a run is not judged. */
+    findBreaches(): Iterable<Breach>;
+  }
+}
+
+declare module 'tradewind/internal/simulation/checks/saga-commands.ts' {
+  import type { AppendEffects } from 'tradewind/event-store/port.ts';
+  import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
+  /** Remembers the commands that sagas have made during a run. A store keeps none of them once it is sent. */
+  export class SagaCommandRecord {
+    /** The copies of each command, by its id. A command that is sent again is made again. */
+    readonly copies: Map<string, Envelope<unknown>[]>;
+    note({ tasks }?: AppendEffects): void;
+  }
 }
 
 declare module 'tradewind/internal/simulation/checks/timeouts.ts' {
@@ -8707,6 +8749,9 @@ declare module 'tradewind/internal/simulation/checks/timeouts.ts' {
     durable: SystemMemory;
     clock: Clock;
     breaches: Breach[];
+    activeFaults: {
+      databaseSkewMs: number;
+    };
     declarationOf(service: string): DeclaredService | undefined;
   }
   /** Checks each commit by which a saga gives up a step: somebody has declared that limit, and no answer came in time. */
@@ -8815,7 +8860,9 @@ declare module 'tradewind/internal/simulation/faults/active-faults.ts' {
   import type { Dependency } from 'tradewind/internal/simulation/plan/targets.ts';
   import type { PortOperation } from 'tradewind/internal/simulation/runtime/port-operation.ts';
   import { PoisonRecords } from 'tradewind/internal/simulation/faults/poison-records.ts';
+  import { ProviderFaults } from 'tradewind/internal/simulation/faults/provider-faults.ts';
   import { SlowServer } from 'tradewind/internal/simulation/faults/slow-server.ts';
+  import { TopicLags } from 'tradewind/internal/simulation/faults/topic-lags.ts';
   /** A fault that is armed to hit a later port call. */
   export interface ArmedFault {
     calls: number;
@@ -8823,7 +8870,8 @@ declare module 'tradewind/internal/simulation/faults/active-faults.ts' {
     operation?: string | undefined;
     /** Whether only calls that have an effect count. */
     changesOnly?: boolean;
-    effect: 'crash-before' | 'crash-after' | 'stalls';
+    /** With `stalls`, the call goes its way while its process stands still. With `stalls-before`, it waits for its process. */
+    effect: 'crash-before' | 'crash-after' | 'stalls-before' | 'stalls' | 'stalls-after';
     inject(operation: PortOperation): void;
   }
   /** The fate of a port call. With `lost`, the call takes effect, but its caller gets an error. */
@@ -8845,11 +8893,17 @@ declare module 'tradewind/internal/simulation/faults/active-faults.ts' {
   export class ActiveFaults {
     #private;
     /** How often each kind of fault took effect. */
-    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "cancellation" | "away" | "slow-server" | "poison-record" | "log-lost" | "partitions-raised" | "database-restored", number>;
+    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "freeze" | "slow" | "clock-jump" | "database-clock-jump" | "topic-lag" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "cancellation" | "away" | "slow-server" | "poison-record" | "hung-call" | "dead-keys" | "odd-retry-after" | "log-lost" | "partitions-raised" | "database-restored", number>;
     /** Ids of tasks that no service can handle. */
     readonly poisonTaskIds: Set<string>;
     readonly poisonRecords: PoisonRecords;
     readonly slowServer: SlowServer;
+    readonly topicLags: TopicLags;
+    readonly providers: ProviderFaults;
+    /** The offset of the databases' clock from the true time. */
+    databaseSkewMs: number;
+    /** Whether the time of the faults is over, so that none begins any more. */
+    isCalm: boolean;
     hasEnded: boolean;
     constructor(services?: readonly DeclaredService[]);
     countInjected(kind: FaultKind): void;
@@ -8858,6 +8912,12 @@ declare module 'tradewind/internal/simulation/faults/active-faults.ts' {
      * @param machine name of the machine whose calls count
      */
     arm(machine: string, armed: ArmedFault): void;
+    /**
+     * Notes a fault that goes on by itself, and whose end the run must wait for.
+     * @returns the function that notes its end
+     */
+    linger(): () => void;
+    get lingers(): boolean;
     takeDown(target: Dependency): void;
     heal(target: Dependency): void;
     isDown(target: Dependency): boolean;
@@ -8872,7 +8932,7 @@ declare module 'tradewind/internal/simulation/faults/active-faults.ts' {
      * @returns whether this publish gets the fault.
      */
     takePublishFault(kind: PublishFault, lane: OutboxLane): boolean;
-    /** Ends every fault, also those that wait for a call. */
+    /** Ends every fault but those that linger, also those that wait for a call. */
     clear(): void;
     /** Ends every fault for good, once the run has come to rest. A fault that still waits for a deadline is dropped. */
     end(): void;
@@ -8930,6 +8990,39 @@ declare module 'tradewind/internal/simulation/faults/poison-records.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/simulation/faults/provider-faults.ts' {
+  import type { WatchedCall } from 'tradewind/internal/core/workers/limits.ts';
+  import type { Dependency } from 'tradewind/internal/simulation/plan/targets.ts';
+  import type { PortOperation } from 'tradewind/internal/simulation/runtime/port-operation.ts';
+  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
+  /** A call of a user's port that a worker makes. */
+  export interface ProviderCall {
+    operation: PortOperation;
+    process: SimulatedProcess;
+    madeFor: WatchedCall;
+  }
+  /** What a provider does instead of answering: it fails without an effect, or it begins its work only after a wait. */
+  export type Misbehaviour = {
+    type: 'fails';
+    error: Error;
+  } | {
+    type: 'hangs';
+    until: Promise<void>;
+  };
+  type Misbehave = (call: ProviderCall) => Misbehaviour | undefined;
+  /** The active faults of the providers behind the users' ports. They hit only the calls that workers make. */
+  export class ProviderFaults {
+    #private;
+    /** Whether a call has met one of these faults. */
+    hasHit: boolean;
+    /** @returns the function that ends the fault */
+    begin(target: Dependency, misbehave: Misbehave): () => void;
+    /** Returns what the first fault that hits a call does with it. */
+    meet(call: ProviderCall): Misbehaviour | undefined;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/simulation/faults/slow-server.ts' {
   import type { Fault } from 'tradewind/internal/simulation/plan/faults.ts';
   import { type Dependency } from 'tradewind/internal/simulation/plan/targets.ts';
@@ -8944,6 +9037,24 @@ declare module 'tradewind/internal/simulation/faults/slow-server.ts' {
     /** Returns how long a call that is made now waits for its dependency to run. */
     waitUs(target: Dependency, now: number): number;
     end(): void;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/simulation/faults/topic-lags.ts' {
+  import { type FetchResult } from 'tradewind/internal/log/group/store.ts';
+  import type { Position } from 'tradewind/log/port.ts';
+  /** How a topic lags. `onHeld` is told of each publish, and calls `release` when its records reach their readers. */
+  type OnHeld = (positions: Position[], release: () => void) => void;
+  /** The topics whose records are in the log, but reach the consumer groups late. */
+  export class TopicLags {
+    #private;
+    get holdsAny(): boolean;
+    /** @returns the function that ends the lag for further records */
+    begin(topic: string, onHeld: OnHeld): () => void;
+    notePublished(topic: string, positions: Position[]): void;
+    /** Cuts a fetch off before its first record that is still on its way. */
+    withoutHeld(fetched: FetchResult): FetchResult;
   }
   export {};
 }
@@ -9112,6 +9223,18 @@ declare module 'tradewind/internal/simulation/plan/faults.ts' {
     calls: number;
     operation?: string;
     ms: number;
+  }
+  /**
+   * The process stands still at its nth port call, for longer than its leases last, so that they lapse. At the `moment`
+   * `before`, the call leaves only when the process wakes. At `during`, it has just left. At `after`, its answer is on its way.
+   */
+   | {
+    kind: 'freeze';
+    replica: ReplicaId;
+    calls: number;
+    operation?: string;
+    moment: 'before' | 'during' | 'after';
+    ms: number;
   } | {
     kind: 'slow';
     replica: ReplicaId;
@@ -9122,6 +9245,18 @@ declare module 'tradewind/internal/simulation/plan/faults.ts' {
     replica: ReplicaId;
     ms: number;
     byMs: number;
+  }
+  /** The clock of the databases steps, and keeps its new time. On one database, the log and the queues have that clock too. */
+   | {
+    kind: 'database-clock-jump';
+    byMs: number;
+  }
+  /** Each record that a service publishes within `ms` reaches the consumer groups `lagMs` late. */
+   | {
+    kind: 'topic-lag';
+    service: string;
+    lagMs: number;
+    ms: number;
   }
   /** The replica is cut off from the network: no HTTP request or response gets through. */
    | {
@@ -9213,7 +9348,27 @@ declare module 'tradewind/internal/simulation/plan/faults.ts' {
     slowMs: number;
     stallMs: number;
     runsMs: number;
-  } | PoisonRecordFault | Disaster;
+  } | PoisonRecordFault | ProviderFault | Disaster;
+  /** A fault of the provider behind a user's port. It hits the calls that workers make, unless a driver adapts the port. */
+  export type ProviderFault = {
+    target: Dependency;
+    ms: number;
+  } & 
+  /** The nth call hangs for `ms`, ignores its signal, and then takes effect. */
+  ({
+    kind: 'hung-call';
+    nth: number;
+  }
+  /** For `ms` from the next call, the calls for one in `every` keys are refused, beginning with the key of that call. */
+   | {
+    kind: 'dead-keys';
+    every: number;
+  }
+  /** Each call is turned away with a `Retry-After` of 0, or of a date in the past. */
+   | {
+    kind: 'odd-retry-after';
+    wait: 'zero' | 'past';
+  });
   /** A loss of durable data, which only `tradewind recover` repairs. Only the scenario `restores` has these faults. */
   export type Disaster = Recovering & ({
     kind: 'log-lost';
@@ -9361,6 +9516,10 @@ declare module 'tradewind/internal/simulation/plan/targets.ts' {
       target: Dependency;
       service: string;
     }[];
+    /** The services that have a worker, or a reaction that runs code. */
+    workers: string[];
+    /** The services whose events some service reads from the log. */
+    publishers: string[];
     /** The services that others ask questions. */
     asked: string[];
     queues: string[];
@@ -9541,8 +9700,10 @@ declare module 'tradewind/internal/simulation/runtime/process.ts' {
     readonly environment: ProcessEnvironment;
     /** The machine's clock, which faults can set wrong. */
     readonly clock: Clock;
-    /** The true time, as the servers see it. Its timers fire only while this process runs. */
+    /** The true time. Its timers fire only while this process runs. */
     readonly trueClock: Clock;
+    /** The time as the databases see it, which a fault can step. Its timers are those of `trueClock`. */
+    readonly databaseClock: Clock;
     readonly random: Random;
     /** Delays have their own random stream, so that the process's own draws do not depend on them. */
     readonly delayRandom: Random;
@@ -9550,6 +9711,11 @@ declare module 'tradewind/internal/simulation/runtime/process.ts' {
     hasStopped: boolean;
     /** When the last hint that is on its way arrives, in the scheduler's time. */
     lastHintAt: number;
+    /** When the process has stood still, by the true clock. Its end counts as a standstill that lasts for ever. */
+    readonly standstills: {
+      from: number;
+      to: number;
+    }[];
     constructor(machine: Machine, run: number, options: ProcessEnvironment);
     get dead(): boolean;
     get paused(): boolean;
@@ -9634,6 +9800,7 @@ declare module 'tradewind/internal/simulation/runtime/sessions.ts' {
 }
 
 declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
+  import type { Clock } from 'tradewind/internal/chassis/clock.ts';
   import type { RouteMatch } from 'tradewind/internal/chassis/http/router.ts';
   import type { Logger } from 'tradewind/internal/chassis/logger.ts';
   import type { DeliverWebhook } from 'tradewind/internal/core/parts/part.ts';
@@ -9647,6 +9814,8 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
   import type { Task } from 'tradewind/tasks/port.ts';
   import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
   import { LimitWatch } from 'tradewind/internal/simulation/checks/limits.ts';
+  import { OwnerWatch } from 'tradewind/internal/simulation/checks/owners.ts';
+  import { SagaCommandRecord } from 'tradewind/internal/simulation/checks/saga-commands.ts';
   import { TimeoutWatch } from 'tradewind/internal/simulation/checks/timeouts.ts';
   import { ActiveFaults } from 'tradewind/internal/simulation/faults/active-faults.ts';
   import type { Fault } from 'tradewind/internal/simulation/plan/faults.ts';
@@ -9654,6 +9823,7 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
   import { type FaultTargets } from 'tradewind/internal/simulation/plan/targets.ts';
   import { RestoreRecord } from 'tradewind/internal/simulation/restores/restore-record.ts';
   import { SharedStories } from 'tradewind/internal/simulation/story/shared-stories.ts';
+  import { CurrentCall } from 'tradewind/internal/simulation/system/current-call.ts';
   import { Scheduler } from 'tradewind/internal/simulation/time/scheduler.ts';
   import type { DriverOptions, DriverRun } from 'tradewind/internal/simulation/runtime/driver-run.ts';
   import { type SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
@@ -9696,7 +9866,10 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
     readonly breaches: Breach[];
     /** With retention: the commands that have reached a queue, which come again once they have expired. */
     readonly sentCommands: Task[];
+    readonly currentCall: CurrentCall;
     readonly limits: LimitWatch;
+    readonly sagaCommands: SagaCommandRecord;
+    readonly owners: OwnerWatch;
     readonly timeouts: TimeoutWatch;
     readonly logger: Logger;
     readonly replicas: Replica[];
@@ -9709,6 +9882,102 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
     readonly promising: Set<string>;
     /** The versions that have read each topic with each consumer group during a release, by `GROUP TOPIC`. */
     readonly readers: Map<string, Set<Version>>;
+    /** During a release: what each service's store remembers of the declarations that have started on it. */
+    readonly startHistories: Map<string, {
+      last: {
+        format: 1;
+        service: string;
+        messages: {
+          owner: string;
+          name: string;
+          kind: "command" | "event";
+          type: string;
+          writes: boolean;
+          reads: boolean;
+          versions: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema[];
+          formerly?: string | undefined;
+          route?: string | undefined;
+          answers?: string[] | undefined;
+          written?: number | undefined;
+          personal?: {
+            version: number;
+            field: string;
+            subject: string;
+            setting?: string | undefined;
+          }[] | undefined;
+        }[];
+        questions?: {
+          owner: string;
+          name: string;
+          request: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema;
+          response: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema;
+        }[] | undefined;
+        parts?: ({
+          kind: "aggregate";
+          name: string;
+          id: string;
+          events: string[];
+        } | {
+          kind: "saga";
+          name: string;
+          id: string;
+        } | {
+          kind: "view";
+          name: string;
+          version: number;
+          by: string[];
+          row: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema;
+          key?: string | undefined;
+          indexes?: string[] | undefined;
+        } | {
+          kind: "port";
+          name: string;
+          database: "service" | "own";
+        })[] | undefined;
+        sources?: string[] | undefined;
+        handling?: Record<string, {
+          part: string;
+          replaces?: string | undefined;
+        }> | undefined;
+        abandoned?: string[] | undefined;
+        release?: {
+          sagas: {
+            name: string;
+            knows: string[];
+            runs: string[];
+          }[];
+          schedules: string[];
+          retired: string[];
+          routes: {
+            method: string;
+            path: string;
+            roles: string[];
+            headers: string[];
+            params?: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema | undefined;
+            query?: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema | undefined;
+            body?: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema | undefined;
+          }[];
+          retention?: string | undefined;
+          folds?: {
+            name: string;
+            version: number;
+            history: {
+              accepted: {
+                revision: number;
+                prints: Record<string, {
+                  shape: string;
+                  members: string[];
+                }>;
+              }[];
+              known: string[];
+            };
+          }[] | undefined;
+        } | undefined;
+      };
+      isClean: boolean;
+      started: string[];
+      isReturn?: boolean | undefined;
+    }>;
     /** Wraps each service's store, beneath the faults. */
     aroundStore: <Store extends EventStore>(store: Store, service: string) => Store;
     /** Wraps each process's log, above the faults. */
@@ -9720,9 +9989,13 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
       deliverAs(port: string): DeliverWebhook;
     } | undefined;
     /** The simulation's true clock, without any machine's skew. */
-    readonly clock: import("tradewind/internal/chassis/clock.ts").Clock;
+    readonly clock: Clock;
+    /** The clock of the databases, which a fault can step. */
+    readonly databaseClock: Clock;
     readonly sessions: SimulatedSessions;
     constructor(plan: Plan, system: PreparedSystem, traced: boolean);
+    /** The clock of the log and the queues. */
+    get brokerClock(): Clock;
     reportUncaught({ name, machine, version }: SimulatedProcess, error: unknown): void;
     /** Returns a service's settings. The plan's step timeout applies unless the driver sets one. */
     settingsOf(service: string, version?: Version): SettingValues;
@@ -9894,6 +10167,17 @@ declare module 'tradewind/internal/simulation/story/shared-stories.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/simulation/system/current-call.ts' {
+  import type { WatchedCall } from 'tradewind/internal/core/workers/limits.ts';
+  /** Tells the adapters of a run for which call of a worker they are being called. */
+  export class CurrentCall {
+    #private;
+    /** Undefined outside of a worker's code. */
+    get value(): WatchedCall | undefined;
+    during<T>(call: WatchedCall, work: () => T): T;
+  }
+}
+
 declare module 'tradewind/internal/simulation/time/scheduler.ts' {
   /** The simulation's only source of time: runs one task after another, in the order of their instants. */
   export class Scheduler {
@@ -10053,6 +10337,37 @@ declare module 'tradewind/internal/tasks/topology.ts' {
   export interface DeclaredTopology {
     exchanges: Map<string, DeclaredExchange>;
     queues: Map<string, DeclaredQueue>;
+  }
+}
+
+declare module 'tradewind/internal/upkeep/evolution/json.ts' {
+  export type Json = string | number | boolean | null | Json[] | JsonObject;
+  export interface JsonObject {
+    [name: string]: Json | undefined;
+  }
+}
+
+declare module 'tradewind/internal/upkeep/evolution/schema/describe.ts' {
+  import { type JsonObject } from 'tradewind/internal/upkeep/evolution/json.ts';
+  /** A JSON Schema as zod writes it for input, with three keywords for what JSON Schema cannot say. */
+  export interface Schema extends JsonObject {
+    type?: string | string[];
+    anyOf?: Schema[];
+    oneOf?: Schema[];
+    allOf?: Schema[];
+    properties?: Record<string, Schema>;
+    required?: string[];
+    /** The schema of fields that are not listed. If it is absent, a parser drops them. */
+    additionalProperties?: Schema | boolean;
+    propertyNames?: Schema;
+    prefixItems?: Schema[];
+    items?: Schema | boolean;
+    /** Fields that a parser fills in if they are missing. */
+    'x-defaults'?: string[];
+    /** Formats of a text that mean more than its pattern, each with its options. */
+    'x-formats'?: string[];
+    /** Code that checks (`refine`) or changes (`transform`) the value, each with a digest of its source. */
+    'x-code'?: string[];
   }
 }
 
