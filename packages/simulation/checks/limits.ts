@@ -4,6 +4,7 @@ import type { ServicePorts } from '@tradewind/core/services/runtime/service-port
 import type { AllBounds, Bounds, WatchCall, WatchedCall } from '@tradewind/core/workers/limits.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Plan } from '../plan/plan.ts';
+import { serviceOf } from '../plan/targets.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { CurrentCall } from '../system/current-call.ts';
 import { reportOnce, type Breach } from './breach.ts';
@@ -76,7 +77,7 @@ export class LimitWatch {
    */
   #checkLease({ worker, id, hasLapsed }: Call, { holder }: LeaseRecord): boolean {
     const { durable, breaches } = this.#simulation;
-    const row = durable.of(worker.replace(/\..*/, '')).store.backlogs.get(worker)?.rows.get(id);
+    const row = durable.of(serviceOf(worker)).store.backlogs.get(worker)?.rows.get(id);
     if (!hasLapsed() || row?.holder === holder) return true;
     const detail = `${id} is called by a process whose lease has lapsed, and which has lost that command to another`;
     reportOnce(breaches, { invariant: 'calls-need-their-lease', subject: worker, detail });

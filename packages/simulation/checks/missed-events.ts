@@ -4,7 +4,9 @@ import { eventsReadBy } from '@tradewind/core/sagas/needs.ts';
 import { SagaInputs } from '@tradewind/core/sagas/runtime/inputs.ts';
 import type { TimerData } from '@tradewind/core/sagas/timer.ts';
 import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { StoredEvent } from '@tradewind/event-store/memory/durable.ts';
+import type { Timer } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Breach } from './breach.ts';
@@ -21,13 +23,15 @@ export interface Wait {
 export function* checkOpenWaits({ system, durable, plan, activeFaults }: Simulation): Iterable<Breach> {
   // A restore loses events, an old version skips some, and a clock that has stepped does not tell what came first.
   if (plan.restorable || plan.release || activeFaults.databaseSkewMs !== 0) return;
-  for (const { name, parts } of system.services)
-    for (const { data } of durable.of(name).store.timers.values()) {
-      const { saga = '', id = '', awaited = [] } = (data ?? {}) as TimerData;
-      const definition = findSaga(parts, saga)?.definition;
-      if (!definition) continue;
-      for (const { step } of awaited) yield* checkWait(durable, { definition, id, step }, Infinity);
-    }
+  for (const service of system.services)
+    for (const timer of durable.of(service.name).store.timers.values())
+      for (const wait of listWaits(service, timer)) yield* checkWait(durable, wait, Infinity);
+}
+
+function listWaits({ parts }: DeclaredService, { data }: Timer): Wait[] {
+  const { saga = '', id = '', awaited = [] } = (data ?? {}) as TimerData;
+  const definition = findSaga(parts, saga)?.definition;
+  return definition ? awaited.map(({ step }) => ({ definition, id, step })) : [];
 }
 
 /**

@@ -34,14 +34,17 @@ export class OwnerWatch {
     this.#simulation = simulation;
   }
 
-  noteExchange({ method, path, as = '' }: GatewayRequest, route: PublicRoute, { status, body }: GatewayReply): void {
-    const [, customer] = /^customer:([^;]+)/.exec(as) ?? [];
-    if (customer === undefined || status >= 300 || /;roles=[^;]*\boperator\b/.test(as)) return;
-    const served = this.#findServed(route);
+  noteExchange(
+    { method, path, as = '' }: GatewayRequest,
+    route: PublicRoute | undefined,
+    { status, body }: GatewayReply,
+  ): void {
+    const caller = readCustomer(as);
+    if (!caller || status >= 300) return;
+    const served = route && this.#findServed(route);
     const field = served?.route.owner;
     if (!served || field === undefined) return;
-    const [, tenant] = /;tenant=([^;]+)/.exec(as) ?? [];
-    this.#requests.push({ subject: `${method} ${path}`, customer, tenant, field, served, body: asRecord(body) });
+    this.#requests.push({ subject: `${method} ${path}`, ...caller, field, served, body: asRecord(body) });
   }
 
   /** After a restore, a stream may have other events than those which an answer has named, so such a run is not judged. */
@@ -94,6 +97,13 @@ export class OwnerWatch {
       write && this.#simulation.durable.of(write.service).store.streams.get(write.stream)?.[write.version - 1];
     return event ? [event.causationid] : [];
   }
+}
+
+/** Reads the token of a simulated caller. @returns undefined for an operator, whom `owner` does not bind */
+function readCustomer(as: string): Pick<OwnedRequest, 'customer' | 'tenant'> | undefined {
+  const [, customer] = /^customer:([^;]+)/.exec(as) ?? [];
+  const [, tenant] = /;tenant=([^;]+)/.exec(as) ?? [];
+  return customer === undefined || /;roles=[^;]*\boperator\b/.test(as) ? undefined : { customer, tenant };
 }
 
 /** Returns another customer who has owned a stream both before and after one of these causes has changed its state. */

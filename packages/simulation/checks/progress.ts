@@ -1,6 +1,7 @@
 import { receiptLevels } from '@tradewind/core/commands/runtime/receipt-store.ts';
 import { parseCommandId } from '@tradewind/core/sagas/runtime/commands.ts';
 import { DEFAULT_RETRY, type DeadLetter } from '@tradewind/tasks/port.ts';
+import { serviceOf } from '../plan/targets.ts';
 import { LIVENESS_TIMEOUT_MS, runUntil, timeLimit } from '../runtime/drain.ts';
 import type { PreparedSystem, Simulation } from '../runtime/simulation.ts';
 import { parkedKeysByGroup } from './pending-work.ts';
@@ -46,8 +47,4 @@ function isPrompt({ services }: PreparedSystem, queue: string): boolean {
     each.needs?.(service.contract).handles?.some((command) => command.queue === queue),
   );
   return part?.handling !== undefined && !part.isPaced;
-}
-
-function serviceOf(queue: string): string {
-  return queue.replace(/\..*/, '');
 }

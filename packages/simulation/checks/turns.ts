@@ -5,6 +5,7 @@ import type { WatchedCall } from '@tradewind/core/workers/limits.ts';
 import type { BacklogView } from '@tradewind/event-store/backlog.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Plan } from '../plan/plan.ts';
+import { serviceOf } from '../plan/targets.ts';
 import { reportOnce, type Breach } from './breach.ts';
 
 /** A process that has not seen a new key yet may pass it over, so a key may be passed over by another this often. */
@@ -30,25 +31,26 @@ export class TurnWatch {
    * A reaction's calls for one key follow the positions of their events in a stream. A command gets its first call only after
    * the one before it has ended, by an answer or as a dead letter, and none once a later one has been called.
    */
-  noteCall({ worker, limits, key, id, isLate }: WatchedCall): void {
-    const service = worker.replace(/\..*/, '');
-    if (limits?.each?.atOnce !== 1 || !id.startsWith(`${service}.on.`) || isLate) return;
+  noteCall(call: WatchedCall): void {
+    if (!isInOrder(call)) return;
+    const { worker, key, id } = call;
     const subject = `${worker} for ${key}`;
     const [reaction, event] = this.#findCause(id);
     if (event?.streamversion === undefined) return;
     const called = this.#called.getOrInsert(`${subject} ${reaction} ${event.source} ${event.subject}`, new Map());
     const position = event.streamversion;
-    const { levels, backlogs } = this.#durable.of(service).store;
-    const isOpen = (each: string) =>
-      backlogs.get(worker)?.rows.has(each) && !receiptLevels.pick((name) => levels.get(name)?.data, each).answer;
+    const later = [...called.values()].find((other) => other > position);
+    const open = [...called].find(([other, at]) => at < position && this.#isOpen(worker, other));
     const report = (detail: string) => this.#report('keys-keep-their-order', subject, detail);
-    for (const [other, itsPosition] of called) {
-      if (itsPosition > position)
-        report(`event ${position} of ${event.subject} gets a call after event ${itsPosition} has had one`);
-      else if (itsPosition < position && !called.has(id) && isOpen(other))
-        report(`${id} is called while ${other} has not ended`);
-    }
+    if (later) report(`event ${position} of ${event.subject} gets a call after event ${later} has had one`);
+    if (open && !called.has(id)) report(`${id} is called while ${open[0]} has not ended`);
     called.set(id, position);
+  }
+
+  #isOpen(worker: string, id: string): boolean {
+    const { levels, backlogs } = this.#durable.of(serviceOf(worker)).store;
+    const waits = backlogs.get(worker)?.rows.has(id) === true;
+    return waits && !receiptLevels.pick((name) => levels.get(name)?.data, id).answer;
   }
 
   /** Compares the rows that a step has claimed with those that it has left, although their keys use no limit. */
@@ -80,4 +82,9 @@ export class TurnWatch {
   #report(invariant: string, subject: string, detail: string): void {
     reportOnce(this.#breaches, { invariant, subject, detail });
   }
+}
+
+/** Whether a call must keep its place among those of its key. A redriven dead letter is known to come late. */
+function isInOrder({ worker, limits, id, isLate }: WatchedCall): boolean {
+  return limits?.each?.atOnce === 1 && id.startsWith(`${serviceOf(worker)}.on.`) && !isLate;
 }

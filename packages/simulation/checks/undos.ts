@@ -1,5 +1,5 @@
 import type { UndoAttributes } from '@tradewind/core/commands/engine-events.ts';
-import type { CommandStep } from '@tradewind/core/sagas/definition.ts';
+import type { StepDefinition } from '@tradewind/core/sagas/definition.ts';
 import { findStep } from '@tradewind/core/sagas/find-step.ts';
 import { parseCommandId, type CommandName } from '@tradewind/core/sagas/runtime/commands.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
@@ -29,12 +29,11 @@ function sharesData({ services }: PreparedSystem, { saga, step }: CommandName): 
   const [service, name = ''] = saga.split('.');
   const steps = findSaga(services.find((each) => each.name === service)?.parts ?? [], name)?.definition.steps;
   const undo = findStep(steps, step);
-  const done = findStep(steps, undo?.undoes ?? '');
-  return undo?.kind === 'command' && done?.kind === 'command' && isSameFunction(undo, done);
+  return isSameFunction(undo, findStep(steps, undo?.undoes ?? ''));
 }
 
-function isSameFunction(undo: CommandStep, done: CommandStep): boolean {
-  return undo.data === done.data && undo.data.length <= 1;
+function isSameFunction(undo: StepDefinition | undefined, done: StepDefinition | undefined): boolean {
+  return undo?.kind === 'command' && done?.kind === 'command' && undo.data === done.data && undo.data.length <= 1;
 }
 
 /** Finds a field that both commands have, with other values. */

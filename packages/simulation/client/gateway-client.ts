@@ -80,7 +80,7 @@ export class GatewayClient {
     const reply = await this.#retry(asked).finally(() => (this.waiting -= 1));
     Object.assign(answer, { status: reply.status, code: reply.status >= 400 ? asRecord(reply.body).code : undefined });
     this.#noteStart(asked, reply);
-    if (route) this.#simulation.owners.noteExchange(asked, route, reply);
+    this.#simulation.owners.noteExchange(asked, route, reply);
     this.#simulation.restores.noteAnswer(who, path);
     const name = `${method} ${route?.path ?? '(no route)'} ${reply.status}`;
     if (who !== undefined) this.answers.set(name, (this.answers.get(name) ?? 0) + 1);

@@ -63,6 +63,7 @@ export function describeFault(fault: ToldFault, hit?: string): { service?: strin
       service: fault.replica.service,
       text: `${nameOfReplica(fault.replica)} ${ofProcess(fault, hit ?? 'a call')}`,
     };
+  if (fault.kind === 'database-clock-jump') return { text: ofClockStep(fault.byMs) };
   return { text: 'ms' in fault ? ofLasting(fault) : ofInstant(fault) };
 }
 
@@ -70,18 +71,24 @@ export function nameOfReplica({ service, index }: ReplicaId): string {
   return index === 0 ? service : `the second replica of ${service}`;
 }
 
-function ofProcess(fault: Extract<Fault, { replica: ReplicaId }>, operation: string): string {
+function atCall(fault: Extract<Fault, { calls: number }>, operation: string): string {
   switch (fault.kind) {
     case 'crash':
       return `crashes ${fault.after ? 'after' : 'before'} ${operation}, and is back after ${formatSpan(fault.downMs)}`;
-    case 'restart':
-      return `is stopped, and is back after ${formatSpan(fault.downMs)}`;
-    case 'pause':
-      return `stands still for ${formatSpan(fault.ms)}`;
     case 'presumed-dead':
       return `stands still at ${operation} for ${formatSpan(fault.ms)}, and others take over its work`;
     case 'freeze':
       return `stands still for ${formatSpan(fault.ms)} ${FREEZE_MOMENTS[fault.moment]} ${operation}, so that its leases lapse`;
+  }
+}
+
+function ofProcess(fault: Extract<Fault, { replica: ReplicaId }>, operation: string): string {
+  if ('calls' in fault) return atCall(fault, operation);
+  switch (fault.kind) {
+    case 'restart':
+      return `is stopped, and is back after ${formatSpan(fault.downMs)}`;
+    case 'pause':
+      return `stands still for ${formatSpan(fault.ms)}`;
     case 'slow':
       return `is ${fault.factor} times slower for ${formatSpan(fault.ms)}`;
     case 'clock-jump':
@@ -110,7 +117,7 @@ function ofProvider(fault: ProviderFault, key: string): string {
   }
 }
 
-type OfDependency = Exclude<ToldFault, { replica: ReplicaId } | ProviderFault>;
+type OfDependency = Exclude<ToldFault, { replica: ReplicaId } | ProviderFault | { kind: 'database-clock-jump' }>;
 
 function ofLasting(fault: Extract<OfDependency, { ms: number }>): string {
   const span = formatSpan(fault.ms);
@@ -136,8 +143,6 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
       return `the consumers of ${fault.group} lose their partitions`;
     case 'rebuild':
       return ofRebuild(fault);
-    case 'database-clock-jump':
-      return ofClockStep(fault.byMs);
     case 'log-lost':
       return 'the log loses all its records and positions';
     case 'partitions-raised':

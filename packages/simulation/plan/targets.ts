@@ -106,3 +106,8 @@ export function leadsOutside({ database }: Port): boolean {
 export function databaseOf(service: string, hasStore: boolean): Database {
   return hasStore ? `store:${service}` : `model:${service}`;
 }
+
+/** Returns the service that a queue belongs to. */
+export function serviceOf(queue: string): string {
+  return queue.replace(/\..*/, '');
+}

@@ -9883,101 +9883,7 @@ declare module 'tradewind/internal/simulation/runtime/simulation.ts' {
     /** The versions that have read each topic with each consumer group during a release, by `GROUP TOPIC`. */
     readonly readers: Map<string, Set<Version>>;
     /** During a release: what each service's store remembers of the declarations that have started on it. */
-    readonly startHistories: Map<string, {
-      last: {
-        format: 1;
-        service: string;
-        messages: {
-          owner: string;
-          name: string;
-          kind: "command" | "event";
-          type: string;
-          writes: boolean;
-          reads: boolean;
-          versions: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema[];
-          formerly?: string | undefined;
-          route?: string | undefined;
-          answers?: string[] | undefined;
-          written?: number | undefined;
-          personal?: {
-            version: number;
-            field: string;
-            subject: string;
-            setting?: string | undefined;
-          }[] | undefined;
-        }[];
-        questions?: {
-          owner: string;
-          name: string;
-          request: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema;
-          response: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema;
-        }[] | undefined;
-        parts?: ({
-          kind: "aggregate";
-          name: string;
-          id: string;
-          events: string[];
-        } | {
-          kind: "saga";
-          name: string;
-          id: string;
-        } | {
-          kind: "view";
-          name: string;
-          version: number;
-          by: string[];
-          row: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema;
-          key?: string | undefined;
-          indexes?: string[] | undefined;
-        } | {
-          kind: "port";
-          name: string;
-          database: "service" | "own";
-        })[] | undefined;
-        sources?: string[] | undefined;
-        handling?: Record<string, {
-          part: string;
-          replaces?: string | undefined;
-        }> | undefined;
-        abandoned?: string[] | undefined;
-        release?: {
-          sagas: {
-            name: string;
-            knows: string[];
-            runs: string[];
-          }[];
-          schedules: string[];
-          retired: string[];
-          routes: {
-            method: string;
-            path: string;
-            roles: string[];
-            headers: string[];
-            params?: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema | undefined;
-            query?: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema | undefined;
-            body?: import("tradewind/internal/upkeep/evolution/schema/describe.ts").Schema | undefined;
-          }[];
-          retention?: string | undefined;
-          folds?: {
-            name: string;
-            version: number;
-            history: {
-              accepted: {
-                revision: number;
-                prints: Record<string, {
-                  shape: string;
-                  members: string[];
-                }>;
-              }[];
-              known: string[];
-            };
-          }[] | undefined;
-        } | undefined;
-      };
-      isClean: boolean;
-      started: string[];
-      isReturn?: boolean | undefined;
-    }>;
+    readonly startHistories: Map<string, unknown>;
     /** Wraps each service's store, beneath the faults. */
     aroundStore: <Store extends EventStore>(store: Store, service: string) => Store;
     /** Wraps each process's log, above the faults. */
@@ -10337,37 +10243,6 @@ declare module 'tradewind/internal/tasks/topology.ts' {
   export interface DeclaredTopology {
     exchanges: Map<string, DeclaredExchange>;
     queues: Map<string, DeclaredQueue>;
-  }
-}
-
-declare module 'tradewind/internal/upkeep/evolution/json.ts' {
-  export type Json = string | number | boolean | null | Json[] | JsonObject;
-  export interface JsonObject {
-    [name: string]: Json | undefined;
-  }
-}
-
-declare module 'tradewind/internal/upkeep/evolution/schema/describe.ts' {
-  import { type JsonObject } from 'tradewind/internal/upkeep/evolution/json.ts';
-  /** A JSON Schema as zod writes it for input, with three keywords for what JSON Schema cannot say. */
-  export interface Schema extends JsonObject {
-    type?: string | string[];
-    anyOf?: Schema[];
-    oneOf?: Schema[];
-    allOf?: Schema[];
-    properties?: Record<string, Schema>;
-    required?: string[];
-    /** The schema of fields that are not listed. If it is absent, a parser drops them. */
-    additionalProperties?: Schema | boolean;
-    propertyNames?: Schema;
-    prefixItems?: Schema[];
-    items?: Schema | boolean;
-    /** Fields that a parser fills in if they are missing. */
-    'x-defaults'?: string[];
-    /** Formats of a text that mean more than its pattern, each with its options. */
-    'x-formats'?: string[];
-    /** Code that checks (`refine`) or changes (`transform`) the value, each with a digest of its source. */
-    'x-code'?: string[];
   }
 }
 

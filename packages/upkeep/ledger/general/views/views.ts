@@ -163,20 +163,23 @@ class ViewCheck {
   #fold(key: string, { envelope }: LogRecord, standing: Standing): number {
     const row = this.#inThisRound(this.#rows.get(key));
     const needed = needsEvents(row);
-    const hadRow = row.folded !== null;
-    const isNotice = expiryIn(envelope) !== undefined;
-    if (standing === 'folded' && this.#context.expiry && envelope.time >= (row.newest?.time ?? ''))
-      row.newest = { time: envelope.time, isNotice };
-    if (standing === 'folded')
-      row.folded = isNotice
-        ? null
-        : foldStep(this.#view.fold.withoutKeys, envelope, row.folded, (error) => {
-            row.failure = describeFailure(envelope, error);
-          });
+    if (standing === 'folded') this.#apply(row, envelope);
     else row[standing] = true;
-    if (standing === 'folded' && !isNotice && !hadRow && row.folded === null) row.foundNoRow = true;
     this.#rows.set(key, row);
     return Number(needsEvents(row)) - Number(needed);
+  }
+
+  #apply(row: RowState, envelope: LogRecord['envelope']): void {
+    const before = row.folded;
+    const isNotice = expiryIn(envelope) !== undefined;
+    if (this.#context.expiry && envelope.time >= (row.newest?.time ?? ''))
+      row.newest = { time: envelope.time, isNotice };
+    row.folded = isNotice
+      ? null
+      : foldStep(this.#view.fold.withoutKeys, envelope, before, (error) => {
+          row.failure = describeFailure(envelope, error);
+        });
+    if (!isNotice && before === null && row.folded === null) row.foundNoRow = true;
   }
 
   /** The events of an expired row are gone in part, so only this is known of it: it must go with its notice. */
