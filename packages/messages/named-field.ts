@@ -12,13 +12,13 @@ type Message = EventType | CommandType;
  * @throws CodedError `declaration-invalid`
  */
 export function checkFieldOfEach(option: string, field: string, messages: readonly Message[]): void {
-  const lacking = messages.find((message) => !mayHave(message, field));
+  const lacking = messages.find((message) => !mayHaveField(message, field));
   if (lacking) refuseDeclaration(`${option} is ${field}, which ${nameOf(lacking)} lacks.${suggest(field, [lacking])}`);
 }
 
 /** Is like `checkFieldOfEach`, for an option that applies only to those messages that have the field. */
 export function checkFieldOfSome(option: string, field: string, messages: readonly Message[]): void {
-  if (messages.length === 0 || messages.some((message) => mayHave(message, field))) return;
+  if (messages.length === 0 || messages.some((message) => mayHaveField(message, field))) return;
   refuseDeclaration(`${option} is ${field}, which none of its messages has.${suggest(field, messages)}`);
 }
 
@@ -29,7 +29,7 @@ function fieldsOf({ definition: { schema } }: Message): string[] | undefined {
   return catchall === undefined || catchall instanceof z.ZodNever ? Object.keys(schema.shape) : undefined;
 }
 
-function mayHave(message: Message, field: string): boolean {
+export function mayHaveField(message: Message, field: string): boolean {
   return fieldsOf(message)?.includes(field) ?? true;
 }
 

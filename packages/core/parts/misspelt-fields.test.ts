@@ -7,6 +7,7 @@ const club = t.contract('club', {
   commands: { Join: member, Import: z.looseObject({}) },
   events: { Joined: member, Opened: z.object({}) },
 });
+const rooms = t.contract('rooms', { commands: { Book: member, Clean: z.object({}) } });
 const run = () => undefined;
 const joining = () => t.saga(club, 'joining', { input: member, id: 'memberId' });
 const inlet = { id: () => '1', handle: run };
@@ -22,6 +23,7 @@ const declarations: Record<string, (field: never) => unknown> = {
     joining().step(club.Join, { done: club.Joined }).undo(club.Join, { name: 'leave', done: club.Joined, key }),
   'the key of limits': (by) => t.worker(club.Join, { run, limits: { each: { by, atOnce: 1 } } }),
   "the key of a reaction's limits": (by) => t.on(club.Joined).run(run, { limits: { each: { by, atOnce: 1 } } }),
+  "the key of a program's limits": (by) => t.remote(rooms, { limits: { each: { by, atOnce: 1 } } }),
   'the key of a view': (key) => loose.view!('members', { from: [club], row: member, key, on: { Joined: run } }),
   'the key of an invariant': (key) =>
     loose.invariant!('holds', { from: [club], key, initial: 0, on: { Joined: run }, holds: run }),

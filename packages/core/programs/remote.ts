@@ -1,6 +1,7 @@
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
-import { nameOf, type Contract, type Named } from '@tradewind/messages/contract.ts';
+import { nameOf, type CommandType, type Contract, type Named } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { checkFieldOfSome, mayHaveField } from '@tradewind/messages/named-field.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { hasOwnQueue } from '../commands/queues.ts';
 import { toHandling } from '../commands/handling.ts';
@@ -51,6 +52,7 @@ export function remote(contract: Contract, options: RemoteOptions = {}): Declare
     refuseDeclaration(`${nameOf(broadcast)} has an exchange of its own, which a remote service cannot read`);
   const { deadline = '30s', limits, retries, key, tenants, abandoned } = options;
   const calls = { deadline, limits, retries };
+  checkKey(name, limits?.each?.by, Object.values(commands));
   const handling = toHandling(`the remote service ${name}`, 'program', options.replaces, ['handler', 'worker']);
   const program = toProgram(name, name, options);
   const variables = settings(programSettings(program));
@@ -63,6 +65,7 @@ export function remote(contract: Contract, options: RemoteOptions = {}): Declare
     ...Object.values(commands).map((command) => ({
       ...worker(command, {
         ...calls,
+        limits: limits && limitsFor(command, limits),
         uses: [client],
         run: (data: unknown, { use, key, undoes, tenant, signal, lineage }) =>
           use(client).perform({ correlationid: key, ...lineage, command, data, key, undoes, tenant }, signal),
@@ -103,4 +106,18 @@ function ownEvents(contract: Contract, program: Program, rules: { key: string; h
 
 function needsStandIn(): never {
   throw new Error('a program cannot run in memory: `simulate` gives its remote service a stand-in');
+}
+
+type ProgramLimits = NonNullable<RemoteOptions['limits']>;
+
+function checkKey(service: string, by: unknown, commands: CommandType[]): void {
+  if (typeof by === 'string' && by !== 'tenant')
+    checkFieldOfSome(`limits.each.by of the remote service ${service}`, by, commands);
+}
+
+/** The limits of a program apply to each of its commands. One that lacks the field of their key has a key for each tenant. */
+function limitsFor(command: CommandType, limits: ProgramLimits): ProgramLimits {
+  const { each } = limits;
+  if (typeof each?.by !== 'string' || mayHaveField(command, each.by)) return limits;
+  return { ...limits, each: { ...each, by: 'tenant' } };
 }

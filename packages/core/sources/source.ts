@@ -117,7 +117,7 @@ export function source<
     create(context) {
       const hasCluster = context.use(cluster)[listed.brokersVariable] !== undefined;
       const kafkaGroup = context.use(naming)[groupVariable] || group;
-      return engine().createSource({ ...listed, storedAs, hasCluster, kafkaGroup }, definition, context);
+      return engine().createSource({ ...listed, storedAs, hasCluster, kafkaGroup, contract }, definition, context);
     },
   };
 }

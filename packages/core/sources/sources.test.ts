@@ -3,7 +3,7 @@ import { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import { wrapForeign } from '@tradewind/log/foreign.ts';
 import { logErrors } from '@tradewind/log/port.ts';
 import { envelopeSchema } from '@tradewind/messages/envelope-schema.ts';
-import { contract, RetryAfter, service, source, z } from 'tradewind';
+import { aggregate, contract, RetryAfter, service, source, withLocalCommands, z } from 'tradewind';
 import { expectLedgerToHold } from '../../../test/harness/endings.ts';
 import { SystemTestBed, type Replica } from '../../../test/harness/system-test-bed.ts';
 
@@ -134,4 +134,24 @@ test('a source that loses its topic says so in its status and its metrics', asyn
   await bed.clock.sleep(60_000);
   expect(await reach()).toMatch(/ 0$/);
   expect((await bed.request(replica, 'GET /sources/scans')).body['fault']).toContain('scans');
+});
+
+test('a record can become a local command', async () => {
+  const local = withLocalCommands(tracking, { Scan: scan });
+  const parcel = aggregate(local, 'parcel', {
+    id: 'parcelId',
+    initial: {},
+    decide: { Scan: tracking.Scanned },
+    evolve: {},
+  });
+  const scans = source(local, 'scans', {
+    record: scan,
+    id: ({ scanId }) => scanId,
+    tenant: () => 'acme',
+    handle: local.Scan,
+  });
+  const declared = service(tracking, [parcel, scans], { tenants: true });
+  await write(await bed.start(declared), [json('1'), json('1')]);
+  expect(scanned()).toEqual(['acme 1']);
+  await expectLedgerToHold(bed, declared);
 });

@@ -115,3 +115,16 @@ test.each([
   expect(offers.map(({ atMs }) => atMs > 2_000)).toEqual([true]);
   expect(story).toContain(`market turns calls away for 2 s, with a Retry-After ${words}`);
 });
+
+test.each([300, 2_000, 45_000])(
+  "a worker keeps its rate when the databases' clock steps %i ms forward",
+  async (byMs) => {
+    const prices = setPrices(Array.from({ length: 12 }, (_, at) => [`tea-${at}`, 100] as [string, number]));
+    const { simulated, offers } = market(prices, { limits: { perSecond: 4 } });
+    const { breaches } = await play(simulated, [{ kind: 'database-clock-jump', at: 100, byMs }], {
+      replicas: { feed: 2 },
+    });
+    expect(breaches).toEqual([]);
+    expect(offers).toHaveLength(12);
+  },
+);

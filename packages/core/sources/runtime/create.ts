@@ -5,7 +5,7 @@ import { startRedriver } from '@tradewind/log/parking/redriver.ts';
 import { parkingProblems, parkingRoutes } from '@tradewind/log/parking/routes.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { traceHandling } from '@tradewind/log/trace-handling.ts';
-import type { Named } from '@tradewind/messages/contract.ts';
+import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import { answerRefusals } from '../../http/write-request.ts';
@@ -30,14 +30,20 @@ type Take<Item> = (
 
 /** Creates the consumer of a source. Each record is taken as a webhook's delivery is, or parked as an event is. */
 export function createSource<Item>(
-  source: Source & { storedAs: string; hasCluster: boolean; kafkaGroup: string },
+  source: Source & { storedAs: string; hasCluster: boolean; kafkaGroup: string; contract: Contract },
   definition: SourceDefinition<Item, string, Decided<Named>>,
   context: PartContext,
 ): CreatedPart<undefined> {
   const { name, storedAs, group } = source;
   const { lot, runtime, use } = context;
   const { tracer } = runtime;
-  const deliveries = new Deliveries(context, { ...definition, kind: 'source', name, storedAs });
+  const deliveries = new Deliveries(context, {
+    ...definition,
+    kind: 'source',
+    name,
+    storedAs,
+    commands: source.contract.commands,
+  });
   const take: Take<Item> = (item, facts, traceparent, sent) => {
     const entry = {
       id: () => definition.id(item, facts),

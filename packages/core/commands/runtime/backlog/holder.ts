@@ -16,6 +16,8 @@ export const LEASE_MS = 13_000;
 const RENEW_AFTER_MS = 4_000;
 /** After an outage of the database all leases have ended, so a process gets this long to renew its own. */
 const GRACE_MS = 2_000;
+/** The store's clock may gain this much on the process's between two steps, without having been set. */
+const CLOCK_DRIFT_MS = 50;
 const AFTER_FAILURE_MS = 500;
 /** While over half of the slots are in use, a step waits this long for more calls to end, so that they share its statement. */
 const GATHER_MS = 10;
@@ -63,6 +65,8 @@ export class Holder {
   #last: { view: BacklogView; askedAt: number; answeredAt: number; isSure: boolean } | undefined;
   #id: string | undefined;
   #renewAt = Infinity;
+  /** Until when no row is claimed since the store's clock has stepped forward, on the monotonic clock. */
+  #restsUntil = -Infinity;
   #cancelTimer: (() => void) | undefined;
   #cancelGathering: (() => void) | undefined;
 
@@ -157,6 +161,7 @@ export class Holder {
     if (step.holder) this.#renewAt = askedAt + RENEW_AFTER_MS;
     try {
       const view = await store.stepBacklog(queue, step);
+      this.#noteClockStep(view);
       this.#last = { view: { ...view, claimed: [] }, askedAt, answeredAt: runtime.clock.elapsed(), isSure: true };
       for (const row of view.claimed.toSorted(inOrderOf(step))) this.#start(row);
     } catch (err) {
@@ -171,6 +176,14 @@ export class Holder {
       this.taker?.stepped();
       this.#sleep();
     }
+  }
+
+  /** After a step forward, the calls of the last second seem older than they are. So a worker with a rate waits for that second. */
+  #noteClockStep({ now }: BacklogView): void {
+    const { limits, runtime } = this.#options;
+    if (!this.#last || !hasRate(limits)) return;
+    const latest = this.#last.view.now + runtime.clock.elapsed() - this.#last.askedAt;
+    if (now > latest + CLOCK_DRIFT_MS) this.#restsUntil = runtime.clock.elapsed() + WINDOW_MS;
   }
 
   #start(row: ClaimedRow): void {
@@ -209,7 +222,10 @@ export class Holder {
   }
 
   #choose(slots: number, removed: string[] = []): Choice {
-    const [known, { limits, keying }] = [this.#known(removed), this.#options];
+    const { limits, keying, runtime } = this.#options;
+    const restMs = this.#restsUntil - runtime.clock.elapsed();
+    if (restMs > 0) return { ids: [], isProbe: false, againAt: this.now + restMs };
+    const known = this.#known(removed);
     // The processes of the release before would give the rows their old keys.
     const standsBack = isRekeying(known.state, known.now) && known.state.keying !== keying;
     return choose(known, limits, standsBack ? 0 : slots);
