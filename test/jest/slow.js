@@ -52,6 +52,7 @@ export const SLOW = [
   'services/shop/database-failover',
   'services/shop/ledger/',
   'services/shop/simulation/',
+  'test/drawn-systems/',
   'test/examples/examples',
   'test/examples/given-tables',
   'test/explore/',
@@ -63,7 +64,7 @@ export const SLOW = [
 
 export const isShort = process.env.TESTS_SHORT === '1';
 
-/** `TESTS_SHORT=1` runs only these: seeds, the ledger, recovery, a process's life, refusals, the charts' pods and the operator. */
+/** `TESTS_SHORT=1` runs only these: seeds, drawn systems, the ledger, recovery, a process's life, refusals, the charts' pods and the operator. */
 export const SHORT = [
   'charts/platform/network',
   'charts/platform/pods',
@@ -80,6 +81,7 @@ export const SHORT = [
   'packages/upkeep/ledger/check.test',
   'packages/upkeep/recovery/harmless-recovery',
   'platform/run/loader/refusals',
+  'test/drawn-systems/',
 ];
 
 /** `TESTS_SHORT=1` runs only these scenarios: `serve`, its fence, and the shop as one process and as several. */

@@ -60,7 +60,11 @@ export const KNOWN_FAULTS: KnownFault[] = [
     given: isRelease,
   },
   { name: 'saga-reaches-anothers-account', oracle: 'no-request-changes-anothers-data', traits: ['through-a-saga'] },
-  { name: 'saga-reaches-anothers-account', oracle: 'owners-stay-apart', given: (_, { part }) => part.startsWith('POST /order') },
+  {
+    name: 'saga-reaches-anothers-account',
+    oracle: 'owners-stay-apart',
+    given: (_, { part }) => part.startsWith('POST /order'),
+  },
   { name: 'undo-differs-from-its-step', oracle: 'undos-match-their-steps', given: isRelease },
   { name: 'rejection-escapes-shows', oracle: 'a-route-shows-only-its-fields', traits: ['in-a-detail'] },
   { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },

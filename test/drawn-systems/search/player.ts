@@ -32,7 +32,7 @@ Error.stackTraceLimit = 3;
 
 async function play(trial: Trial): Promise<Outcome> {
   if (installed) return (await import('../play/served/play.ts')).playServed(trial, installed);
-  const { run, ...outcome } = await playSimulated(trial);
+  const { observed, ...outcome } = await playSimulated(trial);
   return outcome;
 }
 

@@ -21,7 +21,7 @@ import { SIMULATED, SimulatedRun } from './run.ts';
 import type { Outcome, Trial } from '../trial.ts';
 
 /** Prints a trial's system, loads it as a user's file, plays it in the simulation, and asks the oracles and the ledger. */
-export async function playSimulated(trial: Trial, { traced = false } = {}): Promise<Outcome & { run?: SeedOutcome }> {
+export async function playSimulated(trial: Trial): Promise<Outcome & { observed?: Observed }> {
   const { design } = trial;
   using project = writeProject(design, SIMULATED);
   const used = [...project.old!.used.union((project.new ?? project.old!).used)];
@@ -37,8 +37,9 @@ export async function playSimulated(trial: Trial, { traced = false } = {}): Prom
     return { findings: judgeDeclaration(design, hasMisspelt, scenario), counts: { 'refused systems': 1 }, used };
   if (hasMisspelt) return { findings: judgeDeclaration(design, hasMisspelt, undefined), counts: {}, used };
   const plan = trial.plan ? fit(trial.plan, design) : drawPlan(trial, scenario);
-  const run = await play(scenario, { ...plan, steps: trial.visits.filter(({ isSetUp }) => !isSetUp) }, traced);
-  return { ...conclude(trial, run, played?.observed), used, plan, run };
+  const run = await play(scenario, { ...plan, steps: trial.visits.filter(({ isSetUp }) => !isSetUp) });
+  const observed = played?.observed;
+  return { ...conclude(trial, run, observed), used, plan, observed };
 }
 
 async function loadScenario({ design }: Trial, project: Project, driver: Driver<Visit>): Promise<Scenario<Plan>> {
@@ -60,12 +61,12 @@ function fit({ release, ...plan }: NonNullable<Trial['plan']>, design: Design): 
   return { ...plan, replicas: Object.fromEntries(replicas), ...(design.release && { release }) };
 }
 
-async function play(scenario: Scenario<Plan>, plan: Plan, traced: boolean): Promise<SeedOutcome> {
+async function play(scenario: Scenario<Plan>, plan: Plan): Promise<SeedOutcome> {
   const unhandled: Breach[] = [];
   const note = (error: unknown) =>
     unhandled.push({ invariant: 'no-uncaught-error', subject: '', detail: describeFault(error) });
   process.on('unhandledRejection', note);
-  const outcome = await scenario.run(plan, { traced });
+  const outcome = await scenario.run(plan);
   // Node.js reports unhandled rejections only when the event loop turns.
   await setImmediate();
   process.off('unhandledRejection', note);

@@ -162,7 +162,9 @@ export class SimulatedRun implements DriverRun<Visit> {
 
 /** A release may have renamed a source. */
 function sourcesNamed({ system }: Simulation, name: string): string[] {
-  return system.services.flatMap(({ parts }) => parts.flatMap((part) => (part.kind === 'source' && part.name?.endsWith(name) ? part.name : [])));
+  return system.services.flatMap(({ parts }) =>
+    parts.flatMap((part) => (part.kind === 'source' && part.name?.endsWith(name) ? part.name : [])),
+  );
 }
 
 function callerOf({ customer, tenant, roles, isIdentified }: Request): string | undefined {
