@@ -82,6 +82,7 @@ const FORGERIES: [oracle: string, forge: (observed: Observed) => unknown][] = [
       const paid = run.exchanges.find(({ action }) => action.part === 'entry1')!;
       Object.assign(paid.sent, { number: 1_000 });
       factOf(run, 'Did', 'entry1').data.caseId = 'unpaid';
+      run.readings.find(({ part }) => part === 'entry1')!.about = 'unpaid';
     },
   ],
   ['an-undo-matches-its-step', (run) => (factOf(run, 'Undid', 'job3').data.fee = 50)],
