@@ -16,10 +16,11 @@ export async function readEvents(client: Client, design: Design): Promise<Stored
       });
       // A service that only has views has no log.
       if (status === 404) break;
-      const page = JSON.parse(text) as { events: (StoredEvent & { id: string })[]; cursor: string };
-      if (page.events.length === 0) break;
+      if (status !== 200) throw new Error(`the log of ${service} answers ${text}`);
+      const page = JSON.parse(text) as { events: (StoredEvent & { id: string })[]; nextCursor: string; more: boolean };
       for (const event of page.events) events.set(`${service} ${event.id}`, event);
-      from = `cursor=${page.cursor}`;
+      if (!page.more) break;
+      from = `cursor=${page.nextCursor}`;
     }
   }
   return [...events.values()];
