@@ -27,6 +27,10 @@ function isRelease({ design }: Trial): boolean {
   return design.release !== undefined;
 }
 
+function renamesField({ design }: Trial): boolean {
+  return design.release !== undefined && design.discount?.change === 'renamed';
+}
+
 function says(words: RegExp) {
   return (_: Trial, { detail }: Finding) => words.test(detail);
 }
@@ -69,11 +73,12 @@ export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'rejection-escapes-shows', oracle: 'a-route-shows-only-its-fields', traits: ['in-a-detail'] },
   { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },
   { name: 'renamed-field-loses-values', oracle: RELEASE, traits: ['renamed-field'] },
-  {
+  // A release that renames a field starts, and then cannot read the commands that were on their way.
+  ...[LEDGER_VIEWS, 'no-dead-letters', 'only-poison-is-parked', 'comes-to-rest'].map((oracle) => ({
     name: 'renamed-field-loses-values',
-    oracle: LEDGER_VIEWS,
-    given: ({ design }) => design.discount?.change !== undefined,
-  },
+    oracle,
+    given: renamesField,
+  })),
   { name: 'changed-helper-keeps-old-rows', oracle: RELEASE, traits: ['changed-helper'] },
   { name: 'changed-helper-keeps-old-rows', oracle: LEDGER_VIEWS, given: reweighsHelper },
   { name: 'harmless-edit-stops-start', oracle: 'a-harmless-release-starts', traits: ['linted'] },
