@@ -8720,7 +8720,7 @@ declare module 'tradewind/internal/simulation/checks/owners.ts' {
   export class OwnerWatch {
     #private;
     constructor(simulation: Simulation);
-    noteExchange({ method, path, as }: GatewayRequest, route: PublicRoute, { status, body }: GatewayReply): void;
+    noteExchange({ method, path, as }: GatewayRequest, route: PublicRoute | undefined, { status, body }: GatewayReply): void;
     /** After a restore, a stream may have other events than those which an answer has named, so such a run is not judged. */
     findBreaches(): Iterable<Breach>;
   }
