@@ -14,8 +14,8 @@ import { checkUndos } from './undos.ts';
 import { checkViewOrder } from './view-order.ts';
 
 /**
- * Checks a finished simulation. Causes are reported before their possible effects: errors, then the ledger's
- * invariants, then the driver's checks.
+ * Checks a finished simulation. Causes are reported before their possible effects: errors, then views that depend
+ * on an order, then the ledger's invariants, then the driver's checks.
  * @param restless the breach to report if the run did not settle. Work in flight is then not reported separately, and
  * the driver's checks are skipped unless the driver ignores this breach.
  */
@@ -37,8 +37,8 @@ export async function findBreaches(
     ...simulation.breaches,
     ...checkLosses(simulation),
     ...checkDeadLetters(simulation),
-    ...ledgerBreaches(ledger).flatMap((breach) => (system.versions ? judgeAfterRelease(system, breach) : breach)),
     ...checkViewOrder(simulation),
+    ...ledgerBreaches(ledger).flatMap((breach) => (system.versions ? judgeAfterRelease(system, breach) : breach)),
     ...checkUndos(simulation),
     ...simulation.owners.findBreaches(),
     ...(restless ? [] : checkOpenWaits(simulation)),
