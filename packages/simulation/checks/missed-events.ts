@@ -8,9 +8,17 @@ import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { StoredEvent } from '@tradewind/event-store/memory/durable.ts';
 import type { Timer } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import type { Simulation } from '../runtime/simulation.ts';
+import type { Plan } from '../plan/plan.ts';
 import type { Breach } from './breach.ts';
 import { findSaga } from './find-saga.ts';
+
+/** The parts of a simulation that the check uses. */
+interface Simulation {
+  plan: Plan;
+  system: { services: readonly DeclaredService[] };
+  durable: SystemMemory;
+  activeFaults: { databaseSkewMs: number };
+}
 
 /** A saga's wait for an event. */
 export interface Wait {

@@ -5,14 +5,25 @@ import { storedNameOf } from '@tradewind/core/parts/stored-names.ts';
 import { qualifiedName } from '@tradewind/core/sagas/needs.ts';
 import { parseCommandId } from '@tradewind/core/sagas/runtime/commands.ts';
 import type { Saga } from '@tradewind/core/sagas/saga.ts';
+import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { PublicRoute } from '@tradewind/core/systems/runtime/manifest.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
-import type { GatewayReply, GatewayRequest } from '../client/gateway-client.ts';
-import type { Simulation } from '../runtime/simulation.ts';
+import type { Plan } from '../plan/plan.ts';
 import type { Breach } from './breach.ts';
 import { foldStored } from './fold-stored.ts';
+import type { SagaCommandRecord } from './saga-commands.ts';
+
+/** The parts of a simulation that the watch uses. */
+interface Simulation {
+  plan: Plan;
+  system: { services: readonly DeclaredService[] };
+  durable: SystemMemory;
+  sagaCommands: SagaCommandRecord;
+  declarationOf(service: string): DeclaredService | undefined;
+}
 
 /** A customer's request through a declared route with `owner`, which was answered with a success. */
 interface OwnedRequest {
@@ -35,9 +46,9 @@ export class OwnerWatch {
   }
 
   noteExchange(
-    { method, path, as = '' }: GatewayRequest,
+    { method, path, as = '' }: { method: string; path: string; as?: string },
     route: PublicRoute | undefined,
-    { status, body }: GatewayReply,
+    { status, body }: { status: number; body: unknown },
   ): void {
     const caller = readCustomer(as);
     if (!caller || status >= 300) return;

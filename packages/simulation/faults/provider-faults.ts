@@ -1,12 +1,12 @@
 import type { WatchedCall } from '@tradewind/core/workers/limits.ts';
 import type { Dependency } from '../plan/targets.ts';
 import type { PortOperation } from '../runtime/port-operation.ts';
-import type { SimulatedProcess } from '../runtime/process.ts';
 
 /** A call of a user's port that a worker makes. */
 export interface ProviderCall {
   operation: PortOperation;
-  process: SimulatedProcess;
+  /** The timers of the calling process, and what runs at its end. */
+  process: { later(us: number, task: () => void): void; atEnd(task: () => void): void };
   madeFor: WatchedCall;
 }
 

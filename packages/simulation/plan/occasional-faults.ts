@@ -4,8 +4,14 @@ import { drawDeadKeys, drawHungCall, drawOddRetryAfter } from './draw-provider-f
 import { drawDatabaseClockJump, drawFreeze, drawTopicLag } from './draw-time-faults.ts';
 import { chance } from './draw.ts';
 import type { Fault } from './faults.ts';
-import type { Plan } from './plan.ts';
 import type { FaultTargets } from './targets.ts';
+
+/** The parts of a plan that these faults depend on, or change. */
+interface Drawn {
+  seed: number;
+  replicas: Record<string, number>;
+  faults: Fault[];
+}
 
 /** The faults that a seed has once at most, each with the share of the seeds that have it. The long ones are rare. */
 const OCCASIONAL: [kind: string, share: number, draw: (random: Random, targets: FaultTargets) => Fault[]][] = [
@@ -18,7 +24,7 @@ const OCCASIONAL: [kind: string, share: number, draw: (random: Random, targets: 
 ];
 
 /** Adds the occasional faults of its seed to a plan. A service that freezes gets a second replica, which takes over. */
-export function withOccasionalFaults(plan: Plan, targets: FaultTargets): Plan {
+export function withOccasionalFaults<Plan extends Drawn>(plan: Plan, targets: FaultTargets): Plan {
   const added = OCCASIONAL.flatMap(([kind, share, draw]) => {
     const random = seededRandom(`${plan.seed}:${kind}`);
     return chance(random, share) ? draw(random, targets) : [];

@@ -23,7 +23,7 @@ export function createReleasePlan(
   { order, rollsBack }: ReleaseRules,
 ): Plan {
   const plan = createUsualPlan(seed, versions.old);
-  const occasional = withOccasionalFaults({ ...plan, faults: [] }, versions.old.targets).faults;
+  const occasional = withOccasionalFaults<Plan>({ ...plan, faults: [] }, versions.old.targets).faults;
   const random = seededRandom(`${seed}:release`);
   const names = new Set(
     [versions.old, versions.new].flatMap(({ targets }) => targets.services.map(({ name }) => name)),
