@@ -8712,18 +8712,38 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
 }
 
 declare module 'tradewind/internal/simulation/checks/owners.ts' {
+  import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
+  import type { DeclaredService } from 'tradewind/internal/core/services/service.ts';
   import type { PublicRoute } from 'tradewind/internal/core/systems/runtime/manifest.ts';
-  import type { GatewayReply, GatewayRequest } from 'tradewind/internal/simulation/client/gateway-client.ts';
-  import type { Simulation } from 'tradewind/internal/simulation/runtime/simulation.ts';
+  import type { Plan } from 'tradewind/internal/simulation/plan/plan.ts';
   import type { Breach } from 'tradewind/internal/simulation/checks/breach.ts';
+  import type { SagaCommandRecord } from 'tradewind/internal/simulation/checks/saga-commands.ts';
+  /** The parts of a simulation that the watch uses. */
+  interface Simulation {
+    plan: Plan;
+    system: {
+      services: readonly DeclaredService[];
+    };
+    durable: SystemMemory;
+    sagaCommands: SagaCommandRecord;
+    declarationOf(service: string): DeclaredService | undefined;
+  }
   /** Checks that a request through a route with `owner` neither shows nor changes what another customer owns. */
   export class OwnerWatch {
     #private;
     constructor(simulation: Simulation);
-    noteExchange({ method, path, as }: GatewayRequest, route: PublicRoute | undefined, { status, body }: GatewayReply): void;
+    noteExchange({ method, path, as }: {
+      method: string;
+      path: string;
+      as?: string;
+    }, route: PublicRoute | undefined, { status, body }: {
+      status: number;
+      body: unknown;
+    }): void;
     /** After a restore, a stream may have other events than those which an answer has named, so such a run is not judged. */
     findBreaches(): Iterable<Breach>;
   }
+  export {};
 }
 
 declare module 'tradewind/internal/simulation/checks/saga-commands.ts' {
@@ -8994,11 +9014,14 @@ declare module 'tradewind/internal/simulation/faults/provider-faults.ts' {
   import type { WatchedCall } from 'tradewind/internal/core/workers/limits.ts';
   import type { Dependency } from 'tradewind/internal/simulation/plan/targets.ts';
   import type { PortOperation } from 'tradewind/internal/simulation/runtime/port-operation.ts';
-  import type { SimulatedProcess } from 'tradewind/internal/simulation/runtime/process.ts';
   /** A call of a user's port that a worker makes. */
   export interface ProviderCall {
     operation: PortOperation;
-    process: SimulatedProcess;
+    /** The timers of the calling process, and what runs at its end. */
+    process: {
+      later(us: number, task: () => void): void;
+      atEnd(task: () => void): void;
+    };
     madeFor: WatchedCall;
   }
   /** What a provider does instead of answering: it fails without an effect, or it begins its work only after a wait. */
