@@ -3,6 +3,7 @@ import {
   aggregate,
   contract,
   counter,
+  get,
   personal,
   post,
   Refusal,
@@ -10,6 +11,7 @@ import {
   saga,
   service,
   settings,
+  versions,
   withLocalCommands,
   z,
 } from 'tradewind';
@@ -161,4 +163,26 @@ test.each([
   expect((await close()).status).toBe(404);
   await join();
   expect((await close()).status).toBe(status);
+});
+
+test('an aggregate that leaves values sealed can write the old version of an event, and stores it sealed', async () => {
+  const joined = z.object({ memberId, name: personal(z.string(), { subject: 'memberId' }) });
+  const next = versions(joined).next(joined.extend({ level: z.int() }), (old) => ({ ...old, level: 1 }), {
+    writeOld: ({ level, ...old }) => old,
+  });
+  const club = contract('club', { commands: { Join: joined }, events: { Joined: next } });
+  const members = aggregate(club, 'member', {
+    id: 'memberId',
+    initial: { name: '' },
+    leavesSealed: true,
+    decide: { Join: (data) => club.Joined({ ...data, level: 1 }) },
+    evolve: { Joined: (_, { name }) => ({ name }) },
+  });
+  const replica = await bed.start(service(club, [members, post('/members', club.Join), get('/members/{id}', members)]));
+  expect((await bed.request(replica, 'POST /members', { body: { memberId: 'm1', name: 'Lovelace' } })).status).toBe(
+    200,
+  );
+  expect((await bed.request(replica, 'GET /members/m1')).body).toMatchObject({ state: { name: 'Lovelace' } });
+  expect(bed.stored('club')).toMatchObject([{ type: 'tradewind.club.joined.v1', data: { name: { subject: 'm1' } } }]);
+  expect(JSON.stringify(bed.stored('club'))).not.toContain('Lovelace');
 });

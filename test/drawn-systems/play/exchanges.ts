@@ -67,8 +67,15 @@ export class Exchanges {
       after,
     };
     this.all.push(exchange);
-    if (action.isRepeated) exchange.repeat = await this.#client.send(request);
+    if (action.isRepeated) await this.#repeat(exchange);
     return exchange;
+  }
+
+  /** A refusal is not stored, so a repeat may succeed. Its answer then is the one that counts. */
+  async #repeat(exchange: Exchange): Promise<void> {
+    const reply = await this.#client.send(exchange.request);
+    if (exchange.reply.status < 300 || reply.status >= 300) exchange.repeat = reply;
+    else Object.assign(exchange, { reply, answered: this.#now() });
   }
 
   /** Finds the visit's last write to an aggregate that a view folds, if the action reads that view. */

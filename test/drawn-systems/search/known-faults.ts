@@ -49,7 +49,11 @@ export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'view-needs-rows-in-any-order', oracle: 'views-ignore-the-order-of-keys', given: needsRows },
   { name: 'reaction-keeps-older-value', oracle: ORDER, traits: ['by-default'] },
   { name: 'newer-passes-overdue-call', oracle: ORDER, traits: ['overdue'] },
-  { name: 'woken-process-calls-late', oracle: ORDER, traits: ['woken'] },
+  ...[ORDER, LIMITS, 'an-undo-follows-its-step'].map((oracle) => ({
+    name: 'woken-process-calls-late',
+    oracle,
+    traits: ['woken'],
+  })),
   { name: 'clock-set-back-reorders', oracle: ORDER, given: hasFault('database-clock-jump') },
   { name: 'clock-set-back-reorders', oracle: 'keys-keep-their-order', given: hasFault('database-clock-jump') },
   { name: 'woken-process-calls-late', oracle: 'calls-need-their-lease' },

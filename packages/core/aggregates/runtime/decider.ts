@@ -158,7 +158,9 @@ export class AggregateDecider implements RunningAggregate {
       const stored = this.#sealing ? await this.#seal(events) : events;
       const copies = stored.map((event) => ({ ...event, data: asStored(event.type, event.data) }));
       const after = checkFoldable(() => this.#states.evolve(before, copies));
-      const encoded = new EventWriter(this.#context, id, this.#correlate(lineage, data)).events(stored);
+      const encoded = new EventWriter(this.#context, id, this.#correlate(lineage, data)).events(
+        this.#toWrite(events, stored),
+      );
       const write = { stream: before.stream, expected: before.version, events: encoded };
       const levels = this.#unique && (await this.#unique.reserve(before, after));
       return { before, after, events, write, levels, committed: () => this.#states.cacheCommitted(before, after) };
@@ -181,6 +183,14 @@ export class AggregateDecider implements RunningAggregate {
       data: await this.#sealing?.seal(eventTypeOf(this.#context.contract, event), event.data),
     });
     return Promise.all(events.map(seal));
+  }
+
+  /** `writeOld` needs the values in clear, so the store seals such an event once it has its old form. */
+  #toWrite(events: Named[], sealed: Named[]): Named[] {
+    if (events === sealed) return events;
+    return events.map((event, index) =>
+      eventTypeOf(this.#context.contract, event).definition.writeOld ? event : (sealed[index] ?? event),
+    );
   }
 
   #correlate(lineage: Lineage, command: unknown): Lineage {

@@ -8,6 +8,8 @@ import { added, PartAdded, type Reading } from '../part-added.ts';
 import type { PartContext } from '../part.ts';
 
 const MOST_PARTS = 10_000;
+/** How far an event's time may lie before the moment at which the log gets it, for a part that is just starting. */
+export const LATE_MS = 60_000;
 
 /** A start with another declaration than the one before. `at` is in epoch milliseconds. */
 export type Start = Omit<z.output<typeof added>, 'part'> & { at: number };
@@ -87,4 +89,16 @@ async function noteStart(
 
 function toStart({ time, data }: Pick<Envelope, 'time' | 'data'>): Start {
   return { ...added.parse(data), at: Date.parse(time) };
+}
+
+/**
+ * Whether an event counts as having happened since a time. The log's time covers a writer whose clock is behind, and the
+ * event's own time covers a recovery that has appended old events again.
+ * @param record `at` is the log's time, if it is known.
+ */
+export function isSince(
+  { at = -Infinity, envelope }: { at?: number | undefined; envelope: Envelope },
+  since: number,
+): boolean {
+  return Date.parse(envelope.time) >= (at >= since ? since - LATE_MS : since);
 }

@@ -11,7 +11,7 @@ import { checkMadeData } from '../../parts/own-events.ts';
 import { storedNameOfEvent, type Reading } from '../../parts/part-added.ts';
 import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { createEventConsumer } from '../../parts/runtime/event-consumer.ts';
-import { findFirstStart, readStarts } from '../../parts/runtime/first-start.ts';
+import { findFirstStart, isSince, LATE_MS, readStarts } from '../../parts/runtime/first-start.ts';
 import { LeftOutEvents } from '../../parts/runtime/left-out.ts';
 import { isOld, hasExpired } from '../../retention/runtime/late-messages.ts';
 import type { ReactionDefinition } from '../reaction.ts';
@@ -20,9 +20,6 @@ import { listChanges, toSending, type ReactionChange } from './changes.ts';
 import { checkPast } from './check-past.ts';
 import { checkRename } from './check-rename.ts';
 import { reportLostCauses } from './lost-causes.ts';
-
-/** How far an event's time may lie before the moment at which the log gets it, for a reaction that is just starting. */
-const LATE_MS = 60_000;
 
 /** A reaction, with what a recovery asks of it. */
 export interface CreatedReaction extends CreatedPart<undefined> {
@@ -161,12 +158,4 @@ async function findSince(definition: ReactionDefinition, context: PartContext, g
   if (found.isNow && since > -Infinity)
     await context.log.seek(group, topicOf(event.service), { time: since - LATE_MS }).catch(() => undefined);
   return since;
-}
-
-/**
- * Whether an event counts as having happened since a time. The log's time covers a writer whose clock is behind, and the
- * event's own time covers a recovery that has appended old events again.
- */
-function isSince({ at, envelope }: LogRecord, since: number): boolean {
-  return Date.parse(envelope.time) >= (at >= since ? since - LATE_MS : since);
 }

@@ -4,7 +4,7 @@ import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { storedNameOfEvent } from '../../parts/part-added.ts';
 import type { PartContext } from '../../parts/part.ts';
-import { findFirstStart, readStarts, type Start } from '../../parts/runtime/first-start.ts';
+import { findFirstStart, isSince, readStarts, type Start } from '../../parts/runtime/first-start.ts';
 import { hasReadTopicOf, readPastEvents } from '../../parts/runtime/past-events.ts';
 import { toStreamId } from '../../parts/stream-id.ts';
 import type { SagaDefinition, Trigger } from '../definition.ts';
@@ -43,9 +43,13 @@ export class Beginnings {
     }
   }
 
-  /** Whether an event is recent enough to start a saga. It is valid after `start`. */
-  counts({ type, time }: Envelope): boolean {
-    return this.#since.size === 0 || Date.parse(time) >= (this.#since.get(parseWireType(type).type) ?? -Infinity);
+  /**
+   * Whether an event is recent enough to start a saga. It is valid after `start`.
+   * @param at when the log got the event.
+   */
+  counts(envelope: Envelope, at?: number): boolean {
+    if (this.#since.size === 0) return true;
+    return isSince({ at, envelope }, this.#since.get(parseWireType(envelope.type).type) ?? -Infinity);
   }
 
   /** Returns those of these events that may start a saga, for a process that does not run the saga. */

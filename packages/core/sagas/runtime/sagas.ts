@@ -208,11 +208,16 @@ export class Sagas implements Kin {
     });
   }
 
-  /** Handles an event from the log. It takes effect once, however often it is delivered. */
-  async handleEvent(envelope: Envelope & TakenAttribute): Promise<void> {
-    const all = this.#inputs.read(envelope).filter((each) => !('start' in each) || this.beginnings.counts(envelope));
+  /**
+   * Handles an event from the log. It takes effect once, however often it is delivered.
+   * @param at when the log got the event.
+   */
+  async handleEvent(envelope: Envelope & TakenAttribute, at?: number): Promise<void> {
+    const all = this.#inputs
+      .read(envelope)
+      .filter((each) => !('start' in each) || this.beginnings.counts(envelope, at));
     if (this.#inputs.isTrigger(envelope)) {
-      if (all.length === 0) return this.beginnings.counts(envelope) ? this.#leftOut.add(envelope) : undefined;
+      if (all.length === 0) return this.beginnings.counts(envelope, at) ? this.#leftOut.add(envelope) : undefined;
       if (this.#leftOut.mayHave(envelope) && (await this.#leftOut.has(envelope))) return;
     }
     await this.#handleAll(all, envelope);
