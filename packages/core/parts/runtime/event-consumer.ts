@@ -24,6 +24,8 @@ interface EventConsumer {
   isUrgent?: SubscribeOptions['isUrgent'];
   /** Called at the start, for positions that override those of the group. */
   findPositions?(): Promise<SubscribeOptions['loadPosition']>;
+  /** Returns the key whose records keep their order. Default: the correlation id. */
+  keyOf?(record: LogRecord): string;
   /** Leaves out records before they can be parked. */
   wants?(record: LogRecord): boolean;
   /** @param batch is the same for all records that are handled together */
@@ -33,15 +35,15 @@ interface EventConsumer {
 }
 
 /**
- * Creates a consumer group that hands some events to `handle`, at least once, and in order for each correlation id. An
- * event on which `handle` fails is parked, with the later ones of its id.
+ * Creates a consumer group that hands some events to `handle`, at least once, and in order for each key. An event on which
+ * `handle` fails is parked, with the later ones of its key.
  */
 export function createEventConsumer(context: PartContext, consumer: EventConsumer) {
   const { group, events, name = group, width = 50, concerns = isOneOf(events), isUrgent, wants } = consumer;
-  const { handle, finish } = consumer;
+  const { handle, finish, keyOf = correlationKey } = consumer;
   const { log, lot, runtime } = context;
   const { tracer } = runtime;
-  const parking = new Parking({ lot, group, key: correlationKey, events, ...runtime });
+  const parking = new Parking({ lot, group, key: keyOf, events, ...runtime });
   const topics = topicsOfEvents(events);
   const cares = (record: LogRecord) => concerns(record.envelope) && (wants?.(record) ?? true);
   const handlerOf = (batch: object) => {

@@ -1,4 +1,5 @@
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
+import { correlationKey } from '@tradewind/log/correlation-key.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
@@ -25,6 +26,8 @@ import { reportLostCauses } from './lost-causes.ts';
 export interface CreatedReaction extends CreatedPart<undefined> {
   command: CommandType;
   leftOut: LeftOutEvents;
+  /** Returns the key under which a record is parked. Later records of that key wait behind it. */
+  keyOf(record: LogRecord): string;
   listChanges(): Promise<ReactionChange[]>;
   /** Returns those of these records that are the reaction's and were not left out, and whether today's code has a command for each. */
   findDue(records: LogRecord[]): Promise<{ record: LogRecord; hasCommand: boolean }[]>;
@@ -58,11 +61,15 @@ export function createReaction(definition: ReactionDefinition, group: string, co
   const finish = async (batch: object) =>
     void (placed.has(batch) && (await context.tasks.publish(placed.get(batch) ?? [])));
   const wants = (record: LogRecord) => isSince(record, since);
-  const consumer = createEventConsumer(context, { group, events: [event], wants, handle, finish });
+  // A worker that keeps the order must not get a later event of an aggregate while an earlier one is parked, whatever has caused them.
+  const keepsOrder = () => context.backlogs?.of(command.queue)?.policy.limits?.each?.atOnce === 1;
+  const keyOf = (record: LogRecord) => (keepsOrder() ? record.key : correlationKey(record));
+  const consumer = createEventConsumer(context, { group, events: [event], keyOf, wants, handle, finish });
   return {
     ...consumer,
     command,
     leftOut,
+    keyOf,
     listChanges: async () => listChanges(await readStarts(context, group), toSending(command, definition.toData)),
     async findDue(records) {
       const starts = await readStarts(context, group);

@@ -2,7 +2,6 @@ import { actAs } from '@tradewind/chassis/acting.ts';
 import { listArchivedByHand } from '@tradewind/core/commands/dead-letters/archive.ts';
 import { receiptLevels } from '@tradewind/core/commands/runtime/receipt-store.ts';
 import type { CreatedReaction } from '@tradewind/core/reactions/runtime/create.ts';
-import { correlationKey } from '@tradewind/log/correlation-key.ts';
 import { AWAITS_PERSON } from '@tradewind/log/parking/port.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
@@ -93,7 +92,8 @@ export class ReactionReview {
       const reason = `${verdict.why}. ${verdict.cure}.`;
       const failure = { code: AWAITS_PERSON, reason, attempts: 0, firstAt: now, lastAt: now };
       const { id, correlationid } = record.envelope;
-      if ((await lot?.park(group, { record, key: correlationKey(record), failure, at: now })) !== 'parked') continue;
+      if ((await lot?.park(group, { record, key: this.#reaction.keyOf(record), failure, at: now })) !== 'parked')
+        continue;
       const detail = `The event ${id} is parked for ${group}. ${reason} After a drop, redrive the later events of its key.`;
       this.losses.push({ kind: 'outside', service, subject: correlationid, detail });
     }
