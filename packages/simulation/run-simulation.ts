@@ -104,7 +104,10 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   simulation.activeFaults.end();
   const drainedMs = clock.now() - calmAt - drain.jumpedMs;
   const restless = left.length > 0 ? notAtRest('comes-to-rest', left) : undefined;
-  const { breaches, ledger } = await whileTimePasses(simulation, findBreaches(simulation, restless));
+  const { breaches, ledger } = await whileTimePasses(
+    simulation,
+    findBreaches(simulation, restless, clients.gateway.accepted),
+  );
   const result = resultSoFar(simulation);
   return withExpiry(
     { simulation, supervisor, clients },

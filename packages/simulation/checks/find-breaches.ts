@@ -5,10 +5,12 @@ import { decodeTask } from '@tradewind/tasks/message.ts';
 import type { CheckResult } from '@tradewind/upkeep/ledger/check-result.ts';
 import { check } from '@tradewind/upkeep/ledger/check.ts';
 import { memorySources } from '@tradewind/upkeep/ledger/memory/sources.ts';
+import type { GatewayRequest } from '../client/gateway-client.ts';
 import { judgeAfterRelease } from '../releases/verdict.ts';
 import { checkLosses, withoutExcused } from '../restores/verdict.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Breach } from './breach.ts';
+import { checkClearCopies } from './clear-copies.ts';
 import { checkOpenWaits } from './missed-events.ts';
 import { checkUndos } from './undos.ts';
 import { checkViewOrder } from './view-order.ts';
@@ -18,10 +20,12 @@ import { checkViewOrder } from './view-order.ts';
  * on an order, then the ledger's invariants, then the driver's checks.
  * @param restless the breach to report if the run did not settle. Work in flight is then not reported separately, and
  * the driver's checks are skipped unless the driver ignores this breach.
+ * @param requests those that were answered with a success.
  */
 export async function findBreaches(
   simulation: Simulation,
   restless: Breach | undefined,
+  requests: readonly GatewayRequest[],
 ): Promise<{ breaches: Breach[]; ledger: CheckResult }> {
   const { system, durable, clock, driven } = simulation;
   const lost = new Set(simulation.restores.vanished.map(({ event }) => event.correlationid));
@@ -41,6 +45,7 @@ export async function findBreaches(
     ...ledgerBreaches(ledger).flatMap((breach) => (system.versions ? judgeAfterRelease(system, breach) : breach)),
     ...checkUndos(simulation),
     ...simulation.owners.findBreaches(),
+    ...(await checkClearCopies(simulation, requests)),
     ...(restless ? [] : checkOpenWaits(simulation)),
     ...atRest,
   ];

@@ -17,6 +17,7 @@ const INVARIANTS: Record<string, string> = {
   'only-poison-is-parked': 'each event can be handled by those who read it',
   'views-ignore-the-order-of-keys': 'a view gives the same row in each order of events that have different keys',
   'tenants-stay-apart': "no tenant gets to see or change another tenant's data",
+  'personal-values-stay-sealed': 'no value of a personal field is stored in clear, where an erasure would leave it',
   'owners-stay-apart': "through a route with an owner, no customer gets to see or change another's data",
   'sagas-miss-no-event': 'a saga gets each event that comes after what started it',
   'undos-match-their-steps': "an undo that shares its step's data function has the data of that step",

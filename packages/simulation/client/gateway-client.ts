@@ -44,7 +44,7 @@ export class GatewayClient {
   readonly #simulation: Simulation;
   readonly #random;
   /** The requests that were answered with a success. */
-  readonly #accepted: GatewayRequest[] = [];
+  readonly accepted: GatewayRequest[] = [];
   /** The requests that have started a saga under an id of their own choice. */
   readonly starts: GatewayRequest[] = [];
   /** How many requests have no final answer yet. */
@@ -93,13 +93,13 @@ export class GatewayClient {
   }
 
   acceptedUnder(key: string): GatewayRequest[] {
-    return this.#accepted.filter((request) => request.key === key);
+    return this.accepted.filter((request) => request.key === key);
   }
 
   async #retry(asked: GatewayRequest): Promise<GatewayReply> {
     for (let attempt = 0; ; attempt += 1) {
       const reply = await this.sendOnce(asked);
-      if (reply && reply.status < 300) this.#accepted.push(asked);
+      if (reply && reply.status < 300) this.accepted.push(asked);
       if (reply && !RETRYABLE_STATUSES.has(reply.status)) return reply;
       // A read that waits for a write which a restore has lost would wait for ever.
       if (reply && asked.method === 'GET' && this.#simulation.restores.concernsVanished(asked.path)) return reply;

@@ -75,6 +75,7 @@ export const KNOWN_FAULTS: KnownFault[] = [
   },
   { name: 'undo-differs-from-its-step', oracle: 'undos-match-their-steps', given: isRelease },
   { name: 'rejection-escapes-shows', oracle: 'a-route-shows-only-its-fields', traits: ['in-a-detail'] },
+  { name: 'erasure-leaves-sagas-detail', oracle: 'personal-values-stay-sealed', given: says(/detail$/) },
   { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },
   { name: 'renamed-field-loses-values', oracle: RELEASE, traits: ['renamed-field'] },
   // A release that renames a field starts, and then cannot read the commands that were on their way.

@@ -1,5 +1,6 @@
 import type { Port } from '@tradewind/core/parts/part.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
+import { findText } from '@tradewind/simulation/checks/find-text.ts';
 import type { Clients } from '@tradewind/simulation/client/clients.ts';
 import { toRawContent } from '@tradewind/simulation/client/gateway-client.ts';
 import { feed } from '@tradewind/simulation/client/outsiders.ts';
@@ -18,7 +19,6 @@ import type { Client, Reply, Request } from '../client.ts';
 import { Exchanges } from '../exchanges.ts';
 import { erase, inspect } from '../inspect.ts';
 import { Provider, type ProviderRequest } from '../provider.ts';
-import { findText } from './find-text.ts';
 import type { Trial } from '../trial.ts';
 
 /** A simulation jumps over long waits, so a beat can be far longer than any clock is wrong. */
