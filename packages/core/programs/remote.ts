@@ -52,7 +52,7 @@ export function remote(contract: Contract, options: RemoteOptions = {}): Declare
     refuseDeclaration(`${nameOf(broadcast)} has an exchange of its own, which a remote service cannot read`);
   const { deadline = '30s', limits, retries, key, tenants, abandoned } = options;
   const calls = { deadline, limits, retries };
-  checkKey(name, limits?.each?.by, Object.values(commands));
+  checkKey(name, limits, Object.values(commands));
   const handling = toHandling(`the remote service ${name}`, 'program', options.replaces, ['handler', 'worker']);
   const program = toProgram(name, name, options);
   const variables = settings(programSettings(program));
@@ -110,7 +110,8 @@ function needsStandIn(): never {
 
 type ProgramLimits = NonNullable<RemoteOptions['limits']>;
 
-function checkKey(service: string, by: unknown, commands: CommandType[]): void {
+function checkKey(service: string, limits: ProgramLimits | undefined, commands: CommandType[]): void {
+  const by = limits?.each?.by;
   if (typeof by === 'string' && by !== 'tenant')
     checkFieldOfSome(`limits.each.by of the remote service ${service}`, by, commands);
 }

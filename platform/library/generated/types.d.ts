@@ -4224,8 +4224,11 @@ declare module 'tradewind/internal/core/sagas/runtime/beginnings.ts' {
     constructor(definition: SagaDefinition, inputs: SagaInputs, context: Pick<PartContext, 'store' | 'log'>);
     /** @throws CodedError `declaration-invalid` if a new trigger has earlier events, and does not say whether they count */
     start(context: PartContext): Promise<void>;
-    /** Whether an event is recent enough to start a saga. It is valid after `start`. */
-    counts({ type, time }: Envelope): boolean;
+    /**
+     * Whether an event is recent enough to start a saga. It is valid after `start`.
+     * @param at when the log got the event.
+     */
+    counts(envelope: Envelope, at?: number): boolean;
     /** Returns those of these events that may start a saga, for a process that does not run the saga. */
     since(events: Envelope[]): Promise<Envelope[]>;
   }
@@ -4570,8 +4573,11 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
     concerns(envelope: Envelope): boolean;
     /** Returns the `Sender` by which these sagas take events in a shared commit, unless an event must wait. */
     toSender(mustWait: (event: Envelope) => boolean): Sender;
-    /** Handles an event from the log. It takes effect once, however often it is delivered. */
-    handleEvent(envelope: Envelope & TakenAttribute): Promise<void>;
+    /**
+     * Handles an event from the log. It takes effect once, however often it is delivered.
+     * @param at when the log got the event.
+     */
+    handleEvent(envelope: Envelope & TakenAttribute, at?: number): Promise<void>;
     /** Whether a due timer would make a step give up while an answer that came in time may be unread. */
     mustHoldBack(timer: Timer, outage?: OwnOutage): Promise<boolean>;
     /**
@@ -8854,6 +8860,8 @@ declare module 'tradewind/internal/simulation/client/gateway-client.ts' {
   /** A simulated external client, which sends requests to the gateway and retries them until they are answered. */
   export class GatewayClient {
     #private;
+    /** The requests that were answered with a success. */
+    readonly accepted: GatewayRequest[];
     /** The requests that have started a saga under an id of their own choice. */
     readonly starts: GatewayRequest[];
     /** How many requests have no final answer yet. */

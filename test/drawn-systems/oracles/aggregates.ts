@@ -115,18 +115,21 @@ function storedBefore(observed: Observed, facts: Fact[], moment: number): Fact[]
 
 /** The answer of an aggregate is current: it counts each write that was answered before the question's cause was sent. */
 function* judgeQuestions(observed: Observed): Iterable<Finding> {
-  for (const worker of partsOf(observed.design, 'worker').filter(({ asks }) => asks)) {
-    const asked = partNamed(observed.design, worker.asks!);
+  for (const worker of partsOf(observed.design, 'worker').filter(({ asks }) => asks))
     for (const fact of changesOf(observed, worker)) {
-      const stream = changesOf(observed, asked).filter(
-        ({ tenant, data }) => tenant === fact.tenant && idIn(asked, data) === idIn(asked, fact.data),
-      );
-      const least =
-        'gone' in asked ? 0 : storedBefore(observed, stream, originOf(observed, fact.data)?.sent.number ?? 0).length;
+      const [least, most] = countsFor(observed, partNamed(observed.design, worker.asks!), fact);
       const { asked: count = 0 } = fact.data;
-      const isFixed = observed.design.extras?.includes('answer.run');
-      if (isFixed ? count !== FIXED_ANSWER : count < least || count > stream.length)
+      if (count < least || count > most)
         yield { oracle: 'an-answer-is-current', part: worker.name, detail: `${describeFact(fact)} was told ${count}` };
     }
-  }
+}
+
+/** Returns the least and the greatest answer that the worker of an event may have got. */
+function countsFor(observed: Observed, asked: Part, fact: Fact): [least: number, most: number] {
+  if (observed.design.extras?.includes('answer.run')) return [FIXED_ANSWER, FIXED_ANSWER];
+  const stream = changesOf(observed, asked).filter(
+    ({ tenant, data }) => tenant === fact.tenant && idIn(asked, data) === idIn(asked, fact.data),
+  );
+  const known = storedBefore(observed, stream, originOf(observed, fact.data)?.sent.number ?? 0);
+  return ['gone' in asked ? 0 : known.length, stream.length];
 }

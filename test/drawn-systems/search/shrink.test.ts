@@ -43,7 +43,7 @@ test('a large system shrinks to what its fault needs, and is written as a projec
   try {
     await writeExample(folder, trial, SIMULATED);
     const printed = execFileSync(TRADEWIND, ['simulate', '--seeds', '2', '--json'], { cwd: folder, encoding: 'utf8' });
-    const [{ name }] = trial.design.parts as [{ name: string }];
+    const { name } = trial.design.parts[0]!;
     expect(JSON.parse(printed)).toMatchObject({ holds: true, seen: { [`POST /${name}/do 200`]: 2 } });
   } finally {
     rmSync(folder, { recursive: true });
