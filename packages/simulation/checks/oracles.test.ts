@@ -15,6 +15,7 @@ import { releaseScenario } from '../releases/scenario.ts';
 import type { Breach } from './breach.ts';
 
 // Each invariant here fires on a known gap of the runtime, and holds in a run that differs in one thing.
+// The tests outside of a group play correct systems that look much like such a gap.
 
 const namesOf = ({ breaches }: { breaches: Breach[] }) => [...new Set(breaches.map(({ invariant }) => invariant))];
 
@@ -70,6 +71,30 @@ describe('a payment that is read before its order', () => {
     expect(await ofLedger(shop([status]), [])).toEqual([]);
     expect(await ofLedger(shop([status], ['/payments', '/orders']), [])).toEqual([]);
   });
+});
+
+test('a view has missed no event that its aggregate had before the one that makes the row, whatever the clocks say', async () => {
+  const page = z.object({ pageId: z.string() });
+  const pages = contract('pages', {
+    commands: { Edit: page, Publish: page },
+    events: { Edited: page, Published: page },
+  });
+  const decide = { Edit: pages.Edited, Publish: pages.Published };
+  const published = view('published', {
+    from: [pages],
+    row: z.object({ edits: z.int() }),
+    key: 'pageId',
+    on: { Published: () => ({ edits: 0 }), Edited: (row) => row && { edits: row.edits + 1 } },
+  });
+  const drafts = aggregate(pages, 'page', { id: 'pageId', initial: {}, decide, evolve: {} });
+  const parts = [drafts, published, post('/edits', pages.Edit), post('/publications', pages.Publish)];
+  const site = withVisit([service(pages, parts)], async ({ post: send, sleep }) => {
+    await send('/edits', { pageId: 'p1' });
+    await sleep(1_000);
+    await send('/publications', { pageId: 'p1' });
+  });
+  const ahead: Fault = { kind: 'clock-jump', at: 0, replica: { service: 'pages', index: 0 }, ms: 500, byMs: 2_000 };
+  expect((await play(site, [ahead])).breaches).toEqual([]);
 });
 
 describe('a saga that takes money from an account', () => {
@@ -134,6 +159,33 @@ describe('a saga that takes money from an account', () => {
     ]);
     expect((await upgradeTo(20)).breaches).toEqual([]);
   });
+});
+
+test('an undo may differ from its step in what its schema fills in or changes', async () => {
+  const entry = z.object({ orderId: z.string() });
+  const bank = contract('bank', {
+    commands: {
+      Take: entry.extend({ memo: z.string().default('purchase'), code: z.string() }),
+      Return: entry.extend({ memo: z.string().default('refund'), code: z.string().toUpperCase() }),
+    },
+    events: { Taken: entry, Returned: entry },
+  });
+  const orders = contract('orders', {});
+  const decide = { Take: bank.Taken, Return: bank.Returned };
+  const data = ({ orderId }: z.output<typeof entry>) =>
+    ({ orderId, code: 'eur' }) as { orderId: string; code: string; memo: string };
+  const ordering = saga(orders, 'order', { input: entry, id: 'orderId' })
+    .step(bank.Take, { done: bank.Taken, data })
+    .undo(bank.Return, { done: bank.Returned, data })
+    .waitFor(bank.Returned, { key: 'orderId', timeout: '1h' });
+  const services = [
+    service(bank, [aggregate(bank, 'entry', { id: 'orderId', initial: {}, decide, evolve: {} })]),
+    service(orders, [post('/orders', ordering)]),
+  ];
+  const shop = withVisit(services, async ({ post: send }) => void (await send('/orders', {})));
+  const { breaches, story } = await play(shop, []);
+  expect(story.join('\n')).toContain('Returned');
+  expect(breaches).toEqual([]);
 });
 
 describe('a worker with limits', () => {

@@ -18,12 +18,16 @@ export function findMissedEvent(
   const made = maker ? foldStep(fold, maker, null) : FAILED;
   if (!maker || made === FAILED) return undefined;
   const needsRow = (event: Envelope) => foldStep(fold, event, null) === null && foldStep(fold, event, made) !== made;
-  const later = events.filter((event) => Date.parse(event.time) > Date.parse(maker.time) && needsRow(event));
-  const [first] = later;
-  if (!first) return undefined;
   const lanes = byKey(partitions);
   const lane = lanes.findIndex((each) => each.some(({ id }) => id === maker.id));
-  const index = lanes[lane]?.findIndex(({ id }) => id === maker.id) ?? 0;
+  const ownIds = lanes[lane]?.map(({ id }) => id) ?? [];
+  const index = ownIds.indexOf(maker.id);
+  // The events of the maker's own key are read in their true order, whatever the clocks of their writers have said.
+  const later = events.filter(
+    (event) => !ownIds.includes(event.id) && Date.parse(event.time) > Date.parse(maker.time) && needsRow(event),
+  );
+  const [first] = later;
+  if (!first) return undefined;
   const explains = (waiting: Envelope[]) =>
     search(fold, lanes, {
       stored,
