@@ -105,7 +105,7 @@ describe('a saga that takes money from an account', () => {
   });
   const orders = contract('orders', {});
 
-  function shop({ customer = 'ada', fee = 0 }) {
+  function shop({ customer = 'ada', fee = 0, isOwned = true }) {
     const accounts = aggregate(bank, 'account', {
       id: 'accountId',
       initial: { customerId: '', cents: 0 },
@@ -122,7 +122,10 @@ describe('a saga that takes money from an account', () => {
       .undo(bank.Return, { done: bank.Returned, data })
       .waitFor(bank.Opened, { key: 'accountId', timeout: '1h' });
     const services = [
-      service(bank, [accounts, post('/accounts', bank.Open)]),
+      service(bank, [
+        accounts,
+        post('/accounts', bank.Open, isOwned ? { owner: 'customerId', takes: 'all', shows: 'all' } : {}),
+      ]),
       service(orders, [post('/orders', ordering, { owner: 'customerId', takes: ['accountId', 'cents'] })]),
     ];
     return withVisit(services, async ({ post: send }) => {
@@ -140,6 +143,10 @@ describe('a saga that takes money from an account', () => {
       },
     ]);
     expect((await play(shop({ customer: 'ada' }), [])).breaches).toEqual([]);
+  });
+
+  test('may change an aggregate for which no route declares an owner', async () => {
+    expect((await play(shop({ customer: 'eve', isOwned: false }), [])).breaches).toEqual([]);
   });
 
   test('must return as much, after a release has changed its fee', async () => {

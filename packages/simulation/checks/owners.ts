@@ -1,4 +1,4 @@
-import { isAggregate } from '@tradewind/core/aggregates/aggregate.ts';
+import { isAggregate, type Aggregate } from '@tradewind/core/aggregates/aggregate.ts';
 import type { Served } from '@tradewind/core/http/served.ts';
 import { decodeWrite } from '@tradewind/core/http/write-token.ts';
 import { storedNameOf } from '@tradewind/core/parts/stored-names.ts';
@@ -81,7 +81,7 @@ export class OwnerWatch {
     const { system, durable } = this.#simulation;
     for (const { name, parts } of system.services)
       for (const [stream, events] of durable.of(name).store.streams) {
-        const aggregate = parts.filter(isAggregate).find((each) => stream.startsWith(`${storedNameOf(each)}-`));
+        const aggregate = listOwned(parts, request.field).find((each) => stream.startsWith(`${storedNameOf(each)}-`));
         const stateAfter = (length: number) => aggregate && foldStored(aggregate, events.slice(0, length));
         const owner = findOtherOwner(request, events, causes, stateAfter);
         if (owner !== undefined)
@@ -108,6 +108,14 @@ export class OwnerWatch {
       write && this.#simulation.durable.of(write.service).store.streams.get(write.stream)?.[write.version - 1];
     return event ? [event.causationid] : [];
   }
+}
+
+/** Lists the aggregates for which some route says that a field has their owner. Another may use that name for something else. */
+function listOwned(parts: DeclaredService['parts'], field: string): Aggregate[] {
+  const targets = parts.flatMap(({ serves }) => (serves?.route.owner === field ? [serves.target] : []));
+  return parts
+    .filter(isAggregate)
+    .filter((each) => [each, ...each.commands].some((target) => targets.includes(target)));
 }
 
 /** Reads the token of a simulated caller. @returns undefined for an operator, whom `owner` does not bind */

@@ -112,6 +112,10 @@ const FORGERIES: [oracle: string, forge: (observed: Observed) => unknown][] = [
   ['no-value-reaches-another', (run) => rewrite(run, '/list6', (text) => `${text} all~eve~unpaid.1`)],
   ['a-route-shows-only-its-fields', (run) => rewrite(run, '/stock2', (text) => `${text} staff-only`)],
   ['an-erasure-leaves-nothing', (run) => run.erasure!.left.push('events')],
+  [
+    'a-refused-request-has-no-effect',
+    (run) => (run.exchanges.find(({ action }) => action.part === 'stock2')!.reply.status = 409),
+  ],
   ['requests-get-their-answers', (run) => (run.exchanges[0]!.reply.status = 400)],
 ];
 

@@ -2,7 +2,7 @@ import type { Part } from '../design/design.ts';
 import { partNamed } from '../design/lookups.ts';
 import type { Exchange } from '../play/exchanges.ts';
 import { answerTo, mayBeRefused, reachesAnother, takeAnswer, type Effects } from './effects.ts';
-import type { Finding, Observed } from './observed.ts';
+import { traitsOf, type Finding, type Observed } from './observed.ts';
 
 /** Each write that was accepted has its one event, and each request has got an answer that the model allows. */
 export function* judgeRequests(observed: Observed, effects: Effects): Iterable<Finding> {
@@ -12,6 +12,7 @@ export function* judgeRequests(observed: Observed, effects: Effects): Iterable<F
     const told = `${request.method} ${request.path} of ${exchange.data.mark} gets ${reply.status}`;
     if (!statusesOf(observed, part, exchange).includes(reply.status))
       yield { oracle: 'requests-get-their-answers', part: part.name, detail: `${told}: ${reply.text.slice(0, 300)}` };
+    yield* judgeRefusal(observed, effects, exchange);
     if (!isRepeatedAlike(observed, part, exchange))
       yield {
         oracle: 'a-repeat-gets-the-same-answer',
@@ -26,6 +27,23 @@ export function* judgeRequests(observed: Observed, effects: Effects): Iterable<F
     )
       yield { oracle: 'each-cause-has-its-effect', part: part.name, detail: `${told}, and has no event` };
   }
+}
+
+/** An earlier attempt of a request may wait in a process that stands still, and come after the refusal of a later one. */
+function* judgeRefusal(
+  observed: Observed,
+  effects: Effects,
+  { action, request, reply, data }: Exchange,
+): Iterable<Finding> {
+  const fact =
+    reply.status >= 400 &&
+    action.does === 'do' &&
+    data.path === 'route' &&
+    effects.take('Did', { to: action.part, tenant: request.tenant, data });
+  if (!fact) return;
+  const detail = `${data.mark} gets ${reply.status}, and has an event`;
+  const traits = traitsOf({ stalled: !observed.isCalm && reply.status === 409 });
+  yield { oracle: 'a-refused-request-has-no-effect', part: action.part, detail, traits };
 }
 
 function takeEvent({ design }: Observed, effects: Effects, { action, request, data }: Exchange): boolean {
