@@ -110,12 +110,10 @@ export class OwnerWatch {
   }
 }
 
-/** Lists the aggregates for which some route says that a field has their owner. Another may use that name for something else. */
+/** Lists the aggregates for which a route of one of their commands says that a field has their owner. Another may use that name for something else. */
 function listOwned(parts: DeclaredService['parts'], field: string): Aggregate[] {
   const targets = parts.flatMap(({ serves }) => (serves?.route.owner === field ? [serves.target] : []));
-  return parts
-    .filter(isAggregate)
-    .filter((each) => [each, ...each.commands].some((target) => targets.includes(target)));
+  return parts.filter(isAggregate).filter((each) => each.commands.some((target) => targets.includes(target)));
 }
 
 /** Reads the token of a simulated caller. @returns undefined for an operator, whom `owner` does not bind */
