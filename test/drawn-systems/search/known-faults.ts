@@ -1,4 +1,4 @@
-import { partsOf } from '../design/lookups.ts';
+import { flatten, partsOf } from '../design/lookups.ts';
 import type { Finding } from '../oracles/observed.ts';
 import type { Trial } from '../play/trial.ts';
 
@@ -23,8 +23,9 @@ function needsRows({ design }: Trial): boolean {
   return partsOf(design, 'view').some(({ sources }) => sources.some(({ needsRow }) => needsRow));
 }
 
-function isRelease({ design }: Trial): boolean {
-  return design.release !== undefined;
+function changesFee({ design }: Trial): boolean {
+  const steps = partsOf(design, 'saga').flatMap((saga) => flatten(saga.steps));
+  return design.release !== undefined && steps.some((step) => 'change' in step && step.change === 'other-fee');
 }
 
 function renamesField({ design }: Trial): boolean {
@@ -65,7 +66,7 @@ export const KNOWN_FAULTS: KnownFault[] = [
   {
     name: 'undo-differs-from-its-step',
     oracle: 'an-undo-matches-its-step',
-    given: isRelease,
+    given: changesFee,
   },
   { name: 'saga-reaches-anothers-account', oracle: 'no-request-changes-anothers-data', traits: ['through-a-saga'] },
   {
@@ -73,7 +74,7 @@ export const KNOWN_FAULTS: KnownFault[] = [
     oracle: 'owners-stay-apart',
     given: (_, { part }) => part.startsWith('POST /order'),
   },
-  { name: 'undo-differs-from-its-step', oracle: 'undos-match-their-steps', given: isRelease },
+  { name: 'undo-differs-from-its-step', oracle: 'undos-match-their-steps', given: changesFee },
   { name: 'rejection-escapes-shows', oracle: 'a-route-shows-only-its-fields', traits: ['in-a-detail'] },
   { name: 'erasure-leaves-sagas-detail', oracle: 'personal-values-stay-sealed', given: says(/detail$/) },
   { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },
