@@ -73,8 +73,9 @@ export class ExpiryPlay {
     await this.#jumpTo(time + periodMs + passMs - 60_000);
     this.#loseData();
     await this.#pass(between(this.#random, 1, 60));
-    // The killed job's lease ends first.
-    await this.#jumpTo(this.#simulation.clock.now() + 60_000);
+    // The killed job's lease ends first, by the earliest of all clocks.
+    const { clock, activeFaults } = this.#simulation;
+    await this.#jumpTo(clock.now() + 60_000 - Math.min(0, activeFaults.databaseSkewMs));
     await this.#pass();
   }
 
