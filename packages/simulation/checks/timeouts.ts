@@ -112,7 +112,9 @@ export class TimeoutWatch {
         (input) =>
           'step' in input && baseOf(input.step) === step && (!('isAnswer' in input) || event.causationid === commandId),
       );
-    return [...own, ...published].some(
+    // A second copy of an event that came before the wait is no answer.
+    const firstCopies = new Map(published.toReversed().map((each) => [each.event.id, each]));
+    return [...own, ...firstCopies.values()].some(
       ({ at, event }) => at > begunAt && Math.max(at, Date.parse(event.time)) < dueAt && ends(event) && !isUsed(event),
     );
   }
