@@ -52,8 +52,10 @@ describe('declaring', () => {
     expect(() => view('v', { ...base, on: { Lost: () => undefined } })).toThrow('handles Lost, which is not an event');
     // @ts-expect-error The row has no such field.
     expect(() => view('v', { ...base, by: ['floor'] })).toThrow('has floor in "by"');
-    // @ts-expect-error Noted has no room.
-    view('v', { ...base, key: 'roomId', on: { Requested: (_, data) => data, Noted: (row) => row } });
+    expect(() =>
+      // @ts-expect-error Noted has no room.
+      view('v', { ...base, key: 'roomId', on: { Requested: (_, data) => data, Noted: (row) => row } }),
+    ).toThrow('is roomId, which bookings.Noted lacks');
     // @ts-expect-error The row lacks fields.
     view('v', { ...base, on: { Noted: (_, data) => data } });
     // @ts-expect-error The literal is none of the schema's.

@@ -25,17 +25,10 @@ export async function checkWorkGoesOn(simulation: Simulation): Promise<void> {
         : [],
     );
   const waited = new Set(listWaiting().map(({ id }) => id));
-  const listLeft = () => listWaiting().filter((command) => waited.has(command.id) && !hasAnswer(simulation, command));
+  const listLeft = () => listWaiting().filter(({ id }) => waited.has(id));
   await runUntil(simulation, () => listLeft().length === 0, timeLimit(simulation, LIVENESS_TIMEOUT_MS));
   for (const { sagaId: subject, what: detail } of listLeft())
     simulation.breaches.push({ invariant: 'work-goes-on', subject, detail });
-}
-
-/** Whether a saga has taken the answer to a command. Its timer may list the command until it fires, if another step still waits. */
-function hasAnswer({ durable }: Simulation, { id, queue }: { id: string; queue: string }): boolean {
-  const eventsOf = (service: string) => durable.of(service).store.events.map(({ event }) => event);
-  const answers = eventsOf(serviceOf(queue)).flatMap((event) => (event.causationid === id ? event.id : []));
-  return eventsOf(serviceOf(id)).some(({ causationid }) => answers.includes(causationid));
 }
 
 /** A command may take longer if its provider has asked for a wait, or if its answer waits for an operator's redrive. */

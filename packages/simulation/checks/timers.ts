@@ -2,7 +2,8 @@ import { toScheduleTimer } from '@tradewind/core/parts/schedule-names.ts';
 import type { StepDefinition } from '@tradewind/core/sagas/definition.ts';
 import { findStep } from '@tradewind/core/sagas/find-step.ts';
 import { isSaga } from '@tradewind/core/sagas/saga.ts';
-import { toFailedSaga, type TimerData } from '@tradewind/core/sagas/timer.ts';
+import { toFailedSaga, type AwaitedStep, type TimerData } from '@tradewind/core/sagas/timer.ts';
+import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { Timer } from '@tradewind/event-store/port.ts';
 import type { Simulation } from '../runtime/simulation.ts';
@@ -33,7 +34,7 @@ export function listTimers({ system, durable }: Simulation): AwaitedTimer[] {
   return system.services.flatMap((service) =>
     [...durable.of(service.name).store.timers.values()]
       .filter((timer) => !toScheduleTimer(timer))
-      .map((timer) => classify(service, timer)),
+      .map((timer) => classify(service, timer, durable)),
   );
 }
 
@@ -48,10 +49,10 @@ export function listTicks({ system, durable, schedules }: Simulation): { at: num
     }));
 }
 
-function classify({ name: service, parts }: DeclaredService, timer: Timer): AwaitedTimer {
+function classify({ name: service, parts }: DeclaredService, timer: Timer, durable: SystemMemory): AwaitedTimer {
   const { dueAt } = timer;
   if (!parts.some(isSaga)) return { for: 'time', dueAt, what: `${service} waits for its timer ${timer.id}` };
-  const { saga: stored = '', id = timer.id, awaited = [] } = timer.data as TimerData;
+  const { saga: stored = '', id = timer.id, awaited: listed = [] } = timer.data as TimerData;
   const { name, definition } = findSaga(parts, stored) ?? { name: stored };
   const failed = toFailedSaga(timer);
   if (failed)
@@ -61,6 +62,7 @@ function classify({ name: service, parts }: DeclaredService, timer: Timer): Awai
       id: failed.id,
       what: `${failed.step} of ${name} ${id} has failed: ${failed.detail}`,
     };
+  const awaited = withoutAnswered(listed, (step) => findStep(definition?.steps, step), service, durable);
   const what = `${name} ${id} waits at ${awaited.map(({ step }) => step).join(' and ')}`;
   const kinds = awaited.map(({ step }) => waitOf(findStep(definition?.steps, step)));
   const [command] = awaited.flatMap(({ step, commandId }) => {
@@ -68,6 +70,23 @@ function classify({ name: service, parts }: DeclaredService, timer: Timer): Awai
     return declared?.kind === 'command' ? { id: commandId, saga: name, sagaId: id, queue: declared.send.queue } : [];
   });
   return toAwaited(kinds, { dueAt, what, command });
+}
+
+/** A timer that also waits for a time or an event lists an answered command until it fires next. */
+function withoutAnswered(
+  listed: AwaitedStep[],
+  stepOf: (name: string) => StepDefinition | undefined,
+  service: string,
+  durable: SystemMemory,
+): AwaitedStep[] {
+  if (listed.every(({ step }) => waitOf(stepOf(step)) === 'answer') || listed.length < 2) return listed;
+  const eventsOf = (name: string) => durable.of(name).store.events.map(({ event }) => event);
+  const taken = new Set(eventsOf(service).map(({ causationid }) => causationid));
+  return listed.filter(({ step, commandId }) => {
+    const declared = stepOf(step);
+    if (declared?.kind !== 'command') return true;
+    return !eventsOf(declared.send.service).some(({ id, causationid }) => causationid === commandId && taken.has(id));
+  });
 }
 
 function toAwaited(

@@ -71,11 +71,13 @@ function findNextProbe({ state, now, held }: Backlog): number {
 
 /**
  * Sorts by priority. Within one, each key gets one row in a round, and the key that has waited longest begins. Probes have no
- * priority, since urgent commands that always fail would get them all.
+ * priority, since urgent commands that always fail would get them all. They have their own rounds, since those that must wait
+ * would use up the rounds of their key's new commands.
  */
 function inTurns(rows: Ready[], isProbing: boolean): Ready[] {
-  const rankOf = (lane: number) => (isProbing && isRetryLane(lane) ? USUAL_PRIORITY : priorityOf(lane));
-  const lines = [...Map.groupBy(rows, ({ key, lane }) => `${rankOf(lane)} ${key}`).values()];
+  const isProbe = (lane: number) => isProbing && isRetryLane(lane);
+  const rankOf = (lane: number) => (isProbe(lane) ? USUAL_PRIORITY : priorityOf(lane));
+  const lines = [...Map.groupBy(rows, ({ key, lane }) => `${isProbe(lane)} ${rankOf(lane)} ${key}`).values()];
   const placed = lines.flatMap((line) => {
     const turn = Math.min(...line.map((row) => row.turn));
     const hasOneLane = line.every(({ lane }) => lane === line[0]?.lane);
