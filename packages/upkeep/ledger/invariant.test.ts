@@ -149,8 +149,10 @@ test.each<[string, () => unknown]>([
 });
 
 test('a key that an event lacks, and a state of another shape, are type errors', () => {
-  // @ts-expect-error Cleaned has no bookingId.
-  invariant('x', { from: [rooms], key: 'bookingId', initial: 0, on: { Held: (n) => n, Cleaned: (n) => n }, holds });
+  expect(() =>
+    // @ts-expect-error Cleaned has no bookingId.
+    invariant('x', { from: [rooms], key: 'bookingId', initial: 0, on: { Held: (n) => n, Cleaned: (n) => n }, holds }),
+  ).toThrow('is bookingId, which rooms.Cleaned lacks');
   // @ts-expect-error The state is a number.
   invariant('x', { from: [rooms], key: 'roomId', initial: 0, on: { Held: (_, { roomId }) => roomId }, holds });
 });
