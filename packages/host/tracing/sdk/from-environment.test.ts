@@ -1,3 +1,4 @@
+/** @jest-environment ./test/jest/environment.js */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
