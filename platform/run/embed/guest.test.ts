@@ -1,3 +1,5 @@
+/** @jest-environment ./test/jest/environment.js */
+// The SDK that this file starts stays registered in its global object, where other tests would take it for an application's.
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { propagation, context, trace } from '@opentelemetry/api';
 import { startNodeSdk } from '@opentelemetry/sdk-node';

@@ -1,4 +1,3 @@
-/** @jest-environment ./test/jest/environment.js */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
