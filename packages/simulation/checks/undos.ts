@@ -36,13 +36,18 @@ export function* checkUndos({ system, sagaCommands: { copies } }: Simulation): I
  * Returns an undo with its step, if they share their `data` function. A function that reads the answers may be meant to give the
  * undo more than the step had, so it does not count.
  */
-function findSharingSteps({ services }: PreparedSystem, { saga, step }: CommandName): Pair | undefined {
-  const [service, name = ''] = saga.split('.');
-  const steps = findSaga(services.find((each) => each.name === service)?.parts ?? [], name)?.definition.steps;
+function findSharingSteps(system: PreparedSystem, { saga, step }: CommandName): Pair | undefined {
+  const steps = findStepsOf(system, saga);
   const undo = findStep(steps, step);
   const done = findStep(steps, undo?.undoes ?? '');
   if (undo?.kind !== 'command' || done?.kind !== 'command') return undefined;
   return undo.data === done.data && undo.data.length <= 1 ? { done, undo } : undefined;
+}
+
+/** @param saga its name, after that of its service and a dot. */
+function findStepsOf({ services }: PreparedSystem, saga: string) {
+  const [service, name = ''] = saga.split('.');
+  return findSaga(services.find((each) => each.name === service)?.parts ?? [], name)?.definition.steps;
 }
 
 /** Finds a field that both commands have, with other values. */

@@ -32,7 +32,9 @@ function* judgeBackoff({ name }: Caller, calls: Call[]): Iterable<Finding> {
   );
   if (!hurried) return;
   const detail = `${hurried.data.mark} has ${calls.length} calls`;
-  const traits = traitsOf({ 'retry-after': calls.filter(({ result }) => result === 'turned-away').length > BACKOFF.mostCalls / 2 });
+  const traits = traitsOf({
+    'retry-after': calls.filter(({ result }) => result === 'turned-away').length > BACKOFF.mostCalls / 2,
+  });
   yield { oracle: 'a-failing-command-backs-off', part: name, detail, traits };
 }
 
