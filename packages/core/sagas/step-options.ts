@@ -117,7 +117,7 @@ export interface WaitForOptions<Input, Answers, Event extends EventType> {
   timeout?: Duration;
   /** Computes the deadline, in place of `timeout`. */
   until?: Decide<Input, Answers, PointInTime>;
-  /** Keeps an event that comes up to 7 days before the saga starts. The event of a webhook is always kept. */
+  /** Lets an event count that came up to 7 days before the saga's start, or in an earlier round of a `repeat`. */
   early?: boolean;
   /** Lets the saga go on at the deadline, without an answer. */
   tolerated?: boolean;

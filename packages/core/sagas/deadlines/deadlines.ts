@@ -5,6 +5,7 @@ import type { PartContext } from '../../parts/part.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
 import { answersTo, eventsReadBy, qualifiedName } from '../needs.ts';
 import type { SagaInputs } from '../runtime/inputs.ts';
+import { mayPassCancellation } from './limits.ts';
 import { UnreadEvents, type HasUnread } from './unread-events.ts';
 
 /** After an outage, the relays of other databases get this long to publish what they have stored in time. */
@@ -33,8 +34,9 @@ export interface Deadline {
 
 type Context = Pick<PartContext, 'log' | 'lot' | 'storeOf' | 'runtime'>;
 
-/** Holds a deadline back while an answer that came in time may not have been handled. */
+/** Holds a deadline or the end of a wait back while an answer or a cancellation that came in time may not have been handled. */
 export class Deadlines {
+  readonly #definition: SagaDefinition;
   readonly #context: Context;
   readonly #group: string;
   readonly #sources: string[];
@@ -47,9 +49,10 @@ export class Deadlines {
   #backAt = -Infinity;
 
   constructor(definition: SagaDefinition, inputs: SagaInputs, context: Context) {
+    this.#definition = definition;
     this.#context = context;
     this.#group = qualifiedName(definition);
-    this.#sources = sourcesOf([...definition.steps.values()]);
+    this.#sources = sourcesOf(definition, [...definition.steps.values()]);
     const topics = topicsOfEvents(eventsReadBy(definition));
     const sagasOf = (envelope: Envelope) => inputs.sagasOf(envelope);
     this.#unread = new UnreadEvents({ context, group: this.#group, topics, sagasOf });
@@ -65,7 +68,7 @@ export class Deadlines {
       !check ||
       check.at < at ||
       check.hasUnread(id, at) ||
-      sourcesOf(steps).some((each) => this.#mayHold(check, each, at));
+      sourcesOf(this.#definition, steps).some((each) => this.#mayHold(check, each, at));
     if (!isOpen(this.#last)) return false;
     if (this.#isTimeToPoll(at)) this.#check();
     await this.#checking;
@@ -139,6 +142,9 @@ export class Deadlines {
   }
 }
 
-function sourcesOf(steps: StepDefinition[]): string[] {
-  return [...new Set(steps.flatMap(answersTo).map(({ service }) => service))];
+/** Lists the services whose events may change what the timer of these steps does. */
+function sourcesOf(definition: SagaDefinition, steps: StepDefinition[]): string[] {
+  const mayPass = steps.some((step) => mayPassCancellation(definition, step));
+  const cancelling = definition.triggers.filter(({ type }) => mayPass && type === 'cancel').map(({ event }) => event);
+  return [...new Set([...steps.flatMap(answersTo), ...cancelling].map(({ service }) => service))];
 }

@@ -1,4 +1,4 @@
-import type { StepDefinition } from '../definition.ts';
+import type { SagaDefinition, StepDefinition } from '../definition.ts';
 import type { AwaitedStep } from '../timer.ts';
 
 /** What a process knows of the times at which no timer of its service could be handled. Times are epoch milliseconds. */
@@ -25,6 +25,12 @@ export function countsAttempts(step: StepDefinition): step is StepDefinition & {
 /** Whether a step gives up when this wait for it expires. */
 export function isLastWait(step: StepDefinition, { attempt }: AwaitedStep): boolean {
   return countsAttempts(step) ? attempt >= step.attempts : hasDeadline(step);
+}
+
+/** Whether a saga goes on after this wait, though an event that came during the wait may have cancelled it. */
+export function mayPassCancellation({ triggers }: SagaDefinition, step: StepDefinition): boolean {
+  const goesOn = step.kind === 'time' || (hasDeadline(step) && step.traits?.includes('tolerated') === true);
+  return goesOn && !step.afterwards && triggers.some(({ type }) => type === 'cancel');
 }
 
 /** Whether an outage has taken the time of a command's attempt, which is then made again without being counted. */

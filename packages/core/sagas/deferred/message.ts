@@ -64,7 +64,7 @@ export function sagaOf({ type, data }: Envelope): string | undefined {
 export async function decodeStart(
   { personal }: PartContext,
   definition: SagaDefinition,
-  { partitionkey: id, causationid, traceparent, tenant, data }: Envelope,
+  { partitionkey: id, causationid, traceparent, tenant, time, data }: Envelope,
 ): Promise<StartRequest> {
   const { scope, key, input, fingerprint } = data as StartData;
   const opened = personal ? await personal.openNote(fingerprint) : fingerprint;
@@ -74,5 +74,6 @@ export async function decodeStart(
     id,
     data: new Decoder([definition.input]).decode(input).data,
     cause: { causationid, ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) },
+    origin: { time: Date.parse(time) },
   };
 }

@@ -1,23 +1,25 @@
 import { chooseStep, type StepInput } from './choose-step.ts';
 import { engine, type EarlyEvent, type EngineEvent } from './events.ts';
-import { stepsOf } from './roster.ts';
-import { underway, type SagaState } from './state.ts';
 import type { SagaRules } from './inputs.ts';
+import { stepsOf } from './roster.ts';
+import { MAX_EARLY, underway, type SagaState } from './state.ts';
 
-/** How long an event is kept for a saga that has not started. */
-export const EARLY_KEPT_MS = 7 * 86_400_000;
+/** Returns the events that were read before a saga's start, and that count for it, oldest first. */
+export function earlyEventsOf(saga: SagaState, rules: Pick<SagaRules, 'now' | 'origin'>): EarlyEvent[] {
+  return saga.status === 'absent' ? (saga.early ?? []).filter((event) => counts(event, rules)) : [];
+}
 
-/** The most events that wait for the start of one saga. */
-const MAX_EARLY = 100;
-
-/** Returns the events that wait for the start of a saga, and still count, oldest first. */
-export function earlyEventsOf(saga: SagaState, now = 0): EarlyEvent[] {
-  return saga.status === 'absent' ? (saga.early ?? []).filter(({ beforeStart }) => beforeStart.until >= now) : [];
+function counts({ beforeStart: { until, place } }: EarlyEvent, { now = 0, origin }: Pick<SagaRules, 'now' | 'origin'>) {
+  if (!place) return until >= (origin?.time ?? now);
+  // A request starts its saga at once, so an event that was read before has come before.
+  if (!origin) return false;
+  return origin.place?.stream === place.stream ? place.version > origin.place.version : until >= origin.time;
 }
 
 export function keepEarly(event: EarlyEvent, saga: SagaState, now = 0): EngineEvent[] {
-  const counts = saga.status === 'absent' && event.beforeStart.until >= now;
-  return counts && earlyEventsOf(saga, now).length < MAX_EARLY ? [engine.SagaEventKept(event)] : [];
+  if (saga.status !== 'absent') return [];
+  const isFull = !event.beforeStart.place && earlyEventsOf(saga, { now }).length >= MAX_EARLY;
+  return isFull ? [] : [engine.SagaEventKept(event)];
 }
 
 /** Returns the input that a kept event is for the saga that has started since. */

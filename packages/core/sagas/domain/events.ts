@@ -33,6 +33,10 @@ const decisionSchema = z.object({
   items: z.array(z.string()).optional().meta({ description: 'The keys of the items of a list.' }),
   children: z.array(z.string()).optional().meta({ description: 'The ids of the child sagas, one for each item.' }),
   dueAt: z.number().optional().meta({ description: 'The end of a wait, in epoch milliseconds.' }),
+  ignores: z
+    .object({ steps: z.array(step), before: z.number() })
+    .optional()
+    .meta({ description: 'For a further round: the waits that no earlier event ends, and when the round began.' }),
 });
 
 /** What the functions of a declaration have said about a step, when the saga reached it. */
@@ -45,8 +49,28 @@ const byHandSchema = z
 /** Who has ended a step by hand, and why. */
 export type ByHand = z.infer<typeof byHandSchema>;
 
+const placeSchema = z.object({ stream: z.string(), version: z.int() });
+
+/** Where an event stands in its stream. */
+export type Place = z.infer<typeof placeSchema>;
+
+const sentSchema = z.object({
+  step,
+  known: z.int().meta({ description: 'How many steps were done when this one was sent.' }),
+  command: wireMessage.optional(),
+  undo: wireMessage.optional(),
+});
+
+/** What the `data` functions of a step and of its undo gave when the step was first sent. */
+export type Sent = z.infer<typeof sentSchema>;
+
+const sent = z.array(sentSchema).optional().meta({ description: 'The computed data of the steps that are sent now.' });
+
 const earlySchema = z.object({
-  until: z.number().meta({ description: 'The event counts for a saga that starts by then, in epoch milliseconds.' }),
+  until: z
+    .number()
+    .meta({ description: 'The event counts for a start that is caused by then, in epoch milliseconds.' }),
+  place: placeSchema.optional().meta({ description: 'Set if the event counts only after the cause of the start.' }),
   cancels: z.object({ reason: z.string(), detail: z.string().optional() }).optional(),
 });
 
@@ -75,15 +99,21 @@ export type Plan = z.infer<typeof planSchema>;
 export const engine = contract('engine', {
   events: {
     SagaStarted: {
-      schema: z.object({ input: wireMessage, plan: planSchema, parent: parentSchema.optional() }),
+      schema: z.object({
+        input: wireMessage,
+        plan: planSchema,
+        parent: parentSchema.optional(),
+        since: z.number().optional().meta({ description: 'For a saga with children: when its start was caused.' }),
+        sent,
+      }),
       summary: 'A saga has started. It keeps these steps, whatever is deployed later.',
     },
     SagaStepDecided: {
-      schema: decisionSchema.extend({ step }),
+      schema: decisionSchema.extend({ step, sent }),
       summary: 'The saga has reached a step, and has decided whether it runs, for which items, or until when.',
     },
     SagaStepDone: {
-      schema: z.object({ step, answer: wireMessage.optional(), byHand: byHandSchema.optional() }),
+      schema: z.object({ step, answer: wireMessage.optional(), byHand: byHandSchema.optional(), sent }),
       summary: 'A step, or a compensation, is done.',
     },
     SagaStepTolerated: {
@@ -92,6 +122,7 @@ export const engine = contract('engine', {
         answer: wireMessage.optional(),
         reason: z.string().optional(),
         byHand: byHandSchema.optional(),
+        sent,
       }),
       summary: 'A step has failed in a way that the saga tolerates. It had no effect, and is not undone.',
     },
@@ -111,7 +142,10 @@ export const engine = contract('engine', {
       schema: z.object({ step, detail: z.string() }),
       summary: 'A step that must be done was rejected. Somebody must fix the cause, then resume the saga.',
     },
-    SagaResumed: { schema: z.object({ step, by: z.string() }), summary: 'An operator had that step tried again.' },
+    SagaResumed: {
+      schema: z.object({ step, by: z.string(), sent }),
+      summary: 'An operator had that step tried again.',
+    },
     SagaEnded: {
       schema: z.object({ outcome: z.enum(['confirmed', 'cancelled']) }),
       summary: 'Nothing is left to do.',
@@ -126,6 +160,11 @@ export type FlowEvent = Extract<EngineEvent, { type: 'SagaStepDecided' | 'SagaSt
 
 /** The events that any saga has. One with a custom format has no others. */
 export type SagaEvent = Exclude<EngineEvent, FlowEvent>;
+
+/** Whether steps may be sent after an event, so that it can note their data. */
+export function carriesSent({ type }: EngineEvent): boolean {
+  return ['SagaStarted', 'SagaStepDecided', 'SagaStepDone', 'SagaStepTolerated', 'SagaResumed'].includes(type);
+}
 
 /** Returns the step that an operator has ended by this event, if that is the case. */
 export function endedByHand({ type, data }: EngineEvent): (ByHand & { step: string }) | undefined {

@@ -1,5 +1,5 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
-import type { ByHand, Decision, EarlyEvent, Parent, Plan } from './events.ts';
+import type { ByHand, Decision, EarlyEvent, Parent, Place, Plan } from './events.ts';
 import type { Cancellation, DoneStep, PendingStep, Underway } from './state.ts';
 
 /** An input to a saga's state machine. */
@@ -44,10 +44,17 @@ export type SagaInput =
 /** The properties of a step that transitions depend on. */
 export type StepRule =
   | { kind: 'command'; attempts: number; reason: string }
-  | { kind: 'event'; timeoutMs?: number }
+  | { kind: 'event'; timeoutMs?: number; early?: boolean }
   | { kind: 'time'; timeoutMs?: number }
   | { kind: 'child'; reason: string }
   | { kind: 'decision' | 'parent' };
+
+/** What has caused an input that a saga gets with a delay: an event, a due timer, a parent, or a caller's transaction. */
+export interface Origin {
+  /** The earliest time of that cause, in epoch milliseconds. */
+  time: number;
+  place?: Place;
+}
 
 export interface SagaRules {
   /**
@@ -57,6 +64,8 @@ export interface SagaRules {
   ruleOf(step: string): StepRule;
   /** The time in epoch milliseconds, by which the events that wait for a start expire. */
   now?: number;
+  /** Absent for a request, which takes effect at once. */
+  origin?: Origin | undefined;
   /** The steps after which only their own rejection cancels the saga. */
   pivots?: readonly string[];
   /** Asks the declaration's functions about a step. A saga that is a straight line has none. */

@@ -1,5 +1,5 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
-import type { ByHand, Decision, EarlyEvent, FlowEvent, Parent, Plan, EngineEvent } from './events.ts';
+import type { ByHand, Decision, EarlyEvent, FlowEvent, Parent, Plan, EngineEvent, Sent } from './events.ts';
 import { compensationStages, firstStages, needsDecision, PARENT_STEP, runningOf, stagesAfter } from './flow.ts';
 import { baseOf, positionOf, suffixOf, withoutItem } from './instance.ts';
 
@@ -35,6 +35,14 @@ export interface Underway {
   decided?: Record<string, Decision & { known: number }>;
   /** Events that came before the saga waited for them, oldest first. */
   kept?: { steps: string[]; answer: WireMessage }[];
+  /** For each wait of a repeat, the time before which an event belongs to an earlier round. */
+  notBefore?: Record<string, number>;
+  /** The computed data of the steps that were sent. */
+  sent?: Record<string, Sent>;
+  /** Set if each sent step that `sent` lacks had its data straight from the input. */
+  notesAllSent?: true;
+  /** When the start was caused, in a saga with children. Their events count from then on. */
+  since?: number;
   parent?: Parent;
   cancellation?: Cancellation;
 }
@@ -77,6 +85,9 @@ export interface PendingStep {
   /** How often a person has resumed the step. Each resumption gets a new command id. */
   resumed: number;
 }
+
+/** The most events of one type that wait for the start of one saga. */
+export const MAX_EARLY = 100;
 
 export const absent: SagaState = { status: 'absent' };
 
@@ -156,6 +167,23 @@ export function sentPivotOf(saga: SagaState, pivots: readonly string[] = []): st
 
 /** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
 export function evolve(saga: SagaState, event: EngineEvent): SagaState {
+  if (!('sent' in event.data)) return evolveProgress(saga, event);
+  const { sent = [], ...data } = event.data;
+  const after = evolveProgress(saga, { type: event.type, data } as EngineEvent);
+  return changeUnderway(after, (going) => withSent(going, sent, event.type === 'SagaStarted'));
+}
+
+export function withSent(saga: Underway, sent: Sent[], isStart: boolean): Underway {
+  const noted = isStart ? { ...saga, notesAllSent: true as const } : saga;
+  if (sent.length === 0) return noted;
+  return { ...noted, sent: { ...saga.sent, ...Object.fromEntries(sent.map((each) => [each.step, each])) } };
+}
+
+export function sentOf({ sent }: Underway, instance: string): Sent | undefined {
+  return sent && Object.hasOwn(sent, instance) ? sent[instance] : undefined;
+}
+
+function evolveProgress(saga: SagaState, event: EngineEvent): SagaState {
   switch (event.type) {
     case 'SagaStarted':
       return advance({ status: 'running', ...event.data, stages: firstStages(event.data.plan), done: [], pending: [] });
@@ -193,7 +221,11 @@ function eventKept(
 ): SagaState {
   if (!beforeStart)
     return changeUnderway(saga, (going) => ({ ...going, kept: [...(going.kept ?? []), { steps, answer }] }));
-  return saga.status === 'absent' ? { ...saga, early: [...(saga.early ?? []), { steps, answer, beforeStart }] } : saga;
+  if (saga.status !== 'absent') return saga;
+  const early = [...(saga.early ?? []), { steps, answer, beforeStart }];
+  // Most ids without a saga never get one. The newest events are the likeliest to have followed the cause of a start.
+  const alike = early.filter((each) => each.beforeStart.place && each.answer.type === answer.type);
+  return { ...saga, early: alike.length > MAX_EARLY ? early.filter((each) => each !== alike[0]) : early };
 }
 
 function changeUnderway(saga: SagaState, change: (going: Underway) => Underway): SagaState {
@@ -228,11 +260,24 @@ function firstOpenStage({ stages, done }: Underway): string[] {
   return stages.find((stage) => stage.some(isOpen))?.filter(isOpen) ?? [];
 }
 
-function stepDecided(saga: Underway, { step, ...decision }: Decision & { step: string }): Underway {
+function stepDecided(saga: Underway, { step, ignores, ...decision }: Decision & { step: string }): Underway {
   const decided = { ...saga.decided, [step]: { ...decision, known: saga.done.length } };
   // A list without items has run too, so its answers of the round before no longer count.
   const done = decision.items?.length === 0 && step.includes('~') ? [...saga.done, { step }] : saga.done;
-  return advance({ ...saga, decided, done, stages: stagesAfter(saga.plan, saga.stages, step, decision) });
+  const stages = stagesAfter(saga.plan, saga.stages, step, decision);
+  return advance({ ...(ignores ? ignoring(saga, ignores) : saga), decided, done, stages });
+}
+
+/** Begins a round in which the events so far end none of some waits. They may still end a wait after the repeat. */
+function ignoring(saga: Underway, { steps: waits, before }: NonNullable<Decision['ignores']>): Underway {
+  const kept = (saga.kept ?? [])
+    .map(({ steps, answer }) => ({ steps: steps.filter((step) => !waits.includes(step)), answer }))
+    .filter(({ steps }) => steps.length > 0);
+  return {
+    ...saga,
+    kept,
+    notBefore: { ...saga.notBefore, ...Object.fromEntries(waits.map((wait) => [wait, before])) },
+  };
 }
 
 function stepDone(saga: SagaState, done: DoneStep): SagaState {

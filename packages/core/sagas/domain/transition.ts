@@ -4,6 +4,7 @@ import { engine, type EngineEvent, type Plan } from './events.ts';
 import { cancelsFor, flowOf, hasTrait } from './flow.ts';
 import type { SagaInput, SagaRules, StepRule } from './inputs.ts';
 import { baseOf, names, suffixOf } from './instance.ts';
+import { ignoredAfter } from './rounds.ts';
 import {
   absent,
   decisionOf,
@@ -85,7 +86,8 @@ function decideStep(saga: Underway, step: string, rules: SagaRules): EngineEvent
   if ('invalid' in decision)
     return compensate(saga, { reason: `${baseOf(step)}-invalid`, detail: decision.invalid }, rules);
   const reason = cancelsFor(saga.plan, step, decision);
-  return reason === undefined ? engine.SagaStepDecided({ step, ...decision }) : compensate(saga, { reason }, rules);
+  if (reason !== undefined) return compensate(saga, { reason }, rules);
+  return engine.SagaStepDecided({ step, ...decision, ...ignoredAfter(saga, step, decision, rules) });
 }
 
 function decide(input: SagaInput, saga: SagaState, rules: SagaRules): EngineEvent[] {
@@ -114,8 +116,10 @@ type Input<Type extends SagaInput['type']> = Extract<SagaInput, { type: Type }>;
 /** Starts a saga, and gives it the events that have waited for that. */
 function start({ input, plan, parent, cancelled }: Input<'start'>, before: SagaState, rules: SagaRules) {
   if (before.status !== 'absent') return [];
-  const early = earlyEventsOf(before, rules.now);
-  const events: EngineEvent[] = [engine.SagaStarted({ input, plan, ...(parent && { parent }) })];
+  const early = earlyEventsOf(before, rules);
+  const events: EngineEvent[] = [
+    engine.SagaStarted({ input, plan, ...(parent && { parent }), ...sinceOf(plan, rules) }),
+  ];
   const why = cancelled ?? early.find(({ beforeStart }) => beforeStart.cancels)?.beforeStart.cancels;
   if (why) return [...events, engine.SagaCompensating({ ...why, steps: [] })];
   for (const each of early) {
@@ -123,6 +127,10 @@ function start({ input, plan, parent, cancelled }: Input<'start'>, before: SagaS
     events.push(...decide(toEarlyInput(each, saga, rules), saga, rules));
   }
   return events;
+}
+
+function sinceOf({ flow = {} }: Plan, { origin, now = 0 }: SagaRules): { since?: number } {
+  return Object.values(flow).some(({ traits }) => traits.includes('child')) ? { since: origin?.time ?? now } : {};
 }
 
 function cancel(input: Input<'cancel'>, saga: SagaState, rules: SagaRules): EngineEvent[] {

@@ -38,6 +38,8 @@ export interface StartRequest {
   /** The parsed input. */
   data: unknown;
   cause: Cause;
+  /** Set if the start was asked for some time ago. */
+  origin?: InputOptions['origin'];
   /** May refuse the start. A repeated request has its answer, and is not checked again. */
   admit?(): void;
 }
@@ -45,14 +47,14 @@ export interface StartRequest {
 /** Creates the function that starts a saga once for each key. It throws Problem `saga-exists` · `person-erased`. */
 export function startOnce(context: PartContext, sagas: Sagas): (request: StartRequest) => Promise<RouteResponse> {
   const accept = acceptOnce(context);
-  return ({ key, id, data, cause, admit }) => {
+  return ({ key, id, data, cause, origin, admit }) => {
     const check = (state: SagaState): void => {
       checkAbsent(sagas, state);
       admit?.();
     };
     return accept(key, id, async (respond) => {
       if (context.personal) await context.personal.checkNotErased(sagas.definition.input, data);
-      return sagas.startParsed(data, { cause, check, respond });
+      return sagas.startParsed(data, { cause, origin, check, respond });
     });
   };
 }

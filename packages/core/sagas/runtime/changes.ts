@@ -12,6 +12,7 @@ import type { PartContext } from '../../parts/part.ts';
 import type { SagaDefinition, SagaSubject } from '../definition.ts';
 import { abandonedSteps } from '../domain/abandoned-steps.ts';
 import type { EngineEvent } from '../domain/events.ts';
+import type { Origin } from '../domain/inputs.ts';
 import { underway, type SagaState } from '../domain/state.ts';
 import { transition, type SagaInput, type Transition } from '../domain/transition.ts';
 import type { Journal, JournalEntry } from '../journal.ts';
@@ -59,6 +60,7 @@ export interface ChangeParts {
 interface Occasion {
   id: string;
   cause: Cause;
+  origin?: Origin | undefined;
   /** Data of the timer that is due, if that is the input. */
   timer?: TimerData | undefined;
   /** Whether to load the saga's aggregate (`SagaSubject`) from the store instead of the cache. */
@@ -76,7 +78,8 @@ export class SagaChanges {
   async prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change> {
     const { definition, context, states, commands, timers, count, onNudged } = this.#parts;
     const { id, cause } = occasion;
-    const { result, subject } = await this.#decide(input, before.state, occasion);
+    const { decided, subject } = await this.#decide(input, before.state, occasion);
+    const result = commands.sentData.note(before.state, decided);
     const lineage = { ...cause, ...aboutScoped(id) };
     const writer = new EventWriter(context, id, lineage);
     const entries = this.#entriesOf(id, before.state, result);
@@ -114,13 +117,13 @@ export class SagaChanges {
   }
 
   /** Decides a transition. The saga's aggregate is loaded only for a transition that confirms or cancels it. */
-  async #decide(input: SagaInput, before: SagaState, { id, fresh }: Occasion) {
-    const rules = this.#parts.commands.rulesOf(id, this.#parts.context.runtime.clock.now());
-    const result = transition(input, before, rules);
-    const subject = result.conclusion && (await this.#parts.subject?.load(id, fresh));
+  async #decide(input: SagaInput, before: SagaState, { id, fresh, origin }: Occasion) {
+    const rules = { ...this.#parts.commands.rulesOf(id, this.#parts.context.runtime.clock.now()), origin };
+    const decided = transition(input, before, rules);
+    const subject = decided.conclusion && (await this.#parts.subject?.load(id, fresh));
     const { cancelledFor } = subject ?? {};
-    if (cancelledFor === undefined) return { result, subject };
-    return { subject, result: transition(input, before, { ...rules, cancelledFor }) };
+    if (cancelledFor === undefined) return { decided, subject };
+    return { subject, decided: transition(input, before, { ...rules, cancelledFor }) };
   }
 
   #cancellationsOf(

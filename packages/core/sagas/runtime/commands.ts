@@ -26,6 +26,7 @@ import { pivotsOf } from '../lasting-effects.ts';
 import { qualifiedName } from '../needs.ts';
 import { SagaArguments } from './arguments.ts';
 import { decideStep } from './decisions.ts';
+import { SentData } from './sent-data.ts';
 
 /** The fields that are encoded in a command's id. */
 export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
@@ -52,6 +53,7 @@ export function parseCommandId(commandId: string): CommandName | undefined {
 
 /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
 export class SagaCommands {
+  readonly sentData: SentData;
   readonly #definition: SagaDefinition;
   readonly #arguments: SagaArguments;
   readonly #pivots: string[];
@@ -59,6 +61,7 @@ export class SagaCommands {
   constructor(definition: SagaDefinition) {
     this.#definition = definition;
     this.#arguments = new SagaArguments(definition);
+    this.sentData = new SentData(definition, this.#arguments);
     this.#pivots = pivotsOf(definition);
   }
 
@@ -141,7 +144,7 @@ export class SagaCommands {
       const step = this.stepOf(pending.step);
       if (step.kind !== 'command') return [];
       const { send } = step;
-      const data = this.#dataOf(step, saga, pending.step);
+      const data = this.sentData.of(step, saga, pending);
       const address = this.#addressOf(id, saga, pending);
       const undoing = address.isOwn && this.#undoAttributes(id, saga, pending.step);
       const copy: BacklogAttributes = pending.attempt > 1 || !address.isOwn ? { resent: pending.attempt > 1 } : {};
@@ -204,17 +207,6 @@ export class SagaCommands {
     if (formatted) return formatted;
     const subject = `${this.#definition.name}-${id}`;
     return { id: toCommandId({ saga: qualifiedName(this.#definition), step, resumed, id }), subject, isOwn: true };
-  }
-
-  #dataOf({ send, data, declaredAt }: CommandStep, saga: Underway, instance: string): unknown {
-    const { input, answers, occasion, sources } = this.#arguments.forData(saga, instance);
-    const made = data(input, answers, occasion);
-    try {
-      return checkMadeData(send, made, sources);
-    } catch (error) {
-      if (error instanceof Error) error.cause ??= declaredAt;
-      throw error;
-    }
   }
 
   /** Returns the id of a step's command, and for an undo also that of the command which it undoes. */

@@ -6,6 +6,7 @@ import { Draft, type Step } from '../../commands/runtime/shared-commits/draft.ts
 import { commitAlone } from '../../commands/runtime/shared-commits/shared-commits.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { needsInbox } from '../domain/duplicates.ts';
+import type { Origin } from '../domain/inputs.ts';
 import { pendingSteps, type SagaState } from '../domain/state.ts';
 import type { SagaInput } from '../domain/transition.ts';
 import type { JournalEntry } from '../journal.ts';
@@ -20,6 +21,7 @@ const SOON_MS = 10_000;
 
 export interface InputOptions {
   cause: Cause;
+  origin?: Origin | undefined;
   /** Called with the saga as the store holds it now. It throws to refuse the input. */
   check?(saga: SagaState): void;
   /** Makes the response to store with the transition, from the version that the saga's stream gets. */
@@ -135,11 +137,11 @@ export class Committer {
 
   #deciderOf(id: string, handling: Handling): Decide {
     const { commands, changes } = this.#parts;
-    const { cause, timer, inbox, answerTo } = handling;
+    const { cause, origin, timer, inbox, answerTo } = handling;
     return async (before, fresh) => {
       const input = await handling.toInput(before.state);
       const isOwnAnswer = 'step' in input && commands.isIdOf(answerTo, id, before.state, input.step);
-      const change = await changes.prepare(input, before, { id, cause, timer, fresh });
+      const change = await changes.prepare(input, before, { id, cause, origin, timer, fresh });
       return { change, inbox: inbox && needsInbox(input, before.state, isOwnAnswer) ? inbox : undefined };
     };
   }

@@ -4,6 +4,7 @@ import type { ChildStep, SagaDefinition } from '../definition.ts';
 import type { Parent, Plan } from '../domain/events.ts';
 import { PARENT_STEP } from '../domain/flow.ts';
 import { suffixOf } from '../domain/instance.ts';
+import type { Origin } from '../domain/inputs.ts';
 import {
   cancellationOf,
   childOf,
@@ -22,7 +23,7 @@ export interface Kin {
   definition: SagaDefinition;
   choosePlan(): Plan;
   load(id: string): Promise<SagaState>;
-  apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
+  apply(id: string, input: SagaInput, cause: Cause, origin?: Origin): Promise<void>;
 }
 
 const PARENT_CANCELLED = { reason: 'parent-cancelled' };
@@ -74,7 +75,13 @@ export class Family {
     if (child.status === 'absent') {
       // A child that is undone before its start is stored as cancelled, so that a slower process cannot start it.
       const start = { input: this.#commands.childInputOf(saga, forward), plan: planOf(kin, parent), parent };
-      await kin.apply(childId, { type: 'start', ...start, ...(isUndo && { cancelled: PARENT_CANCELLED }) }, cause);
+      const origin = saga.since === undefined ? undefined : { time: saga.since };
+      await kin.apply(
+        childId,
+        { type: 'start', ...start, ...(isUndo && { cancelled: PARENT_CANCELLED }) },
+        cause,
+        origin,
+      );
       child = await kin.load(childId);
     }
     if (isUndo && child.status === 'running' && isChildOf(child, parent))

@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { AppendEffects, Timer } from '@tradewind/event-store/port.ts';
 import type { Deadline } from '../deadlines/deadlines.ts';
-import { isExcused, isLastWait, type OwnOutage } from '../deadlines/limits.ts';
+import { isExcused, isLastWait, mayPassCancellation, type OwnOutage } from '../deadlines/limits.ts';
 import type { SagaDefinition } from '../definition.ts';
 import { baseOf } from '../domain/instance.ts';
 import {
@@ -82,13 +82,14 @@ export class SagaTimers {
     return pending.length === data.awaited?.length && pending.every(isAwaited);
   }
 
-  /** Returns the steps that would give up at a due timer, if there are any. */
+  /** Returns the steps that would give up at a due timer, or pass a cancellation, if there are any. */
   deadlineOf({ id: timerId, dueAt, data }: Timer, outage?: OwnOutage): Deadline | undefined {
     const [{ id = timerId, awaited = [] }, now] = [data as TimerData, this.#clock.now()];
     const last = awaited.flatMap((entry) => {
       const step = this.#commands.findStep(entry.step);
-      const givesUp = step && isLastWait(step, entry) && !isExcused(step, entry, outage);
-      return givesUp && isExpired(entry, now, step.kind === 'command') ? { step, at: entry.dueAt ?? dueAt } : [];
+      if (!step || isExcused(step, entry, outage)) return [];
+      const isFinal = isLastWait(step, entry) || mayPassCancellation(this.#definition, step);
+      return isFinal && isExpired(entry, now, step.kind === 'command') ? { step, at: entry.dueAt ?? dueAt } : [];
     });
     // A clock that was ahead may have set a time that has not come yet.
     const at = Math.max(...last.map((each) => (each.at > now ? dueAt : each.at)));

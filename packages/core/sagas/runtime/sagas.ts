@@ -6,6 +6,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import type { TakenAttribute } from '../../commands/engine-events.ts';
 import type { Sender } from '../../commands/runtime/shared-commits/shared-commits.ts';
+import { causedUntil } from '../../parts/event-times.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { LeftOutEvents } from '../../parts/runtime/left-out.ts';
 import { readStreamId } from '../../parts/stream-id.ts';
@@ -14,7 +15,9 @@ import { hasDeadline, type OwnOutage } from '../deadlines/limits.ts';
 import type { SagaDefinition } from '../definition.ts';
 import { chooseStep, NO_STEP, type StepInput } from '../domain/choose-step.ts';
 import type { Plan } from '../domain/events.ts';
-import type { SagaState } from '../domain/state.ts';
+import type { Origin } from '../domain/inputs.ts';
+import { precedesRound } from '../domain/rounds.ts';
+import { underway, type SagaState } from '../domain/state.ts';
 import type { SagaInput } from '../domain/transition.ts';
 import { sagaErrors } from '../errors.ts';
 import { findStep } from '../find-step.ts';
@@ -26,7 +29,7 @@ import { Beginnings } from './beginnings.ts';
 import { causeOf, SagaChanges, type Cause, type ChangeParts } from './changes.ts';
 import { SagaCommands } from './commands.ts';
 import { Committer, type Handling, type InputOptions } from './committer.ts';
-import { toEarly } from './early-events.ts';
+import { originOf, toEarly, type ReadEvent } from './early-events.ts';
 import { Family, type Kin } from './family.ts';
 import { SagaInputs, type Addressed } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
@@ -168,8 +171,8 @@ export class Sagas implements Kin {
   }
 
   /** Gives a saga an input from its parent or its child. */
-  apply(id: string, input: SagaInput, cause: Cause): Promise<void> {
-    return this.#committer.handleMessage(id, { cause, toInput: () => input });
+  apply(id: string, input: SagaInput, cause: Cause, origin?: Origin): Promise<void> {
+    return this.#committer.handleMessage(id, { cause, origin, toInput: () => input });
   }
 
   /** Loads a saga's current state from the store. */
@@ -220,11 +223,13 @@ export class Sagas implements Kin {
       if (all.length === 0) return this.beginnings.counts(envelope, at) ? this.#leftOut.add(envelope) : undefined;
       if (this.#leftOut.mayHave(envelope) && (await this.#leftOut.has(envelope))) return;
     }
-    await this.#handleAll(all, envelope);
+    await this.#handleAll(all, { envelope, at });
   }
 
-  async #handleAll(all: Addressed[], envelope: Envelope & TakenAttribute): Promise<void> {
+  async #handleAll(all: Addressed[], event: ReadEvent): Promise<void> {
+    const { envelope } = event;
     const cause = causeOf(envelope);
+    const origin = originOf(event);
     const consumer = qualifiedName(this.definition);
     for (const [at, addressed] of all.entries()) {
       warnIfUnclear(this.#options.context.runtime.logger, this.definition, addressed, envelope);
@@ -234,22 +239,23 @@ export class Sagas implements Kin {
         // An event of the saga's own service may have started it in a shared commit, in this process or another.
         const begins = !this.#inputs.isOwnStart(envelope);
         if (begins || this.peek(id).state.status === 'absent')
-          await this.#committer.handle(id, { cause, inbox, toInput, begins });
-      } else await this.#handleInput(addressed, envelope, { cause, inbox });
+          await this.#committer.handle(id, { cause, origin, inbox, toInput, begins });
+      } else await this.#handleInput(addressed, event, { cause, origin, inbox });
     }
   }
 
   async #handleInput(
     { id, input, rivals }: Exclude<Addressed, { start: unknown }>,
-    envelope: Envelope & TakenAttribute,
-    handling: Pick<Handling, 'cause' | 'inbox'>,
+    event: ReadEvent,
+    handling: Pick<Handling, 'cause' | 'origin' | 'inbox'>,
   ): Promise<void> {
+    const envelope: Envelope & TakenAttribute = event.envelope;
     if ('step' in input) this.#answeredAt = Date.parse(envelope.time);
     if (envelope.taken && 'isAnswer' in input) return;
     if (await this.#missesDeadline(id, rivals ?? [input], envelope)) return;
     const toInput = (saga: SagaState) =>
-      (saga.status === 'absent' ? toEarly(this.definition, rivals ?? [input], envelope) : undefined) ??
-      (rivals ? this.#chooseStep(id, saga, rivals, envelope) : input);
+      (saga.status === 'absent' ? toEarly(this.definition, rivals ?? [input], event) : undefined) ??
+      (rivals ? this.#chooseStep(id, saga, rivals, event) : input);
     await this.#committer.handleMessage(id, { ...handling, toInput, answerTo: envelope.causationid });
   }
 
@@ -311,6 +317,7 @@ export class Sagas implements Kin {
       // The steps alongside a child time out even if that child cannot be started.
       await this.#committer.handle(id, {
         cause,
+        origin: { time: Math.min(due.dueAt, this.#options.context.runtime.clock.now()) },
         timer,
         toInput: (saga) => this.#timers.toInput(id, saga, timer, outage),
       });
@@ -337,10 +344,13 @@ export class Sagas implements Kin {
    * Chooses the one step that an event ends. The saga's stream tells whether the event has ended a step before, since a
    * saga may wait for longer than the inbox remembers.
    */
-  async #chooseStep(id: string, saga: SagaState, rivals: StepInput[], { id: eventId }: Envelope): Promise<SagaInput> {
+  async #chooseStep(id: string, saga: SagaState, rivals: StepInput[], event: ReadEvent): Promise<SagaInput> {
     const [loaded] = await this.#options.context.store.load([{ stream: this.#streamOf(id), after: 0 }]);
-    const isUsed = loaded?.events.some(({ causationid }) => causationid === eventId);
-    return isUsed ? NO_STEP : chooseStep(rivals, saga, (step) => this.#commands.stepOf(step));
+    const isUsed = loaded?.events.some(({ causationid }) => causationid === event.envelope.id);
+    const going = underway(saga);
+    if (isUsed || !going) return NO_STEP;
+    const meant = rivals.filter(({ step }) => !precedesRound(going, step, causedUntil(event)));
+    return chooseStep(meant, saga, (step) => this.#commands.stepOf(step));
   }
 
   #toStart(data: unknown, tenant: string | undefined): { id: string; toInput(): SagaInput } {

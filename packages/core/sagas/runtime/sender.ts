@@ -9,6 +9,7 @@ import type { SagaDefinition } from '../definition.ts';
 import { answersTo, qualifiedName } from '../needs.ts';
 import { causeOf } from './changes.ts';
 import type { Committer, Handling } from './committer.ts';
+import { originOf } from './early-events.ts';
 import { hasKey, type SagaInputs } from './inputs.ts';
 
 /** With the log down or far behind, a started saga would time out, whereas an unread event just waits. */
@@ -37,6 +38,7 @@ export function createSender({ definition, inputs, committer, context, toStart, 
       'start' in addressed ? toStart(addressed.start, event.tenant) : { ...addressed, toInput: () => addressed.input };
     return committer.prepare(id, draft, {
       cause: { ...causeOf(event), ...SYSTEM },
+      origin: originOf({ envelope: event }),
       inbox: { consumer: qualifiedName(definition), messageId: event.id },
       answerTo: event.causationid,
       toInput,

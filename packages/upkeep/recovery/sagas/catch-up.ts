@@ -9,6 +9,7 @@ import {
   type Underway,
 } from '@tradewind/core/sagas/domain/state.ts';
 import { joinChanges, type Change } from '@tradewind/core/sagas/runtime/changes.ts';
+import { originOf } from '@tradewind/core/sagas/runtime/early-events.ts';
 import { toTimer } from '@tradewind/core/sagas/runtime/nudges.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { RECOVERY, type LoadedSaga, type SagaKind } from './kind.ts';
@@ -87,8 +88,9 @@ async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evi
   const steps: string[] = [];
   const states: SagaState[] = [];
   let change: Change | undefined;
-  const apply = async ({ input, trace }: NextInput, causationid = trace?.envelope.id ?? RECOVERY): Promise<Change> => {
-    const occasion = { id: saga.id, cause: { causationid }, fresh: true };
+  const apply = async ({ input, trace }: NextInput, envelope = trace?.envelope): Promise<Change> => {
+    const cause = { causationid: envelope?.id ?? RECOVERY };
+    const occasion = { id: saga.id, cause, origin: envelope && originOf({ envelope }), fresh: true };
     const next = await parts.changes.prepare(input, change?.after ?? saga, occasion);
     states.push(next.after.state);
     if ('step' in input && input !== NO_STEP) steps.push(input.step);
@@ -96,7 +98,7 @@ async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evi
   };
   if (trigger && saga.state.status === 'absent') {
     const input = { type: 'start' as const, input: kind.wrapInput(trigger.input), plan: definition.plan };
-    change = await apply({ input }, trigger.envelope.id);
+    change = await apply({ input }, trigger.envelope);
   }
   // An event that finds its saga by a key may suit several steps, and ends only one of them.
   const used = new Set(saga.events.map(({ causationid }) => causationid));
