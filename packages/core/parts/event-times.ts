@@ -18,6 +18,29 @@ export interface TimedEvent {
   at?: number | undefined;
 }
 
+/** An event as a view or a projection keeps it. */
+export interface KeptEvent extends TimedEvent {
+  topic: string;
+  envelope: Envelope;
+}
+
+/** Names the events that are read in their true order: those of one key of one topic. */
+export function laneOf({ topic, envelope }: KeptEvent): string {
+  return `${topic} ${envelope.tenant ?? ''} ${envelope.partitionkey}`;
+}
+
+/** Selects, among events that were read before another, those that may have happened after it. */
+export function followersOf<Entry extends { event: KeptEvent }>(cause: KeptEvent, read: readonly Entry[]): Entry[] {
+  const ownLane = laneOf(cause);
+  const since = earliestTimeOf(cause);
+  const following = new Set<string>();
+  return read.filter(({ event }) => {
+    const lane = laneOf(event);
+    if (lane !== ownLane && causedUntil(event) >= since) following.add(lane);
+    return following.has(lane);
+  });
+}
+
 /** Returns the earliest time at which an event has happened, by the clocks of its writer and of the log. */
 export function earliestTimeOf(event: TimedEvent): number {
   return Math.min(...clocksOf(event));

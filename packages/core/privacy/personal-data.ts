@@ -60,6 +60,8 @@ export interface Personal {
   checkNotErased(message: Described<never>, data: unknown): Promise<void>;
   /** Decrypts the sealed values of messages that are in their wire format. */
   openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
+  /** Seals the personal values of messages that are in their wire format. */
+  sealAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
   /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
   asDelivered<Message extends WireMessage>(message: Message): Promise<Message>;
   /**
@@ -176,6 +178,7 @@ function createPersonal(
       sealer.open((replace) => all.map((data) => messages.replace({ type: wireType(definition), data }, replace).data)),
     openWithin: (value) => sealer.open((replace) => replaceSealed(messages.fields, value, replace) as typeof value),
     openAll: (all) => sealer.open((replace) => all.map((message) => messages.replace(message, replace))),
+    sealAll: (all) => sealer.seal((replace) => all.map((message) => messages.replace(message, replace))),
     async asDelivered(clear) {
       const sealed = await sealer.seal((replace) => messages.replace(clear, replace));
       return sealer.open((replace) => messages.replace(sealed, replace));

@@ -1,5 +1,6 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import type { OpenTransaction } from '../workers/transactional.ts';
+import type { WaitingEvent } from './projection/kept-keys.ts';
 import type { ProjectionState, StoredState } from './projection/state.ts';
 
 /** A `step` writes too, and its code may answer a conflict with another transaction itself. */
@@ -32,10 +33,38 @@ export interface TableTransaction<Db = unknown> extends Required<OpenTransaction
     work: (db: Db) => Result | PromiseLike<Result>,
     through?: (connection: Connection) => Connection,
   ): Promise<Result>;
+  /** Begins to count the rows written to these tables. @returns a function that gives those of the last call of `runFor` */
+  countWrites(tables: readonly string[]): Promise<() => RowWrites>;
+}
+
+export interface RowWrites {
+  inserted: number;
+  /** The rows that were updated or deleted. */
+  changed: number;
+}
+
+/** Kept events are numbered in the order in which they were read. */
+export type StoredWaiting = WaitingEvent & { number: number };
+
+/** The events that a projection keeps because their handlers have found no row to write. */
+export interface KeptStore {
+  /** Returns those of these lanes that have kept events, and the highest `until` of all kept events. */
+  survey(lanes: string[]): Promise<{ lanes: string[]; until: number }>;
+  add(waiting: WaitingEvent): Promise<void>;
+  /** Returns a page of the events that have one of the keys, and whose `until` is not before `since`. */
+  find(query: { keys: number[]; since: number; after: number; limit: number }): Promise<StoredWaiting[]>;
+  /** Stores an event's `keys` and `vain`. */
+  change(waiting: StoredWaiting): Promise<void>;
+  /** Deletes the events of a lane, up to and including a number. */
+  dropLane(lane: string, upTo?: number): Promise<void>;
+  hasBefore(time: number): Promise<boolean>;
+  /** Deletes some or all events whose `until` is before a time. @returns whether to call it again */
+  dropBefore(time: number): Promise<boolean>;
 }
 
 /** What is stored about one projection. */
 export interface Progress {
+  readonly kept: KeptStore;
   /** Reads the states of the service's other projections, and keeps the writers of all waiting until the transaction ends. */
   lockOthers(): Promise<{ name: string; state: ProjectionState }[]>;
   /** Stores the first state, unless there is one. */
@@ -52,7 +81,7 @@ export interface Progress {
   addErasure(subject: string): Promise<void>;
   /** Records the columns in which an erased person's data has stayed, as `TABLE.COLUMN`. */
   noteRemnants(subject: string, columns: string[]): Promise<void>;
-  /** Deletes the versions of streams and the remnants. The erasures stay. */
+  /** Deletes the versions of streams, the kept events and the remnants. The erasures stay. */
   reset(): Promise<void>;
 }
 

@@ -186,7 +186,7 @@ export function sentOf({ sent }: Underway, instance: string): Sent | undefined {
 function evolveProgress(saga: SagaState, event: EngineEvent): SagaState {
   switch (event.type) {
     case 'SagaStarted':
-      return advance({ status: 'running', ...event.data, stages: firstStages(event.data.plan), done: [], pending: [] });
+      return started(event.data);
     case 'SagaStepDone':
       return stepDone(saga, event.data);
     case 'SagaStepResent':
@@ -226,6 +226,10 @@ function eventKept(
   // Most ids without a saga never get one. The newest events are the likeliest to have followed the cause of a start.
   const alike = early.filter((each) => each.beforeStart.place && each.answer.type === answer.type);
   return { ...saga, early: alike.length > MAX_EARLY ? early.filter((each) => each !== alike[0]) : early };
+}
+
+function started(data: Pick<Underway, 'input' | 'plan' | 'parent' | 'since'>): SagaState {
+  return advance({ status: 'running', ...data, stages: firstStages(data.plan), done: [], pending: [] });
 }
 
 function changeUnderway(saga: SagaState, change: (going: Underway) => Underway): SagaState {

@@ -3,6 +3,7 @@ import type pg from 'pg';
 import { tableErrors } from '../errors.ts';
 import type { Progress } from '../port.ts';
 import type { StoredState } from '../projection/state.ts';
+import { postgresKept } from './kept-events.ts';
 import type { Migration } from './migrating/files.ts';
 
 /** Runs one of our own statements, and returns its rows. */
@@ -15,7 +16,7 @@ export function progressSchemaOf(url: string): string {
 
 /** Returns the tables of that schema that the fence guards. */
 export function progressTablesIn(schema: string): string[] {
-  return ['states', 'streams', 'erasures'].map((name) => `${schema}.${name}`);
+  return ['states', 'streams', 'erasures', 'kept'].map((name) => `${schema}.${name}`);
 }
 
 /** Returns the migrations of that schema. Their names begin with a slash, as no name of the user's files does. */
@@ -37,6 +38,7 @@ export function postgresProgress(ask: Ask, schema: string, projection: string): 
     )[0];
   const run = async (text: string, ...values: unknown[]) => void (await ask(text, projection, ...values));
   return {
+    kept: postgresKept(ask, schema, projection),
     async lockOthers() {
       await ask(`lock table ${schema}.states in exclusive mode`);
       return ask(`select projection as name, state from ${schema}.states where projection <> $1`, projection);
@@ -74,7 +76,8 @@ export function postgresProgress(ask: Ask, schema: string, projection: string): 
       run(`update ${schema}.erasures set remnants = $3 where projection = $1 and subject = $2`, subject, columns),
     reset: () =>
       run(`
-        with cleared as (update ${schema}.erasures set remnants = null where projection = $1 and remnants is not null)
+        with cleared as (update ${schema}.erasures set remnants = null where projection = $1 and remnants is not null),
+          dropped as (delete from ${schema}.kept where projection = $1)
         delete from ${schema}.streams where projection = $1`),
   };
 }

@@ -1,11 +1,12 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import pg from 'pg';
 import { tableErrors } from '../errors.ts';
-import type { Purpose, TableTransaction } from '../port.ts';
+import type { Purpose, RowWrites, TableTransaction } from '../port.ts';
 import type { Orms } from './call/orms.ts';
 import { StatementRollback } from './call/statement-rollback.ts';
 import { UserCall } from './call/user-call.ts';
 import { CATALOG_WRITES, lastRowOf, toTablesError, type HeldConnection } from './held-connection.ts';
+import { RowWriteCounter } from './row-writes.ts';
 import {
   CLEAR_TRANSACTIONAL,
   clearLasting,
@@ -50,6 +51,8 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   #functionsMayPrepare = true;
   /** Whether the last call has ended without the search for prepared statements. The commit makes up for that. */
   #owesDeallocation = false;
+  #counter: RowWriteCounter | undefined;
+  #lastWrites: RowWrites = { inserted: 0, changed: 0 };
 
   constructor(held: HeldConnection, site: Site<Db>, purpose: Purpose) {
     this.#held = held;
@@ -82,6 +85,11 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
     // A transaction that reads serves one request, and its rollback clears the session.
     if (this.#purpose !== 'read') await this.#leave(call).catch(rethrow);
     return result;
+  }
+
+  async countWrites(tables: readonly string[]): Promise<() => RowWrites> {
+    this.#counter = await RowWriteCounter.open(this.connection, this.#site.schema, tables).catch(rethrow);
+    return () => this.#lastWrites;
   }
 
   async commit(): Promise<void> {
@@ -123,11 +131,14 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
       this.#held.settings,
       this.#deferral,
       this.#toEntry(this.#calls < CALLS_WITH_ROLLBACK ? undefined : this.#entered),
-      `select ${CATALOG_WRITES}`,
+      `select ${CATALOG_WRITES}${this.#counter ? `, ${this.#counter.columns}` : ''}`,
     ];
-    const { catalogWrites } = lastRowOf(await this.#held.query(statements.join('; ')));
-    if (catalogWrites === this.#catalogWrites) return;
-    this.#catalogWrites = catalogWrites;
+    const counts = lastRowOf(await this.#held.query(statements.join('; ')));
+    if (this.#counter) this.#lastWrites = this.#counter.take(counts);
+    if (counts.catalogWrites === this.#catalogWrites) return;
+    this.#catalogWrites = counts.catalogWrites;
+    // The call may have made a partition, whose rows are not counted.
+    this.#lastWrites = { ...this.#lastWrites, inserted: this.#lastWrites.inserted + 1 };
     await this.#site.protect?.(this.connection);
   }
 

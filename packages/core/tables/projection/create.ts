@@ -37,6 +37,7 @@ export function createProjection(projection: Projection, context: PartContext): 
     rebuildsChanged: context.rebuildsChanged,
     checkTenants: createTenantCheck(context),
     expiries: context.expiries,
+    personal: context.personal,
     effects: new Effects(projection, context.tenants),
     store,
     log,

@@ -76,6 +76,15 @@ export class Effects {
     return { type: 'event', subjects: [], toCall: () => call(current.data) };
   }
 
+  hasHandler(envelope: Envelope): boolean {
+    return this.#decoder.find(envelope) !== undefined;
+  }
+
+  /** Returns an event with placeholders for its personal values. */
+  blank(envelope: Envelope): Envelope {
+    return this.#personal.blank(envelope);
+  }
+
   /** Returns the scoped id that a handled event has in a field. An event that cannot be decoded has none, and fails when it is folded. */
   idIn(envelope: Envelope, field: string): string | undefined {
     try {

@@ -1,16 +1,20 @@
 import type { LogRecord } from '@tradewind/log/port.ts';
+import type { KeptEvent } from '../../parts/event-times.ts';
+import type { Personal } from '../../privacy/personal-data.ts';
 import type { CheckTenants } from '../../views/consumer/deleted-tenants.ts';
 import { parkingKey } from '../../views/consumer/fold-or-park.ts';
 import { streamVersionOf, streamsExpiredBy } from '../../views/fold/changes.ts';
-import { tableErrors } from '../errors.ts';
 import type { Progress, TableStore, TableTransaction } from '../port.ts';
 import type { Projection } from './definition.ts';
-import { isErasure, type Call, type Effect, type Effects, type Expired } from './effects.ts';
+import { isErasure, type Effect, type Effects, type Expired } from './effects.ts';
+import { KeptEvents, type Keeping } from './kept-events.ts';
+import { UserCalls } from './user-calls.ts';
 
 export interface Folding {
   projection: Projection;
   effects: Effects;
   store: TableStore;
+  personal?: Pick<Personal, 'sealAll' | 'openAll'> | undefined;
   checkTenants?: CheckTenants | undefined;
 }
 
@@ -23,9 +27,16 @@ export interface Folded {
   duplicates: number;
 }
 
-export interface Event extends Pick<LogRecord, 'topic' | 'envelope'> {
+export interface Event extends KeptEvent {
   /** In a rebuild: what the event names, and has expired since. Its handler may bring those rows back, so they are removed again. */
   outlived?: Expired[];
+}
+
+interface Due {
+  effect: Effect;
+  event: Event;
+  /** Whether the event is kept if it finds no row. */
+  mayWait: boolean;
 }
 
 /**
@@ -40,27 +51,38 @@ export async function foldEvents(
   const { projection, effects, store } = folding;
   const progress = store.progressOf(projection.name, transaction);
   const { fresh, streams } = await withoutRepeats(progress, events);
-  const due = fresh
-    .flatMap(({ envelope, outlived = [] }) => [effects.of(envelope), effects.removalOf(envelope, outlived)])
-    .filter(({ type }) => type !== 'none');
-  const erased = await progress.erasedAmong(due.flatMap((each) => (each.type === 'event' ? each.subjects : [])));
-  const run = ({ tenant, run: work }: Call) => transaction.runFor(tenant, work);
-  const { written } = store.contentsIn(transaction);
-  let excused: string[] = [];
-  for (const effect of due) {
-    if (effect.type === 'event') await run(effect.toCall(erased));
-    if (effect.type === 'erasure') await progress.addErasure(effect.subject).then(() => erased.add(effect.subject));
-    // An event may follow its person's erasure, and bring back a row that `erase` has deleted.
-    for (const subject of subjectsOf(effect).filter((each) => erased.has(each))) {
-      checkWritten(projection, await written(), excused);
-      await run(effects.erasureOf(subject));
-      // `erase` may write any table.
-      excused = await written();
-    }
-  }
-  if (due.length > 0) checkWritten(projection, await written(), excused);
+  const due = fresh.flatMap((event) => {
+    const { envelope, outlived = [] } = event;
+    const own = [effects.of(envelope), effects.removalOf(envelope, outlived)].filter(({ type }) => type !== 'none');
+    return own.map((effect) => ({ effect, event, mayWait: own.length === 1 && effects.hasHandler(envelope) }));
+  });
+  if (due.length > 0) await runEffects(folding, transaction, due);
   await folding.checkTenants?.(fresh);
   return { streams, count: events.length, applied: due.length, duplicates: events.length - fresh.length };
+}
+
+async function runEffects(folding: Folding, transaction: TableTransaction, due: Due[]): Promise<void> {
+  const { projection, effects, store, personal } = folding;
+  const progress = store.progressOf(projection.name, transaction);
+  const calls = await UserCalls.open(folding, transaction);
+  await calls.lookUpErasures(due.map(({ effect }) => effect));
+  const effectOf = new Map<KeptEvent, Effect>(due.map(({ event, effect }) => [event, effect]));
+  // A projection without `erase` reads no personal value.
+  const sealer = projection.definition.erase && personal;
+  const keeping: Keeping = {
+    store: progress.kept,
+    handle: async (event) => calls.run(effectOf.get(event) ?? (await calls.effectOfKept(event.envelope))),
+    blank: (envelope) => effects.blank(envelope),
+    conceal: async (envelope) => (await sealer?.sealAll([envelope]))?.[0] ?? effects.blank(envelope),
+    reveal: async (envelope) => (await sealer?.openAll([envelope]))?.[0] ?? envelope,
+  };
+  const kept = await KeptEvents.open(keeping, [...effectOf.keys()]);
+  for (const { effect, event, mayWait } of due) {
+    if (mayWait) await kept.handle(event);
+    else await kept.retry().then(() => calls.run(effect));
+  }
+  await kept.retry();
+  await calls.checkWritten();
 }
 
 async function withoutRepeats(progress: Progress, events: readonly Event[]) {
@@ -86,19 +108,4 @@ function placeOf(event: Event) {
 /** Returns the key by which records wait behind a parked one. An erasure that fails holds up no other. */
 export function orderKey(record: LogRecord): string {
   return parkingKey(record) + (isErasure(record.envelope) ? `#${record.envelope.id}` : '');
-}
-
-function subjectsOf(effect: Effect): string[] {
-  if (effect.type === 'none') return [];
-  return effect.type === 'event' ? effect.subjects : [effect.subject];
-}
-
-/** A rebuild would repeat a write to a table that it does not empty. */
-function checkWritten({ name, definition }: Projection, written: string[], excused: string[]): void {
-  const stray = written.find((table) => ![...definition.fills, ...excused].includes(table));
-  if (stray)
-    throw tableErrors.error(
-      'projection-invalid',
-      `the projection ${name} writes to ${stray}, which is not in its "fills"`,
-    );
 }

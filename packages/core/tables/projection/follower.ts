@@ -5,6 +5,7 @@ import { noTracer } from '@tradewind/chassis/tracer.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { startRedriver } from '@tradewind/log/parking/redriver.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
+import { startSweep, type Sweepable } from '../../views/consumer/sweep.ts';
 import { viewErrors } from '../../views/errors.ts';
 import { readByTime } from '../../views/rebuild/read-by-time.ts';
 import type { Position } from '../../views/store/port.ts';
@@ -77,10 +78,11 @@ export class Follower {
       handle: (record) => redrive(this.#running, record),
     });
     const job = (this.#job = this.#startPolling());
+    const sweep = startSweep(this.#running, this.#keptEvents());
     return {
       stop: async () => {
         this.#stopping.abort();
-        await Promise.all([redriver.stop(), subscription.stop(), job.stop()]);
+        await Promise.all([redriver.stop(), subscription.stop(), job.stop(), sweep.stop()]);
         await this.#pass?.catch(() => undefined);
       },
     };
@@ -105,6 +107,18 @@ export class Follower {
       onError: (err) =>
         runtime.logger[isOutage(err) ? 'info' : 'warn']({ err, group: parking.group }, 'a projection cannot go on yet'),
     });
+  }
+
+  /** While the tables are being filled, the cause of a kept event may still come, however old that is. */
+  #keptEvents(): Sweepable {
+    const { store, projection } = this.#running;
+    const { kept } = store.progressOf(projection.name);
+    return {
+      topics: projection.topics,
+      hasKept: async (before) => (await kept.hasBefore(before)) && (await this.#load()).state.phase.type === 'whole',
+      dropKept: (before) => kept.dropBefore(before),
+      positions: async () => (await this.#load()).state.positions,
+    };
   }
 
   #adopt(): Promise<void> {

@@ -7,6 +7,7 @@ import { viewErrors } from '../errors.ts';
 import { BATCH_SIZE, type RunningView } from '../running-view.ts';
 import { partitionName } from '../store/port.ts';
 import { foldOrPark } from './fold-or-park.ts';
+import { startSweep, type Sweepable } from './sweep.ts';
 import { GenerationWriter } from './writer.ts';
 
 /** A commit costs about the same for one record as for twenty, so under steady traffic they are this far apart. */
@@ -38,11 +39,23 @@ export async function startConsumer(running: RunningView): Promise<Stoppable> {
   );
   staleness.subscription = reading;
   const redriver = startRedriver({ parking, ...runtime, unread: 'skip', handle: (record) => redrive(running, record) });
+  const sweep = startSweep(running, keptEventsOf(running));
   return {
     async stop() {
+      await sweep.stop();
       await redriver.stop();
       await reading.stop();
     },
+  };
+}
+
+function keptEventsOf({ view, store, catalogues }: RunningView): Sweepable {
+  const live = async () => (await catalogues.own()).live ?? '';
+  return {
+    topics: view.fold.topics,
+    hasKept: async (before) => store.hasKept(await live(), before),
+    dropKept: async (before) => store.dropKept(await live(), before),
+    positions: async () => store.positions(await live()),
   };
 }
 

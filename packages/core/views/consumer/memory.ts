@@ -1,5 +1,6 @@
 import { Cache, CacheBudget } from '@tradewind/chassis/bytes/cache.ts';
 import type { Folded, Intent, Known } from '../fold/changes.ts';
+import type { Kept } from '../fold/kept-events.ts';
 
 /** The most memory for the rows and streams that a writer keeps. */
 const MAX_BYTES = 3_000_000;
@@ -28,6 +29,7 @@ export class WriterMemory {
   readonly #budget = new CacheBudget(MAX_BYTES);
   readonly #rows = new Cache<string | undefined>(this.#budget);
   readonly #streams = new Cache<number>(this.#budget);
+  readonly #kept = new Cache<Kept | undefined>(this.#budget);
   #pause = 1;
   #pausedFor = 0;
 
@@ -36,7 +38,14 @@ export class WriterMemory {
     if (this.#pausedFor > 0) return void (this.#pausedFor -= 1);
     const begun = new Set(intents.flatMap((each) => (each?.version === 1 ? each.stream : [])));
     const [rows, streams] = [this.#rows, this.#streams];
-    const known: Known = { rows: pick(rows, wanted.keys), streams: pick(streams, wanted.streams) };
+    const known: Known = {
+      rows: pick(rows, wanted.keys),
+      streams: pick(streams, wanted.streams),
+      kept: pick(
+        this.#kept,
+        wanted.keys.filter((key) => rows.has(key)),
+      ),
+    };
     if (wanted.streams.every((each) => streams.has(each) || begun.has(each)))
       return { known, assumed: wanted, missing: undefined };
     const select = (isKept: boolean): Names => ({
@@ -54,18 +63,25 @@ export class WriterMemory {
   }
 
   /** Remembers a committed batch. @param before what it was folded on */
-  keep(wanted: Names, before: Known, { rows, streams }: Folded): void {
+  keep(wanted: Names, before: Known, { rows, streams, kept }: Folded): void {
     for (const key of wanted.keys) this.#rows.set(key, before.rows.get(key));
     for (const stream of wanted.streams) this.#streams.set(stream, before.streams.get(stream) ?? 0);
     for (const { key, after } of rows) this.#rows.set(key, after);
     for (const { key, after } of streams) this.#streams.set(key, after);
+    const heads = new Map(kept.map(({ key, after }) => [key, after]));
+    for (const key of wanted.keys) {
+      const head = heads.has(key) ? heads.get(key) : before.kept?.get(key)?.head;
+      if (head) this.#kept.set(key, { head });
+      else this.#kept.delete(key);
+    }
   }
 }
 
 /** Whether the commit of a folded batch would check all that was assumed. */
 export function checksAll({ keys, streams }: Names, folded: Folded): boolean {
-  const [rows, moved] = [folded.rows, folded.streams].map((changes) => new Set(changes.map(({ key }) => key)));
-  return !('error' in folded) && keys.every((key) => rows?.has(key)) && streams.every((each) => moved?.has(each));
+  const rows = new Set([...folded.rows, ...folded.kept.filter(({ isRowless }) => isRowless)].map(({ key }) => key));
+  const moved = new Set(folded.streams.map(({ key }) => key));
+  return !('error' in folded) && keys.every((key) => rows.has(key)) && streams.every((each) => moved.has(each));
 }
 
 function pick<Value>(values: Pick<Cache<Value | undefined>, 'get'>, keys: string[]): Map<string, Value> {

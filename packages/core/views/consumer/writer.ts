@@ -6,12 +6,14 @@ import { isHistory } from '../../retention/history.ts';
 import type { View } from '../declared-view.ts';
 import type { FindRecord } from '../durations.ts';
 import { viewErrors } from '../errors.ts';
+import { BatchRows } from '../fold/batch-rows.ts';
 import { foldIntents, intentOf, keysOfIntent, type Folded, type Intent, type Known } from '../fold/changes.ts';
 import { allTermsOf } from '../indexes/entries.ts';
 import { totalChangesOf } from '../indexes/totals.ts';
 import { bytesOfRows, partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
 import type { CheckTenants } from './deleted-tenants.ts';
 import { foldSealed } from './fold-sealed.ts';
+import { concealKept, withOvertakers } from './kept-events.ts';
 import { checksAll, WriterMemory, type Names } from './memory.ts';
 
 /** The most attempts to commit a batch whose rows other processes keep changing. */
@@ -38,11 +40,11 @@ interface Batch {
 export interface WriterParts {
   checkTenants?: CheckTenants | undefined;
   view: Pick<View, 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'fold'>;
-  store: Pick<ViewStore, 'load' | 'commit' | 'positions'>;
+  store: Pick<ViewStore, 'load' | 'loadKept' | 'commit' | 'positions'>;
   /** Batches that touch the same row take turns, so that only other processes cause conflicts. */
   turns: KeyedQueue;
   /** Encrypts and decrypts the personal fields of rows, if they have any. */
-  personal?: Pick<Personal, 'rows'> | undefined;
+  personal?: Pick<Personal, 'rows' | 'openAll' | 'sealAll'> | undefined;
   /** Called after each commit of records. */
   onFolded: ((folded: Folded, findRecord: FindRecord) => void) | undefined;
 }
@@ -113,7 +115,7 @@ export class GenerationWriter {
       const guessed = await this.#writeOnGuess(batch);
       if (guessed) return guessed;
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-        const stored = await this.#load(batch, wanted);
+        const stored = await this.#withOvertakers(batch, await this.#load(batch, wanted));
         const folded = personal ? await foldSealed(intents, stored, view.fold, personal) : foldIntents(intents, stored);
         if (folded.count === 0 || (await this.#commitFolded(batch, stored, folded))) return folded;
       }
@@ -133,13 +135,14 @@ export class GenerationWriter {
   /** Deletes rows by their scoped keys, in a generation that is not live. */
   async remove(keys: string[]): Promise<void> {
     const stored = await this.#parts.store.load(this.#target.generation, { keys, streams: [] });
-    const rows = [...stored.rows].map(([key, before]) => ({ key, before, after: undefined }));
-    if (!(await this.#commit([], { rows, streams: [] }))) throw viewErrors.error('view-overtaken');
+    const rows = new BatchRows(stored, false);
+    for (const key of keys) rows.remove(key);
+    if (!(await this.#commit([], { ...rows.toChanges(), streams: [] }))) throw viewErrors.error('view-overtaken');
   }
 
   /** Moves a position without folding anything. */
   async skipTo(position: Position): Promise<void> {
-    await this.#commit([position], { rows: [], streams: [] });
+    await this.#commit([position], { rows: [], streams: [], kept: [] });
   }
 
   async #load({ records }: Batch, names: Names): Promise<Known> {
@@ -149,13 +152,18 @@ export class GenerationWriter {
     return known;
   }
 
+  #withOvertakers({ intents }: Batch, known: Known): Promise<Known> {
+    return withOvertakers(this.#parts, this.#target.generation, intents, known);
+  }
+
   /** @returns undefined if nothing was committed, since there is no guess, or it was wrong */
   async #writeOnGuess(batch: Batch): Promise<Folded | undefined> {
     const memory = this.#memory;
     const guess = memory?.guess(batch.intents, batch.wanted);
     if (!memory || !guess) return undefined;
     const { assumed, missing } = guess;
-    const known = missing ? join(guess.known, await this.#load(batch, missing)) : guess.known;
+    const joined = missing ? join(guess.known, await this.#load(batch, missing)) : guess.known;
+    const known = joined.kept?.size ? await this.#withOvertakers(batch, joined) : joined;
     const folded = foldIntents(batch.intents, known);
     const isRight = folded.count > 0 && checksAll(assumed, folded) && (await this.#commitFolded(batch, known, folded));
     memory.judge(isRight);
@@ -176,9 +184,12 @@ export class GenerationWriter {
 
   /**
    * Commits a folded batch.
-   * @returns false if a row or a stream has changed since it was loaded
+   * @returns false if a row, a stream or a key's kept events have changed since it was loaded
    */
-  async #commit(reached: Position[], { rows, streams }: Pick<Folded, 'rows' | 'streams'>): Promise<boolean> {
+  async #commit(
+    reached: Position[],
+    { rows, streams, kept }: Pick<Folded, 'rows' | 'streams' | 'kept'>,
+  ): Promise<boolean> {
     const { view, store } = this.#parts;
     const lasts = new Map(reached.map((each) => [partitionName(each), each]));
     const changes: Changes = {
@@ -189,6 +200,7 @@ export class GenerationWriter {
       streams,
       rows: rows.map((each) => ({ ...each, terms: each.after === undefined ? [] : allTermsOf(each.after, view) })),
       totals: totalChangesOf(rows, view.indexes.totals),
+      kept: kept.length > 0 ? await concealKept(this.#parts, kept) : [],
     };
     if (rows.length > 1 && changes.rows.reduce((sum, { terms }) => sum + terms.length, 0) > MAX_TERMS)
       throw new TooLarge();
@@ -202,7 +214,11 @@ export class GenerationWriter {
 }
 
 function join(one: Known, other: Known): Known {
-  return { rows: new Map([...one.rows, ...other.rows]), streams: new Map([...one.streams, ...other.streams]) };
+  return {
+    rows: new Map([...one.rows, ...other.rows]),
+    streams: new Map([...one.streams, ...other.streams]),
+    kept: new Map([...(one.kept ?? []), ...(other.kept ?? [])]),
+  };
 }
 
 function namesOf(intents: (Intent | undefined)[]): Names {

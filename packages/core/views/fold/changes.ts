@@ -1,17 +1,16 @@
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
+import type { KeptEvent } from '../../parts/event-times.ts';
 import { expiringOf, idsExpiredBy } from '../../retention/expires-with.ts';
 import { expiryIn } from '../../retention/notice.ts';
+import { BatchRows } from './batch-rows.ts';
 import type { Fold, Step } from './fold.ts';
-import { openRow, type OpenRow } from './open-row.ts';
+import type { Kept, KeptChange, StepOfEvent } from './kept-events.ts';
 import { scopedKey } from './scope.ts';
 import { storableName } from './terms.ts';
 
-/** From this length on, a row that gets a second event in a batch stays parsed. */
-const LARGE_ROW = 2_000;
-
 /** The change that a log record implies for a view, worked out before any row is loaded. */
-export interface Intent {
+export interface Intent extends StepOfEvent {
   /** The event's stream, as `streamOf` names it, and its version there. */
   stream: string;
   version: number;
@@ -25,6 +24,7 @@ export interface Intent {
 export interface Known {
   rows: Map<string, string>;
   streams: Map<string, number>;
+  kept?: ReadonlyMap<string, Kept> | undefined;
 }
 
 /** A value before and after a batch. A store applies the change only if the stored value still equals `before`. */
@@ -37,6 +37,7 @@ export interface Change<Value> {
 export interface Folded {
   rows: Change<string | undefined>[];
   streams: Change<number>[];
+  kept: KeptChange[];
   /** How many of the intents are done. If that is not all of them, the next one failed with `error`. */
   count: number;
   error?: unknown;
@@ -57,15 +58,16 @@ export function streamOf(topic: string, stream: string, tenant: string | undefin
  * wait for that version.
  * @returns undefined if nothing is to be remembered of the record
  */
-export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined {
-  const streams = streamsExpiredBy({ topic, envelope });
+export function intentOf(fold: Fold, { topic, envelope, at }: KeptEvent): Intent | undefined {
+  const event = { topic, envelope, at };
+  const streams = streamsExpiredBy(event);
   if (streams.length > 0) {
     const ids = expiringOf(fold.folds).flatMap((kind) => idsExpiredBy(envelope, kind));
     const keys = ids.map((id) => scopedKey(tenantOf(id), unscopedId(id)));
-    return { ...streamVersionOf({ topic, envelope }), step: undefined, expired: { keys, streams } };
+    return { ...streamVersionOf(event), event, step: undefined, expired: { keys, streams } };
   }
   const step = stepOrFailure(fold, envelope);
-  return step || envelope.streamversion !== undefined ? { ...streamVersionOf({ topic, envelope }), step } : undefined;
+  return step || envelope.streamversion !== undefined ? { ...streamVersionOf(event), event, step } : undefined;
 }
 
 /** Returns the streams that a notice of retention declares deleted, as `streamOf` names them. */
@@ -74,7 +76,10 @@ export function streamsExpiredBy({ topic, envelope }: Pick<LogRecord, 'topic' | 
 }
 
 /** Returns an event's place. One that the relay derived has no version, and counts as a stream of its own, by its id. */
-export function streamVersionOf({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Omit<Intent, 'step'> {
+export function streamVersionOf({
+  topic,
+  envelope,
+}: Pick<LogRecord, 'topic' | 'envelope'>): Pick<Intent, 'stream' | 'version'> {
   const { streamversion: version, subject, id, tenant } = envelope;
   if (version !== undefined) return { stream: streamOf(topic, subject, tenant), version };
   return { stream: storableName(`${topic}#${id}`), version: 1 };
@@ -84,7 +89,7 @@ export function streamVersionOf({ topic, envelope }: Pick<LogRecord, 'topic' | '
  * Returns an event's effect on its row. An error is deferred until the effect is applied, so that earlier events are
  * still folded, and a duplicate is skipped without failing.
  */
-function stepOrFailure(fold: Fold, envelope: LogRecord['envelope']): Step | undefined {
+export function stepOrFailure(fold: Fold, envelope: LogRecord['envelope']): Step | undefined {
   try {
     return fold.stepOf(envelope);
   } catch (error) {
@@ -99,24 +104,16 @@ function stepOrFailure(fold: Fold, envelope: LogRecord['envelope']): Step | unde
 
 /** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
 export function foldIntents(intents: readonly (Intent | undefined)[], known: Known, { opens = true } = {}): Folded {
-  const rows = new Map<string, string | OpenRow | undefined>();
-  let hasOpened = false;
-  const apply = ({ key, apply: applyText, applyOpen }: Step) => {
-    if (!rows.has(key)) return applyText(known.rows.get(key));
-    const row = rows.get(key);
-    if (!opens || !applyOpen || !isLarge(row)) return applyText(toText(row));
-    hasOpened = true;
-    return applyOpen(typeof row === 'string' ? openRow(row) : row);
-  };
+  const rows = new BatchRows(known, opens);
   const streams = new Map<string, number>();
-  const tally: Omit<Folded, 'rows' | 'streams'> = { count: 0, applied: 0, duplicates: 0 };
-  const take = ({ stream, version, step, expired }: Intent): void => {
+  const tally: Omit<Folded, 'rows' | 'streams' | 'kept'> = { count: 0, applied: 0, duplicates: 0 };
+  const take = ({ stream, version, event, step, expired }: Intent): void => {
     if (version <= (streams.get(stream) ?? known.streams.get(stream) ?? 0)) return void (tally.duplicates += 1);
     if (step) {
-      rows.set(step.key, apply(step));
+      rows.apply({ event, step });
       tally.applied += 1;
     }
-    expired?.keys.forEach((key) => rows.set(key, undefined));
+    expired?.keys.forEach((key) => rows.remove(key));
     expired?.streams.forEach((each) => streams.set(each, 0));
     streams.set(stream, version);
   };
@@ -127,26 +124,16 @@ export function foldIntents(intents: readonly (Intent | undefined)[], known: Kno
     }
   } catch (error) {
     // A handler that fails may have changed an open row before that.
-    if (hasOpened) return foldIntents(intents, known, { opens: false });
+    if (rows.hasOpened) return foldIntents(intents, known, { opens: false });
     tally.error = error;
   }
   return {
     ...tally,
-    rows: [...rows]
-      .map(([key, after]) => ({ key, before: known.rows.get(key), after: toText(after) }))
-      .filter(({ before, after }) => before !== after),
+    ...rows.toChanges(),
     streams: [...streams]
       .map(([key, after]) => ({ key, before: known.streams.get(key) ?? 0, after }))
       .filter(({ before, after }) => before + after > 0),
   };
-}
-
-function isLarge(row: string | OpenRow | undefined): row is string | OpenRow {
-  return typeof row === 'string' ? row.length >= LARGE_ROW : row !== undefined;
-}
-
-function toText(row: string | OpenRow | undefined): string | undefined {
-  return typeof row === 'object' ? JSON.stringify(row.value) : row;
 }
 
 /**

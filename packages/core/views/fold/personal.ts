@@ -24,6 +24,7 @@ export function withPersonalData(view: string, schema: z.ZodType, plain: PlainFo
     stepOf,
     personal,
     blank: blankRow,
+    blankEvent: (envelope) => messages.blank(envelope),
     get withoutKeys() {
       return withoutKeys;
     },

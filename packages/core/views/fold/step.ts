@@ -24,6 +24,8 @@ export interface Fold {
   readonly personal: readonly PersonalField[];
   /** Returns a row with each personal value, encrypted or not, replaced by the placeholder. */
   blank(row: string): string;
+  /** Returns an event with each personal value replaced by the placeholder. */
+  blankEvent: (envelope: Envelope) => Envelope;
   /**
    * The same fold with placeholders for all personal values. It takes events as stored, and needs no decryption key.
    */

@@ -1,4 +1,5 @@
 import type { Change, Known } from '../fold/changes.ts';
+import type { KeptChange, KeptEntry } from '../fold/kept-events.ts';
 import type { Column } from '../indexes/kinds.ts';
 
 /**
@@ -19,10 +20,19 @@ export interface ViewStore {
   saveCatalogue(of: ViewVersion, catalogue: Catalogue, revision: number): Promise<boolean>;
 
   /**
-   * Loads the wanted rows and stream versions from one consistent snapshot. Missing ones are left out.
+   * Loads the wanted rows, the heads of their kept events, and stream versions from one consistent snapshot. Missing ones are left out.
    * @param maxBytes further rows may be left out too, once the loaded ones have this size: see `bytesOfRows`.
    */
   load(generation: string, wanted: { keys: string[]; streams: string[] }, maxBytes?: number): Promise<Known>;
+
+  /** Loads the kept events of each key in their order, from the last one on whose `until` is before the key's time. */
+  loadKept(generation: string, since: ReadonlyMap<string, number>): Promise<(KeptEntry & { key: string })[]>;
+
+  /** Whether an event is kept whose `until` is before a time. */
+  hasKept(generation: string, before: number): Promise<boolean>;
+
+  /** Deletes some or all of those events, the first ones of each key first. @returns whether to call it again */
+  dropKept(generation: string, before: number): Promise<boolean>;
 
   /** Applies all changes or none. */
   commit(to: ViewVersion & Target, changes: Changes): Promise<CommitResult>;
@@ -132,6 +142,8 @@ export interface Changes {
   /** The changed rows. `terms` are a row's index terms after the change. */
   rows: (Change<string | undefined> & { terms: string[] })[];
   totals?: TotalChange[];
+  /** A changed row that is not listed here must have no kept events. That is not checked if the list is absent. */
+  kept?: KeptChange[];
 }
 
 /** The totals of one group. A group without rows is not stored. */
@@ -149,7 +161,7 @@ export type TotalChange = Omit<StoredTotal, 'term'> & { key: string };
 
 /**
  * The result of a commit. `closed`: the generation is not writable, or has another role. `overtaken`: a position is not
- * at its `from`. `conflict`: a row or a stream is not as it was `before`.
+ * at its `from`. `conflict`: a row, a stream or a key's kept events are not as they were `before`.
  */
 export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
 

@@ -7,7 +7,7 @@ import { EVENTS } from './pair.ts';
 
 /** The tables that a service changes merely by running, or whose rows it can derive again. */
 const OF_STORE = /^public\.(relay_\w+|outbox_(log|tasks)|published_ahead|pinned_partitions|snapshots)$/;
-const OF_CONSUMERS = /^(views\.|projections\.(states|streams)$|parking\.groups$)/;
+const OF_CONSUMERS = /^(views\.|projections\.(states|streams|kept)$|parking\.groups$)/;
 /** The tables of a store from which a service deletes old rows, and the one that it also keeps its own notes in. */
 const PRUNED = ['public.inbox', 'public.answers'];
 const LEVELS = 'public.levels';

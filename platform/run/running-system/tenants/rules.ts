@@ -162,8 +162,10 @@ export function consumerRules(owns: Ownership, url: string): Rule[] {
     { what: 'rows of views', table: `${views}.rows`, where: isOwnRow },
     { what: 'indexes of views', table: `${views}.terms`, where: isOwnRow },
     { what: 'indexes of views', table: `${views}.totals`, where: isOwnRow },
+    { what: 'notes of consumers', table: `${views}.kept`, where: isOwnRow },
     { what: 'notes of consumers', table: `${views}.streams`, where: isOwnStream },
     examplesRule(owns, `${views}.catalogues`),
+    { what: 'notes of consumers', table: `${projections}.kept`, where: owns.is('tenant') },
     { what: 'notes of consumers', table: `${projections}.streams`, where: isOwnStream },
     {
       what: 'notes of consumers',

@@ -14,6 +14,7 @@ import {
   type TermRange,
   type TotalChange,
 } from '../port.ts';
+import { MemoryKeptEvents } from './kept-events.ts';
 
 /** The data of one generation in memory, of all its scopes. */
 export class MemoryGeneration {
@@ -24,17 +25,24 @@ export class MemoryGeneration {
   readonly totals = new Map<string, StoredTotal>();
   readonly streams = new Map<string, number>();
   readonly positions = new Map<string, Position>();
+  readonly kept = new MemoryKeptEvents();
 
-  check({ positions, streams, rows }: Changes): CommitResult {
+  check({ positions, streams, rows, kept }: Changes): CommitResult {
     if (positions.some((each) => (this.positions.get(partitionName(each))?.next ?? 0) !== each.from))
       return 'overtaken';
     const holds =
       streams.every(({ key, before }) => (this.streams.get(key) ?? 0) === before) &&
       rows.every(({ key, before }) => this.rows.get(key)?.row === before);
-    return holds ? 'committed' : 'conflict';
+    return holds && (!kept || this.#knowsKept(rows, kept)) ? 'committed' : 'conflict';
   }
 
-  apply({ positions, streams, rows, totals = [] }: Changes): void {
+  #knowsKept(rows: Changes['rows'], kept: NonNullable<Changes['kept']>): boolean {
+    const changed = new Set(rows.map(({ key }) => key));
+    const hasUnseenRow = kept.some(({ key, isRowless }) => isRowless && !changed.has(key) && this.rows.has(key));
+    return !hasUnseenRow && this.kept.areKnown([...changed], kept);
+  }
+
+  apply({ positions, streams, rows, totals = [], kept = [] }: Changes): void {
     for (const { topic, partition, next } of positions)
       this.positions.set(partitionName({ topic, partition }), { topic, partition, next });
     for (const { key, after } of streams) {
@@ -43,6 +51,7 @@ export class MemoryGeneration {
     }
     for (const row of rows) this.#change(row);
     for (const total of totals) this.#add(total);
+    for (const change of kept) this.kept.apply(change);
   }
 
   #change({ key: scoped, after, terms }: Changes['rows'][number]): void {

@@ -31,11 +31,26 @@ export function memoryViewStore(durable = new DurableViews()): ViewStore {
       return true;
     },
     async load(generation, wanted) {
-      const { rows, streams } = named(generation);
+      const { rows, streams, kept } = named(generation);
       return {
         rows: pick(wanted.keys, (key) => rows.get(key)?.row),
         streams: pick(wanted.streams, (stream) => streams.get(stream)),
+        kept: pick(wanted.keys, (key) => {
+          const head = kept.headOf(key);
+          return head && { head };
+        }),
       };
+    },
+    loadKept: async (generation, since) =>
+      [...since].flatMap(([key, time]) =>
+        named(generation)
+          .kept.load(key, time)
+          .map((entry) => ({ ...entry, key })),
+      ),
+    hasKept: async (generation, before) => named(generation).kept.hasBefore(before),
+    async dropKept(generation, before) {
+      named(generation).kept.dropBefore(before);
+      return false;
     },
     async commit({ generation, isLive, ...of }, changes) {
       const catalogue = catalogueOf(of);

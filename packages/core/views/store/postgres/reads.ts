@@ -3,7 +3,7 @@ import type { Entry, RowQuery, Scope, StoredRow, StoredTotal, TermRange, ViewSto
 import { suffixOf } from './scopes.ts';
 import * as sql from './statements.ts';
 
-type Query = <Row extends pg.QueryResultRow>(statement: sql.Statement, values: unknown[]) => Promise<Row[]>;
+export type Query = <Row extends pg.QueryResultRow>(statement: sql.Statement, values: unknown[]) => Promise<Row[]>;
 
 /** Creates the methods of the store that read one scope of a live generation. */
 export function scopedReads(query: Query): Pick<ViewStore, 'read' | 'scan' | 'countEntries' | 'totals'> {

@@ -45,16 +45,47 @@ function rowsOfKeys(scopes: string, keys: string): string {
     lateral (select data from views.rows where generation = wanted.scope and key = wanted.key limit 1) as r`;
 }
 
-/** The statement that loads rows and streams. */
+const OF_WANTED = 'generation = wanted.scope and key = wanted.key';
+
+/** The statement that loads rows, streams and the heads of kept events. */
 export const LOAD = statement(
   'load',
-  `select scope, key, row, null::float8 as version from (${upToBytes(rowsOfKeys('$2', '$3'), '$5')}) as page
+  `select scope, key, row, null::float8 as version, null::float8 as until from (${upToBytes(rowsOfKeys('$2', '$3'), '$5')}) as page
   union all
-  select null, wanted.key, null, found.version from unnest($4::text[]) as wanted(key),
-    lateral (select version from views.streams where generation = $1 and stream = wanted.key limit 1) as found`,
+  select null, wanted.key, null, found.version, null from unnest($4::text[]) as wanted(key),
+    lateral (select version from views.streams where generation = $1 and stream = wanted.key limit 1) as found
+  union all
+  select wanted.scope, wanted.key, null, head.number, head.until from unnest($2::text[], $3::text[]) as wanted(scope, key),
+    lateral (select number, until from views.kept where ${OF_WANTED} order by number desc limit 1) as head
+  where exists (select from views.kept where ${inAnyScope('$1')})`,
+);
+
+export const LOAD_KEPT = statement(
+  'load-kept',
+  `select wanted.scope, wanted.key, number::float8, until::float8, waits, event
+  from unnest($1::text[], $2::text[], $3::bigint[]) as wanted(scope, key, since), lateral (
+    select * from views.kept where ${OF_WANTED} and number >= coalesce(
+      (select number from views.kept where ${OF_WANTED} and until + 0 < wanted.since order by number desc limit 1), 0)
+    offset 0
+  ) as found order by found.number`,
+);
+
+/** The generation is matched in a way that no index serves, so that only the old events are walked. */
+const KEPT_BEFORE = `select ctid from views.kept where until < $2 and split_part(generation, '/', 1) = $1 order by until, number`;
+
+export const HAS_KEPT = statement('has-kept', `${KEPT_BEFORE} limit 1`);
+
+export const DROP_KEPT = statement(
+  'drop-kept',
+  `delete from views.kept where ctid = any (array(${KEPT_BEFORE} limit $3)) returning 1`,
 );
 
 export const COMMIT = statement('commit', 'select views.commit_scoped($1, $2, $3, $4, $5, $6, $7, $8)');
+
+export const COMMIT_KEEPING = statement(
+  'commit-keeping',
+  'select views.commit_keeping($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)',
+);
 
 export const PUBLISH = statement('publish', 'select views.publish($1, $2, $3, $4, $5, $6)');
 
@@ -72,13 +103,14 @@ export const COUNT_ROWS = statement(
 /** Deletes up to `$2` entries from each table, so that no statement takes long. */
 export const PURGE = statement(
   'purge',
-  `with ${['rows', 'terms', 'totals', 'streams', 'positions']
+  `with ${['rows', 'terms', 'totals', 'streams', 'kept', 'positions']
     .map(
       (table) => `gone_${table} as (delete from views.${table}
         where ctid = any (array(select ctid from views.${table} where ${inAnyScope('$1')} limit $2)) returning 1)`,
     )
     .join(', ')}
-  select exists (table gone_rows union all table gone_terms union all table gone_totals union all table gone_streams) as more`,
+  select exists (table gone_rows union all table gone_terms union all table gone_totals union all table gone_streams
+    union all table gone_kept) as more`,
 );
 
 /** The column `generation` of the scope that a read is for. `$3` is the suffix of that scope. */

@@ -5,8 +5,10 @@ import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import type pg from 'pg';
 import type { Known } from '../../fold/changes.ts';
+import type { Kept } from '../../fold/kept-events.ts';
 import type { CommitResult, StoredCatalogue, ViewStore } from '../port.ts';
 import { QUERY_TIMEOUT_MS, rethrow, SETTINGS } from './connection.ts';
+import { keptEventsIn, toKeptArguments } from './kept-events.ts';
 import { toPublishArguments } from './readable.ts';
 import { scopedReads } from './reads.ts';
 import { fromColumns, toColumnLists, toColumns } from './scopes.ts';
@@ -40,7 +42,7 @@ export function migrateViews(url: string): Promise<void> {
     folder: new URL('./migrations', import.meta.url),
     table: 'view_migrations',
     schemas: ['views'],
-    guarded: ['catalogues', 'positions', 'streams', 'rows', 'terms', 'totals'].map((name) => `views.${name}`),
+    guarded: ['catalogues', 'positions', 'streams', 'rows', 'terms', 'totals', 'kept'].map((name) => `views.${name}`),
   }).catch(rethrow);
 }
 
@@ -78,7 +80,7 @@ export async function openPostgresViewStore({
     },
     load: async (generation, { keys, streams }, maxBytes) =>
       toKnown(generation, await query(sql.LOAD, [generation, ...toColumnLists(generation, keys), streams, maxBytes])),
-    commit({ view, version, generation, isLive }, { positions, streams, rows, totals = [] }) {
+    commit({ view, version, generation, isLive }, { positions, streams, rows, totals = [], kept }) {
       const place = (each: { key: string }) => ({ ...each, ...toColumns(generation, each.key) });
       const values = [
         view,
@@ -86,8 +88,9 @@ export async function openPostgresViewStore({
         generation,
         isLive,
         ...[positions, streams, rows.map(place), totals.map(place)].map((each) => JSON.stringify(each)),
+        ...(kept ? toKeptArguments(generation, kept) : []),
       ];
-      return pool.query({ ...sql.COMMIT, values }).then(
+      return pool.query({ ...(kept ? sql.COMMIT_KEEPING : sql.COMMIT), values }).then(
         () => 'committed',
         (error: unknown) => REFUSALS[sqlstate(error) ?? ''] ?? rethrow(error),
       );
@@ -107,6 +110,7 @@ export async function openPostgresViewStore({
     purge: async (generation) =>
       (await query<{ more: boolean }>(sql.PURGE, [generation, PURGE_BATCH_SIZE]))[0]?.more ?? false,
     ...scopedReads(query),
+    ...keptEventsIn(query),
     streamVersion: async ({ view, version }, stream) =>
       (await query<{ version: number }>(sql.STREAM_VERSION, [view, version, stream]))[0]?.version ?? 0,
     snapshot: (generation) => openSnapshot(url, generation),
@@ -119,11 +123,12 @@ export async function openPostgresViewStore({
 
 function toKnown(
   generation: string,
-  found: { scope: string; key: string; row: string | null; version: number }[],
+  found: { scope: string; key: string; row: string | null; version: number; until: number | null }[],
 ): Known {
-  const known: Known = { rows: new Map(), streams: new Map() };
-  for (const { scope, key, row, version } of found) {
-    if (row === null) known.streams.set(key, version);
+  const known = { rows: new Map<string, string>(), streams: new Map<string, number>(), kept: new Map<string, Kept>() };
+  for (const { scope, key, row, version, until } of found) {
+    if (until !== null) known.kept.set(fromColumns(generation, { scope, key }), { head: { number: version, until } });
+    else if (row === null) known.streams.set(key, version);
     else known.rows.set(fromColumns(generation, { scope, key }), row);
   }
   return known;
