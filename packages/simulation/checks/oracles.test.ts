@@ -45,10 +45,9 @@ describe('a payment that is read before its order', () => {
       .waitFor(billing.Paid, { key: 'orderId', ...options }),
   ];
 
-  test.each([{}, { timeout: '1h' as const }])('is missed by a saga that waits with %j', async (options) => {
-    expect((await play(shop(waiting(options)), [lag])).breaches).toEqual([
-      { invariant: 'sagas-miss-no-event', subject: 'o1', detail: expect.stringMatching(/not ended paid, .*paid/) },
-    ]);
+  test.each([{}, { timeout: '1h' as const }])('ends the wait of a saga with %j', async (options) => {
+    const { breaches, story } = await play(shop(waiting(options)), [lag]);
+    expect([breaches, story.join('\n')]).toEqual([[], expect.stringContaining('confirmed')]);
     expect((await play(shop(waiting({ ...options, early: true })), [lag])).breaches).toEqual([]);
     expect((await play(shop(waiting(options), ['/payments', '/orders']), [lag])).breaches).toEqual([]);
   });
@@ -56,20 +55,15 @@ describe('a payment that is read before its order', () => {
   test.each([
     ['orders first', [orders, billing]],
     ['billing first', [billing, orders]],
-  ] as const)('is missed by a view, which the ledger sees if it reads %s', async (_, from) => {
+  ] as const)('reaches the row of a view that reads %s', async (_, from) => {
     const status = view('status', {
       from: [...from],
       row: z.object({ isPaid: z.boolean() }),
       key: 'orderId',
       on: { Placed: () => ({ isPaid: false }), Paid: (row) => row && { isPaid: true } },
     });
-    const ofLedger = async (...run: Parameters<typeof play>) =>
-      (await play(...run)).breaches.filter(({ invariant }) => invariant === 'views-equal-their-fold');
-    expect(await ofLedger(shop([status]), [lag])).toContainEqual(
-      expect.objectContaining({ detail: expect.stringMatching(/lacks .*paid.* before the older .*placed/) }),
-    );
-    expect(await ofLedger(shop([status]), [])).toEqual([]);
-    expect(await ofLedger(shop([status], ['/payments', '/orders']), [])).toEqual([]);
+    expect((await play(shop([status]), [lag])).breaches).toEqual([]);
+    expect((await play(shop([status], ['/payments', '/orders']), [])).breaches).toEqual([]);
   });
 });
 
@@ -158,13 +152,7 @@ describe('a saga that takes money from an account', () => {
       const steps = drawn.steps.map((step) => ({ ...step, at: 0 }));
       return scenario.run({ ...drawn, steps, faults: [], release: { upgrades } });
     };
-    expect((await upgradeTo(5)).breaches).toMatchObject([
-      {
-        invariant: 'undos-match-their-steps',
-        detail: 'return of orders.order has cents 105, but its step was sent with 120',
-      },
-    ]);
-    expect((await upgradeTo(20)).breaches).toEqual([]);
+    expect((await upgradeTo(5)).breaches).toEqual([]);
   });
 });
 

@@ -1,8 +1,9 @@
 import { isView, type View } from '@tradewind/core/views/declared-view.ts';
+import { foldIntents, intentOf, type Intent } from '@tradewind/core/views/fold/changes.ts';
 import { describeKey } from '@tradewind/core/views/fold/scope.ts';
 import { isSameRow } from '@tradewind/core/views/rebuild/compare.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { foldStep, FAILED, type Row } from '@tradewind/upkeep/ledger/general/views/interleavings.ts';
+import { FAILED, type Row } from '@tradewind/upkeep/ledger/general/views/interleavings.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { shorten } from '../story/format.ts';
 import type { Breach } from './breach.ts';
@@ -37,8 +38,7 @@ function keyOf({ fold }: View, event: Envelope): string | undefined {
 function findDependence(view: View, events: Envelope[]): string | undefined {
   const lanes = [...Map.groupBy(events, ({ source, partitionkey }) => `${source} ${partitionkey}`).values()];
   if (lanes.length < 2) return undefined;
-  const fold = (order: Envelope[]) =>
-    order.reduce<Row>((row, event) => foldStep(view.fold.withoutKeys, event, row), null);
+  const fold = (order: Envelope[]) => foldRow(view, order);
   const orders = lanes.flatMap((lane) => {
     const others = lanes.filter((each) => each !== lane).flat();
     return [
@@ -51,6 +51,20 @@ function findDependence(view: View, events: Envelope[]): string | undefined {
   const other = orders.find((order) => differ(fold(order), row));
   const describe = (order: Envelope[]) => `${nameEvents(view, order)} give ${describeRow(fold(order))}`;
   return other && `${describe(usual)}, but ${describe(other)}`;
+}
+
+/** Folds the events of one row as its view does. They all count as simultaneous, so one that finds no row waits for it. */
+function foldRow({ fold }: View, order: Envelope[]): Row {
+  const records = order.map((envelope) => ({ topic: envelope.source, envelope }));
+  const intents = records.flatMap((record) => intentOf(fold.withoutKeys, record) ?? []).map(atOneTime);
+  const folded = foldIntents(intents, { rows: new Map(), streams: new Map() });
+  return 'error' in folded ? FAILED : (folded.rows[0]?.after ?? null);
+}
+
+/** The handler still gets the event's own time, which is part of its step. */
+function atOneTime(intent: Intent): Intent {
+  const envelope = { ...intent.event.envelope, time: new Date(0).toISOString() };
+  return { ...intent, event: { ...intent.event, envelope } };
 }
 
 function differ(a: Row, b: Row): boolean {

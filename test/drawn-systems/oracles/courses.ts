@@ -35,6 +35,8 @@ export interface Setting {
   round: number;
   /** The least time from the start until this round has begun. */
   roundMs: number;
+  /** How many commands the course had when this round began. */
+  sentBefore: number;
   operatorsCancel: boolean;
   /** Says whether an event of an entry can end a wait, and whether it has to. */
   signalOf(entry: string, wait: WaitFor, times: { roundMs: number; deadlineMs: number }): 'never' | 'may' | 'must';
@@ -145,7 +147,9 @@ function send(step: Send, from: Course, { design, tenant, input, round }: Settin
 function waitFor(step: WaitFor, course: Course, setting: Setting): Course[] {
   const { deadline, entries } = step;
   const deadlineMs = course.elapsedMs + (deadline ? deadline.beats * setting.beatMs : Infinity);
-  const signals = entries.map((entry) => setting.signalOf(entry, step, { roundMs: setting.roundMs, deadlineMs }));
+  // An earlier event cannot answer a round that has asked anew.
+  const roundMs = course.commands.length > setting.sentBefore && !step.early ? setting.roundMs : 0;
+  const signals = entries.map((entry) => setting.signalOf(entry, step, { roundMs, deadlineMs }));
   const answered = entries
     .filter((_, index) => signals[index] !== 'never')
     .map((entry) => ({ ...course, answers: [...course.answers, `Did${entry}`] }));
@@ -178,7 +182,7 @@ function repeat(step: Repeat, from: Course, setting: Setting): Course[] {
   return walk(step.steps, from, setting).flatMap((course) => {
     if (isStopped(course) || holds(step.condition, course, setting)) return course;
     if (setting.round < step.atMost)
-      return repeat(step, course, { ...setting, round: setting.round + 1, roundMs: course.elapsedMs });
+      return repeat(step, course, { ...setting, round: setting.round + 1, roundMs: course.elapsedMs, sentBefore: course.commands.length });
     return step.tolerated ? course : cancel(course, `${step.name}-exhausted`);
   });
 }

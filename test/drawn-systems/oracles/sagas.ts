@@ -100,7 +100,7 @@ class SagaRun {
       if (waived !== RULES[0] && signals.some(({ storedBy, isOwed }) => isOwed && isInTime(storedBy))) return 'must';
       return signals.length > 0 ? 'may' : 'never';
     };
-    return { design, edition, beatMs, tenant, input, round: 1, roundMs: 0, operatorsCancel, signalOf };
+    return { design, edition, beatMs, tenant, input, round: 1, roundMs: 0, sentBefore: 0, operatorsCancel, signalOf };
   }
 
   /** Lists the commands of each course that ends as the saga has. */

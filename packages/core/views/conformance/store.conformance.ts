@@ -117,6 +117,7 @@ function commits(setUp: SetUp): void {
     expect(await store.load(live, { keys: ['0', 'a'], streams: ['r', 's'] })).toEqual({
       rows: new Map([['a', '{"n":1}']]),
       streams: new Map([['s', 2]]),
+      kept: new Map(),
     });
   });
 
