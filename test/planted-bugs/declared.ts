@@ -124,11 +124,11 @@ export const declaredBugs: Mutant[] = [
     'version <= (streams.get(stream) ?? known.streams.get(stream) ?? 0)',
     'false',
   ),
-  inFile('core/views/fold/changes.ts')(
+  inFile('core/views/fold/batch-rows.ts')(
     'view-batch-loses-a-change',
     'two events of one batch are both folded into the row as it was loaded',
-    'if (!rows.has(key)) return applyText',
-    'if (rows) return applyText',
+    'if (!this.#rows.has(key)) return apply',
+    'if (this.#rows) return apply',
   ),
   inFile('core/views/consumer/writer.ts')(
     'view-index-stale',

@@ -23,7 +23,7 @@ export const defaultBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/core/sagas/runtime/early-events.ts',
-        find: "causationid.startsWith('webhook:')",
+        find: "envelope.causationid.startsWith('webhook:')",
         replace: 'false',
       },
     ],

@@ -19,7 +19,12 @@ let isDown = false;
 const begin = saga(jobs, 'dispatch', { input: job, id: 'jobId' });
 function jobsWith(dispatch: Part & Parameters<typeof get>[1]) {
   return service(jobs, [
-    aggregate(jobs, 'job', { id: 'jobId', initial: {}, decide: { Pass: jobs.Passed, Offer: jobs.Offered }, evolve: {} }),
+    aggregate(jobs, 'job', {
+      id: 'jobId',
+      initial: {},
+      decide: { Pass: jobs.Passed, Offer: jobs.Offered },
+      evolve: {},
+    }),
     worker(jobs.Charge, {
       run(data) {
         calls.push(['charge', data.cents]);
@@ -42,7 +47,7 @@ describe('the wait of a second round', () => {
     begin.repeat(
       'rounds',
       (round) =>
-        (asks ? (round.step(jobs.Offer, { done: jobs.Offered, mayStay: true }) as unknown as typeof round) : round)
+        (asks ? (round.step(jobs.Offer, { done: jobs.Offered, mayStay: true }) as never) : round)
           .waitFor(jobs.Passed, { ...WAIT, early })
           .wait('5s'),
       TWICE,

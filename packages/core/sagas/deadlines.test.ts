@@ -100,6 +100,23 @@ async function outcomeOf(pod: Replica, loanId: string, withinMs = 60_000): Promi
   return reason ?? outcome ?? status;
 }
 
+test('a wait does not let its saga pass a pivot while a cancellation from before its end is unread', async () => {
+  const declared = libraryWith(
+    lending()
+      .wait('30s')
+      .step(library.Shelve, { done: library.Shelved, pivot: true })
+      .cancelOn(desk.Returned, ({ loanId }) => ({ id: loanId, reason: 'returned' })) as never,
+  );
+  const [atDesk, pod] = [await start(deskService), await start(declared)];
+  await lend(pod, 'returned', 'kept');
+  broken.add('log');
+  await giveBack(atDesk, 'returned');
+  await bed.clock.sleep(120_000);
+  broken.clear();
+  expect([await outcomeOf(pod, 'returned'), await outcomeOf(pod, 'kept')]).toEqual(['returned', 'confirmed']);
+  await expectLedgerToHold(bed, deskService, declared);
+});
+
 describe('a wait with a deadline', () => {
   let declared: DeclaredService, pod: Replica, atDesk: Replica;
   async function begin(options = {}, directory?: SagaDirectory) {

@@ -14,8 +14,7 @@ import type { Fault } from '../plan/faults.ts';
 import { releaseScenario } from '../releases/scenario.ts';
 import type { Breach } from './breach.ts';
 
-// Each invariant here fires on a known gap of the runtime, and holds in a run that differs in one thing.
-// The tests outside of a group play correct systems that look much like such a gap.
+// Each test plays the race or the release that an invariant watches for, or a correct system that looks much like a breach.
 
 const namesOf = ({ breaches }: { breaches: Breach[] }) => [...new Set(breaches.map(({ invariant }) => invariant))];
 

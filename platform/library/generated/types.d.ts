@@ -2901,6 +2901,8 @@ declare module 'tradewind/internal/core/privacy/personal-data.ts' {
     checkNotErased(message: Described<never>, data: unknown): Promise<void>;
     /** Decrypts the sealed values of messages that are in their wire format. */
     openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
+    /** Seals the personal values of messages that are in their wire format. */
+    sealAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
     /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
     asDelivered<Message extends WireMessage>(message: Message): Promise<Message>;
     /**
@@ -3749,6 +3751,10 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
     items: z.ZodOptional<z.ZodArray<z.ZodString>>;
     children: z.ZodOptional<z.ZodArray<z.ZodString>>;
     dueAt: z.ZodOptional<z.ZodNumber>;
+    ignores: z.ZodOptional<z.ZodObject<{
+      steps: z.ZodArray<z.ZodString>;
+      before: z.ZodNumber;
+    }, z.core.$strip>>;
   }, z.core.$strip>;
   /** What the functions of a declaration have said about a step, when the saga reached it. */
   export type Decision = z.infer<typeof decisionSchema>;
@@ -3762,8 +3768,32 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
   }, z.core.$strip>;
   /** Who has ended a step by hand, and why. */
   export type ByHand = z.infer<typeof byHandSchema>;
+  const placeSchema: z.ZodObject<{
+    stream: z.ZodString;
+    version: z.ZodInt;
+  }, z.core.$strip>;
+  /** Where an event stands in its stream. */
+  export type Place = z.infer<typeof placeSchema>;
+  const sentSchema: z.ZodObject<{
+    step: z.ZodString;
+    known: z.ZodInt;
+    command: z.ZodOptional<z.ZodObject<{
+      type: z.ZodString;
+      data: z.ZodUnknown;
+    }, z.core.$strip>>;
+    undo: z.ZodOptional<z.ZodObject<{
+      type: z.ZodString;
+      data: z.ZodUnknown;
+    }, z.core.$strip>>;
+  }, z.core.$strip>;
+  /** What the `data` functions of a step and of its undo gave when the step was first sent. */
+  export type Sent = z.infer<typeof sentSchema>;
   const earlySchema: z.ZodObject<{
     until: z.ZodNumber;
+    place: z.ZodOptional<z.ZodObject<{
+      stream: z.ZodString;
+      version: z.ZodInt;
+    }, z.core.$strip>>;
     cancels: z.ZodOptional<z.ZodObject<{
       reason: z.ZodString;
       detail: z.ZodOptional<z.ZodString>;
@@ -3839,6 +3869,19 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
           step: z.ZodString;
           holds: z.ZodBoolean;
         }, z.core.$strip>>;
+        since: z.ZodOptional<z.ZodNumber>;
+        sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
+          step: z.ZodString;
+          known: z.ZodInt;
+          command: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+          undo: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -3848,7 +3891,23 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
         items: z.ZodOptional<z.ZodArray<z.ZodString>>;
         children: z.ZodOptional<z.ZodArray<z.ZodString>>;
         dueAt: z.ZodOptional<z.ZodNumber>;
+        ignores: z.ZodOptional<z.ZodObject<{
+          steps: z.ZodArray<z.ZodString>;
+          before: z.ZodNumber;
+        }, z.core.$strip>>;
         step: z.ZodString;
+        sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
+          step: z.ZodString;
+          known: z.ZodInt;
+          command: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+          undo: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -3867,6 +3926,18 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
           by: z.ZodString;
           reason: z.ZodString;
         }, z.core.$strip>>;
+        sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
+          step: z.ZodString;
+          known: z.ZodInt;
+          command: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+          undo: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -3886,6 +3957,18 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
           by: z.ZodString;
           reason: z.ZodString;
         }, z.core.$strip>>;
+        sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
+          step: z.ZodString;
+          known: z.ZodInt;
+          command: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+          undo: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -3898,6 +3981,10 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
         }, z.core.$strip>;
         beforeStart: z.ZodOptional<z.ZodObject<{
           until: z.ZodNumber;
+          place: z.ZodOptional<z.ZodObject<{
+            stream: z.ZodString;
+            version: z.ZodInt;
+          }, z.core.$strip>>;
           cancels: z.ZodOptional<z.ZodObject<{
             reason: z.ZodString;
             detail: z.ZodOptional<z.ZodString>;
@@ -3932,6 +4019,18 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
       schema: z.ZodObject<{
         step: z.ZodString;
         by: z.ZodString;
+        sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
+          step: z.ZodString;
+          known: z.ZodInt;
+          command: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+          undo: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -3957,7 +4056,7 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { ByHand, Decision, EarlyEvent, Parent, Place, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
   import type { Cancellation, DoneStep, PendingStep, Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
   export type SagaInput = 
@@ -4031,6 +4130,7 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
   } | {
     kind: 'event';
     timeoutMs?: number;
+    early?: boolean;
   } | {
     kind: 'time';
     timeoutMs?: number;
@@ -4040,6 +4140,12 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
   } | {
     kind: 'decision' | 'parent';
   };
+  /** What has caused an input that a saga gets with a delay: an event, a due timer, a parent, or a caller's transaction. */
+  export interface Origin {
+    /** The earliest time of that cause, in epoch milliseconds. */
+    time: number;
+    place?: Place;
+  }
   export interface SagaRules {
     /**
      * Returns a step's rule.
@@ -4048,6 +4154,8 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
     ruleOf(step: string): StepRule;
     /** The time in epoch milliseconds, by which the events that wait for a start expire. */
     now?: number;
+    /** Absent for a request, which takes effect at once. */
+    origin?: Origin | undefined;
     /** The steps after which only their own rejection cancels the saga. */
     pivots?: readonly string[];
     /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
@@ -4063,7 +4171,7 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { ByHand, Decision, EarlyEvent, Parent, Plan, Sent } from 'tradewind/internal/core/sagas/domain/events.ts';
   /**
    * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
    * name in `runtime/sagas.ts`.
@@ -4099,6 +4207,14 @@ declare module 'tradewind/internal/core/sagas/domain/state.ts' {
       steps: string[];
       answer: WireMessage;
     }[];
+    /** For each wait of a repeat, the time before which an event belongs to an earlier round. */
+    notBefore?: Record<string, number>;
+    /** The computed data of the steps that were sent. */
+    sent?: Record<string, Sent>;
+    /** Set if each sent step that `sent` lacks had its data straight from the input. */
+    notesAllSent?: true;
+    /** When the start was caused, in a saga with children. Their events count from then on. */
+    since?: number;
     parent?: Parent;
     cancellation?: Cancellation;
   }
@@ -4213,6 +4329,33 @@ declare module 'tradewind/internal/core/sagas/mending/to-input.ts' {
   }
 }
 
+declare module 'tradewind/internal/core/sagas/runtime/arguments.ts' {
+  import { type KnownMessage, type WireMessage } from 'tradewind/messages/codec.ts';
+  import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import { type DoneStep, type Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
+  /** What a function of the declaration gets. */
+  export interface Arguments {
+    input: unknown;
+    answers: Record<string, unknown>;
+    /** The messages that the function has read. Their conversions have run. */
+    sources: KnownMessage[];
+    /** Whether an event is among the answers. Its name does not tell, since two services may use the same. */
+    has(event: KnownMessage): boolean;
+  }
+  /** Makes the arguments of a saga's functions from its state. They are copies, since a change would stay in the cache. */
+  export class SagaArguments {
+    #private;
+    constructor(definition: SagaDefinition);
+    copyOf({ type, data }: WireMessage): unknown;
+    /** Returns the input, and the answers of these steps. A step that has run in several rounds gives its last answer. */
+    of(saga: Underway, done?: DoneStep[]): Arguments;
+    /** Returns the arguments of an instance's `data`, with its round and its item. */
+    forData(saga: Underway, instance: string): Arguments & {
+      occasion: object;
+    };
+  }
+}
+
 declare module 'tradewind/internal/core/sagas/runtime/beginnings.ts' {
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
@@ -4241,6 +4384,7 @@ declare module 'tradewind/internal/core/sagas/runtime/changes.ts' {
   import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
   import type { SagaDefinition, SagaSubject } from 'tradewind/internal/core/sagas/definition.ts';
   import type { EngineEvent } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { Origin } from 'tradewind/internal/core/sagas/domain/inputs.ts';
   import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
   import { type SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
   import type { Journal, JournalEntry } from 'tradewind/internal/core/sagas/journal.ts';
@@ -4278,6 +4422,7 @@ declare module 'tradewind/internal/core/sagas/runtime/changes.ts' {
   interface Occasion {
     id: string;
     cause: Cause;
+    origin?: Origin | undefined;
     /** Data of the timer that is due, if that is the input. */
     timer?: TimerData | undefined;
     /** Whether to load the saga's aggregate (`SagaSubject`) from the store instead of the cache. */
@@ -4301,9 +4446,11 @@ declare module 'tradewind/internal/core/sagas/runtime/commands.ts' {
   import { type EngineEvent } from 'tradewind/internal/core/sagas/domain/events.ts';
   import { type PendingStep, type SagaState, type Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
   import type { SagaRules } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  import { SentData } from 'tradewind/internal/core/sagas/runtime/sent-data.ts';
   /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
   export class SagaCommands {
     #private;
+    readonly sentData: SentData;
     constructor(definition: SagaDefinition);
     /**
      * Looks up the definition of a step, by its name or that of an instance.
@@ -4354,10 +4501,12 @@ declare module 'tradewind/internal/core/sagas/runtime/commands.ts' {
 
 declare module 'tradewind/internal/core/sagas/runtime/committer.ts' {
   import type { StoredResponse } from 'tradewind/event-store/port.ts';
+  import type { Origin } from 'tradewind/internal/core/sagas/domain/inputs.ts';
   import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
   import { type Cause } from 'tradewind/internal/core/sagas/runtime/changes.ts';
   export interface InputOptions {
     cause: Cause;
+    origin?: Origin | undefined;
     /** Called with the saga as the store holds it now. It throws to refuse the input. */
     check?(saga: SagaState): void;
     /** Makes the response to store with the transition, from the version that the saga's stream gets. */
@@ -4388,6 +4537,7 @@ declare module 'tradewind/internal/core/sagas/runtime/course.ts' {
 declare module 'tradewind/internal/core/sagas/runtime/family.ts' {
   import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
   import type { Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { Origin } from 'tradewind/internal/core/sagas/domain/inputs.ts';
   import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
   import type { SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
   import type { Cause } from 'tradewind/internal/core/sagas/runtime/changes.ts';
@@ -4396,7 +4546,7 @@ declare module 'tradewind/internal/core/sagas/runtime/family.ts' {
     definition: SagaDefinition;
     choosePlan(): Plan;
     load(id: string): Promise<SagaState>;
-    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
+    apply(id: string, input: SagaInput, cause: Cause, origin?: Origin): Promise<void>;
   }
 }
 
@@ -4477,7 +4627,7 @@ declare module 'tradewind/internal/core/sagas/runtime/saga-timers.ts' {
     toInput(id: string, saga: SagaState, data: TimerData, outage?: OwnOutage): SagaInput;
     /** Whether a timer is that of a saga in this state, and not one that the saga has replaced since. */
     awaitsAll(id: string, saga: SagaState, data: TimerData): boolean;
-    /** Returns the steps that would give up at a due timer, if there are any. */
+    /** Returns the steps that would give up at a due timer, or pass a cancellation, if there are any. */
     deadlineOf({ id: timerId, dueAt, data }: Timer, outage?: OwnOutage): Deadline | undefined;
     /** Returns the timers to commit with a transition. */
     effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'];
@@ -4498,7 +4648,8 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { type OwnOutage } from 'tradewind/internal/core/sagas/deadlines/limits.ts';
   import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
   import type { Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
-  import type { SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import type { Origin } from 'tradewind/internal/core/sagas/domain/inputs.ts';
+  import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
   import type { SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
   import { type Mending } from 'tradewind/internal/core/sagas/mending/to-input.ts';
   import { Beginnings } from 'tradewind/internal/core/sagas/runtime/beginnings.ts';
@@ -4562,7 +4713,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
      */
     kinOf(saga: string): Kin;
     /** Gives a saga an input from its parent or its child. */
-    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
+    apply(id: string, input: SagaInput, cause: Cause, origin?: Origin): Promise<void>;
     /** Loads a saga's current state from the store. */
     load(id: string): Promise<SagaState>;
     loadVersioned(id: string): Promise<VersionedState<SagaState>>;
@@ -4587,6 +4738,28 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
     owns({ data }: Timer): boolean;
     /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
     handleTimer(due: Timer, outage?: OwnOutage): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/sent-data.ts' {
+  import type { CommandStep, SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import { type PendingStep, type SagaState, type Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import { type Transition } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  import type { SagaArguments } from 'tradewind/internal/core/sagas/runtime/arguments.ts';
+  /**
+   * Makes the data of a saga's commands. What a `data` function gives when a step is first sent is stored, for the step and for its
+   * undo. So a later release changes neither a repeat nor the undo. Data that comes straight from the input needs no copy.
+   */
+  export class SentData {
+    #private;
+    constructor(definition: SagaDefinition, found: SagaArguments);
+    /**
+     * Notes in a transition the data of the steps that it sends for the first time.
+     * @throws CodedError `message-invalid` if the data of a step does not fit its command
+     */
+    note(before: SagaState, result: Transition): Transition;
+    /** Returns the data of a pending step's command. @throws CodedError `message-invalid` if it does not fit the command */
+    of(step: CommandStep, saga: Underway, pending: PendingStep): unknown;
   }
 }
 
@@ -4838,7 +5011,7 @@ declare module 'tradewind/internal/core/sagas/step-options.ts' {
     timeout?: Duration;
     /** Computes the deadline, in place of `timeout`. */
     until?: Decide<Input, Answers, PointInTime>;
-    /** Keeps an event that comes up to 7 days before the saga starts. The event of a webhook is always kept. */
+    /** Lets an event count that came up to 7 days before the saga's start, or in an earlier round of a `repeat`. */
     early?: boolean;
     /** Lets the saga go on at the deadline, without an answer. */
     tolerated?: boolean;
@@ -6161,6 +6334,8 @@ declare module 'tradewind/internal/core/views/fold/step.ts' {
     readonly personal: readonly PersonalField[];
     /** Returns a row with each personal value, encrypted or not, replaced by the placeholder. */
     blank(row: string): string;
+    /** Returns an event with each personal value replaced by the placeholder. */
+    blankEvent: (envelope: Envelope) => Envelope;
     /**
      * The same fold with placeholders for all personal values. It takes events as stored, and needs no decryption key.
      */

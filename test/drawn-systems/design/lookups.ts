@@ -17,6 +17,13 @@ export function servicesOf({ parts }: Design): string[] {
   return [...new Set(parts.map(({ service }) => service))].sort();
 }
 
+/** Whether one stream can have an event that needs a view's row before one that makes it. The row then depends on which stream is first. */
+export function dependsOnOrder(design: Design, { sources }: OfKind<'view'>): boolean {
+  const servicesWith = (needs: boolean) =>
+    sources.filter(({ needsRow = false }) => needsRow === needs).map(({ part }) => partNamed(design, part).service);
+  return servicesWith(true).some((service) => servicesWith(false).includes(service));
+}
+
 /** Lists steps with all those inside them. */
 export function flatten(steps: Step[]): Step[] {
   return steps.flatMap((step) => [

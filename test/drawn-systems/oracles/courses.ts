@@ -182,7 +182,12 @@ function repeat(step: Repeat, from: Course, setting: Setting): Course[] {
   return walk(step.steps, from, setting).flatMap((course) => {
     if (isStopped(course) || holds(step.condition, course, setting)) return course;
     if (setting.round < step.atMost)
-      return repeat(step, course, { ...setting, round: setting.round + 1, roundMs: course.elapsedMs, sentBefore: course.commands.length });
+      return repeat(step, course, {
+        ...setting,
+        round: setting.round + 1,
+        roundMs: course.elapsedMs,
+        sentBefore: course.commands.length,
+      });
     return step.tolerated ? course : cancel(course, `${step.name}-exhausted`);
   });
 }

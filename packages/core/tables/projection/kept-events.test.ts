@@ -53,8 +53,8 @@ const writer = new ViewTestBed(new VirtualClock());
 type Written = { topic: string; envelope: Envelope };
 
 /** Writes an event of a stream, at a time in seconds. */
-function at(seconds: number, stream: string, type: keyof typeof shop.events, orderId = 'o1', name = ''): Written {
-  const data = { orderId, currency: 'EUR', payer: 'Ada Lovelace', name };
+function at(seconds: number, stream: string, type: keyof typeof shop.events, more = {}): Written {
+  const data = { orderId: 'o1', currency: 'EUR', payer: 'Ada Lovelace', name: '', ...more };
   return writer.write(stream, shop[type], data, { time: new Date(1_000 * seconds).toISOString() });
 }
 
@@ -76,11 +76,11 @@ const row = (more: object = {}) => ({ id: 'o1', paid: 0, name: null, ...more });
 // prettier-ignore
 const CASES: [string, Written[], object[], number][] = [
   ['counts once an older event has inserted its row', [at(20, 'bill', 'Paid'), at(10, 'cart', 'Placed')], [row({ paid: 1 })], 0],
-  ['counts once', [at(20, 'bill', 'Paid'), at(10, 'cart', 'Placed'), at(11, 'cart', 'Placed', 'o2')], [row({ paid: 1 }), row({ id: 'o2' })], 0],
+  ['counts once', [at(20, 'bill', 'Paid'), at(10, 'cart', 'Placed'), at(11, 'cart', 'Placed', { orderId: 'o2' })], [row({ paid: 1 }), row({ id: 'o2' })], 0],
   ['stays out of a row that is inserted later', [at(10, 'bill', 'Paid'), at(20, 'cart', 'Placed')], [row()], 1],
   ['deletes its row', [at(20, 'bill', 'Dropped'), at(10, 'cart', 'Placed')], [], 0],
-  ['comes before a later one of its stream', [at(20, 'bill', 'Named', 'o1', 'first'), at(10, 'cart', 'Placed'), at(21, 'bill', 'Named', 'o1', 'last')], [row({ name: 'last' })], 0],
-  ['never undoes a later one of its stream', [at(20, 'bill', 'Dropped'), at(21, 'bill', 'Placed'), at(10, 'cart', 'Placed', 'o2')], [row(), row({ id: 'o2' })], 0],
+  ['comes before a later one of its stream', [at(20, 'bill', 'Named', { name: 'first' }), at(10, 'cart', 'Placed'), at(21, 'bill', 'Named', { name: 'last' })], [row({ name: 'last' })], 0],
+  ['never undoes a later one of its stream', [at(20, 'bill', 'Dropped'), at(21, 'bill', 'Placed'), at(10, 'cart', 'Placed', { orderId: 'o2' })], [row(), row({ id: 'o2' })], 0],
   ['is not kept if its handler sends no statement', [at(20, 'bill', 'Seen')], [], 0],
 ];
 
@@ -90,7 +90,7 @@ test.each(CASES)('an event that has found no row %s', async (_, events, rows, ke
 });
 
 test('a value that all events share leads to few retries, and the id still finds its event', async () => {
-  const others = Array.from({ length: 30 }, (_, number) => [at(10, 'cart', 'Placed', `other-${number}`)]);
+  const others = Array.from({ length: 30 }, (_, number) => [at(10, 'cart', 'Placed', { orderId: `other-${number}` })]);
   payments = 0;
   const { rows } = await fold([[at(20, 'bill', 'Paid')], ...others, [at(11, 'cart', 'Placed')]]);
   expect([rows[0], payments]).toEqual([row({ paid: 1 }), 10]);

@@ -102,7 +102,9 @@ describe.each(['memory', 'PostgreSQL'])('on %s', (adapter) => {
     const property = fc.property(fc.array(happening, { maxLength: 16 }), fc.array(round), async (drawn, rounds) => {
       // The first event of each order makes its row.
       const isFirst = (orderId: string, at: number) => drawn.findIndex((each) => each.orderId === orderId) === at;
-      const events = drawn.map((each, at): Happening => (isFirst(each.orderId, at) ? { ...each, type: 'Opened' } : each));
+      const events = drawn.map((each, at): Happening =>
+        isFirst(each.orderId, at) ? { ...each, type: 'Opened' } : each,
+      );
       const lanes = LANES.map((_, lane) => recordsOf(events, 'north').filter(({ partition }) => partition === lane));
       const { write, marksOf } = await open();
       for (const sizes of [...rounds, LANES.map(() => Infinity)])
@@ -123,7 +125,7 @@ describe.each(['memory', 'PostgreSQL'])('on %s', (adapter) => {
     expect(await store.hasKept(generation, 10_000)).toBe(false);
     await store.dropKept(generation, 15_000);
     expect(await keptKeys()).toEqual(['y']);
-    for (let more = true; more; ) more = await store.purge(generation);
+    for (let more = true; more;) more = await store.purge(generation);
     expect(await keptKeys()).toEqual([]);
   });
 });

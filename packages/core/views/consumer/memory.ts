@@ -68,8 +68,12 @@ export class WriterMemory {
     for (const stream of wanted.streams) this.#streams.set(stream, before.streams.get(stream) ?? 0);
     for (const { key, after } of rows) this.#rows.set(key, after);
     for (const { key, after } of streams) this.#streams.set(key, after);
+    this.#keepHeads(wanted.keys, before, kept);
+  }
+
+  #keepHeads(keys: string[], before: Known, kept: Folded['kept']): void {
     const heads = new Map(kept.map(({ key, after }) => [key, after]));
-    for (const key of wanted.keys) {
+    for (const key of keys) {
       const head = heads.has(key) ? heads.get(key) : before.kept?.get(key)?.head;
       if (head) this.#kept.set(key, { head });
       else this.#kept.delete(key);

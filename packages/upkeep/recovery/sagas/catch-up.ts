@@ -12,6 +12,7 @@ import { joinChanges, type Change } from '@tradewind/core/sagas/runtime/changes.
 import { originOf } from '@tradewind/core/sagas/runtime/early-events.ts';
 import { toTimer } from '@tradewind/core/sagas/runtime/nudges.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { RECOVERY, type LoadedSaga, type SagaKind } from './kind.ts';
 import { findNextInput, type NextInput, type Rules } from './next-input.ts';
 import { reportStraySteps } from './stray-steps.ts';
@@ -89,8 +90,7 @@ async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evi
   const states: SagaState[] = [];
   let change: Change | undefined;
   const apply = async ({ input, trace }: NextInput, envelope = trace?.envelope): Promise<Change> => {
-    const cause = { causationid: envelope?.id ?? RECOVERY };
-    const occasion = { id: saga.id, cause, origin: envelope && originOf({ envelope }), fresh: true };
+    const occasion = { id: saga.id, ...causedBy(envelope), fresh: true };
     const next = await parts.changes.prepare(input, change?.after ?? saga, occasion);
     states.push(next.after.state);
     if ('step' in input && input !== NO_STEP) steps.push(input.step);
@@ -151,4 +151,8 @@ function isStepOf(kind: SagaKind, { envelope }: OutgoingTask): boolean {
   return [...kind.definition.steps.values()].some(
     (step) => step.kind === 'command' && envelope.type.startsWith(`${step.send.definition.type}.v`),
   );
+}
+
+function causedBy(envelope: Envelope | undefined) {
+  return { cause: { causationid: envelope?.id ?? RECOVERY }, origin: envelope && originOf({ envelope }) };
 }

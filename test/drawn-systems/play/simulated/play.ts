@@ -10,7 +10,7 @@ import { platformScenario } from '@tradewind/simulation/run-simulation.ts';
 import type { Scenario, SeedOutcome } from '@tradewind/simulation/scenario.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
 import type { Design } from '../../design/design.ts';
-import { servicesOf } from '../../design/lookups.ts';
+import { dependsOnOrder, partsOf, servicesOf } from '../../design/lookups.ts';
 import type { Visit } from '../../design/visits.ts';
 import { judge } from '../../oracles/judge.ts';
 import type { Finding, Observed } from '../../oracles/observed.ts';
@@ -80,11 +80,17 @@ function conclude(
 ): Pick<Outcome, 'findings' | 'counts'> {
   const refused = breaches.find(({ invariant }) => invariant === 'the-release-rolls-out');
   if (refused) return { findings: judgeRefusedRelease(design, refused.detail), counts: { 'refused releases': 1 } };
-  const ofSimulation = breaches.map(({ invariant, subject, detail }): Finding => ({
-    oracle: invariant,
-    part: subject,
-    detail,
-  }));
+  // The simulation is right to tell the author of such a view.
+  const unordered = partsOf(design, 'view').filter((view) => dependsOnOrder(design, view));
+  const isDeserved = ({ invariant, subject }: Breach) =>
+    invariant === 'views-ignore-the-order-of-keys' && unordered.some(({ name }) => subject.includes(`.${name} `));
+  const ofSimulation = breaches
+    .filter((each) => !isDeserved(each))
+    .map(({ invariant, subject, detail }): Finding => ({
+      oracle: invariant,
+      part: subject,
+      detail,
+    }));
   return observed
     ? { findings: [...ofSimulation, ...judge(observed)], counts: countWork(observed) }
     : { findings: ofSimulation, counts: { 'runs without a rest': 1 } };
