@@ -3,6 +3,8 @@ import { types } from 'node:util';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { lineOf, printOfFunction } from '../parts/code/function-print.ts';
+import type { Code } from '../parts/code/syntax.ts';
 import { isolate } from '../state/isolation.ts';
 import { keyAcrossTenants } from './keys.ts';
 
@@ -14,7 +16,7 @@ type Compute<State> = (state: State) => Scalar | readonly Scalar[];
 /** An entry of `unique` with options. */
 interface UniqueEntry<State> {
   value: Compute<State>;
-  /** Raise it when a helper or an upcaster changes the values: the next start computes them all again. Default 1. */
+  /** Raise it when an upcaster or a library changes the values: the next start computes them all again. Default 1. */
   version?: number;
   /** Whether only one aggregate of all tenants may have the value. A refusal does not say whose it is. */
   acrossTenants?: boolean;
@@ -104,7 +106,12 @@ function sourceOf(code: unknown): string {
 export function ruleIdOf(rules: UniqueRules): string {
   const { evolve, snapshots } = rules;
   const sources = [describeUnique(rules), Object.entries(evolve).map(([name, each]) => [name, sourceOf(each)])];
-  return hash('sha256', JSON.stringify([sources, snapshots]), 'base64url').slice(0, 8);
+  const prints = [...entriesOf(rules).map(({ value }) => value), ...Object.values(evolve)].map((each) =>
+    printOfFunction(each as Code),
+  );
+  // Stored rule ids stay valid for code that takes nothing from outside.
+  const reached = prints.filter(({ members }) => members.length > 0).map(lineOf);
+  return hash('sha256', JSON.stringify([sources, snapshots, ...reached]), 'base64url').slice(0, 8);
 }
 
 /** Computes the unique values of a state, each as a text. @throws Error if a function throws, or returns an object */

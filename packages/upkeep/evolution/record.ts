@@ -23,7 +23,11 @@ const markRecord = z.object({
   setting: z.string().optional(),
 });
 
-const print = z.object({ shape: z.string(), members: z.array(z.string()) });
+const print = z.object({
+  shape: z.string(),
+  members: z.array(z.string()),
+  pieces: z.record(z.string(), z.object({ name: z.string(), print: z.string() })).optional(),
+});
 
 /** The code of one version of a view or a projection. */
 const foldRecord = z.object({

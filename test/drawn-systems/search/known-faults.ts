@@ -1,4 +1,3 @@
-import { partsOf } from '../design/lookups.ts';
 import type { Finding } from '../oracles/observed.ts';
 import type { Trial } from '../play/trial.ts';
 
@@ -25,10 +24,6 @@ function renamesField({ design }: Trial): boolean {
 
 function says(words: RegExp) {
   return (_: Trial, { detail }: Finding) => words.test(detail);
-}
-
-function reweighsHelper({ design }: Trial): boolean {
-  return partsOf(design, 'view').some(({ weighs, change }) => design.release && weighs && change === 'reweighed');
 }
 
 /** The faults of the runtime that are known and not cured yet. A search counts them, and fails only for others. */
@@ -66,10 +61,7 @@ export const KNOWN_FAULTS: KnownFault[] = [
       given: renamesField,
     }),
   ),
-  { name: 'changed-helper-keeps-old-rows', oracle: RELEASE, traits: ['changed-helper'] },
-  { name: 'changed-helper-keeps-old-rows', oracle: LEDGER_VIEWS, given: reweighsHelper },
   { name: 'refused-request-takes-effect-later', oracle: 'a-refused-request-has-no-effect', traits: ['stalled'] },
-  { name: 'harmless-edit-stops-start', oracle: 'a-harmless-release-starts', traits: ['linted'] },
 ];
 
 /** Returns the name of the known fault that a finding is of, or else the name of its oracle. */

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
 import { fieldsAddedBy, fieldsNamedIn } from './added-fields.ts';
-import { printOfData, printOfFunction, type Print } from './function-print.ts';
+import { lineOf, printOfData, printOfFunction, type Print } from './function-print.ts';
 import type { Code } from './syntax.ts';
 
 /** One function or option that decides what is derived from events. */
@@ -55,7 +55,7 @@ export function ingredientOfOption(name: string, value: Code | string | object):
 
 /** Returns one digest of all ingredients, for what is simply derived again after a change. */
 export function digestOf(ingredients: Ingredient[]): string {
-  const lines = ingredients.map(({ id, print }) => `${id} ${print.shape} ${print.members.join()}`);
+  const lines = ingredients.map(({ id, print }) => `${id} ${lineOf(print)}`);
   return hash('sha256', lines.sort().join('\n'), 'base64url').slice(0, 16);
 }
 

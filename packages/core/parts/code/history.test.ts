@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { printOfData } from './function-print.ts';
+import { printOfData, printOfFunction } from './function-print.ts';
 import { firstHistory, judgeCode, type CodeHistory, type DeclaredCode } from './history.ts';
 
 const release = (handlers: Record<string, string>, ownEvents: string[], revision = 0): DeclaredCode => ({
@@ -40,4 +40,15 @@ test('a removed handler is a change', () => {
 
 test('a rollback to a revision from before the rows were built is accepted', () => {
   expect(play(release({ Sold: 'b' }, ['Sold'], 1), first)).toEqual(['accepted']);
+});
+
+test('a stored print without helpers takes those of the first code that fits it', () => {
+  const withRate = (rate: number): DeclaredCode => {
+    const print = printOfFunction((cents: number) => cents * rate);
+    return { revision: 0, ownEvents: [], ingredients: [{ id: 'Sold', label: 'Sold', print }] };
+  };
+  const ingredients = withRate(1).ingredients.map((each) => ({ ...each, print: { ...each.print, pieces: undefined } }));
+  const stored = { ...withRate(1), ingredients };
+  expect(play(stored, withRate(1), withRate(2))).toEqual(['accepted', 'Sold has changed']);
+  expect(play(stored, release({ Sold: 'other' }, []))).toEqual(['Sold has changed']);
 });

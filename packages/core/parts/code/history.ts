@@ -1,7 +1,7 @@
 import type { EventType } from '@tradewind/messages/contract.ts';
 import { declarationErrors } from '@tradewind/messages/declaration-error.ts';
 import type { Ingredient } from './derivation.ts';
-import { isSamePrint, type Print } from './function-print.ts';
+import { findDifference, type Print } from './function-print.ts';
 
 /** The code that has written the rows of one version of a view or a projection. It is stored with them. */
 export interface CodeHistory {
@@ -44,7 +44,24 @@ export function firstHistory(declared: DeclaredCode): CodeHistory {
  * @param stored is undefined for rows whose code was never noted. They count as written by this code.
  */
 export function judgeCode(stored: CodeHistory | undefined, declared: DeclaredCode): CodeVerdict {
-  if (!stored) return { type: 'accepted', history: firstHistory(declared) };
+  return stored ? judge(withPieces(stored, declared), declared) : { type: 'accepted', history: firstHistory(declared) };
+}
+
+/** A stored print that lacks its helpers takes those of the first code that has its shape. */
+function withPieces(stored: CodeHistory, { ingredients }: DeclaredCode): CodeHistory {
+  const accepted = stored.accepted.map((code) => {
+    const completed = ingredients.flatMap(({ id, print }) => {
+      const before = code.prints[id];
+      return before && !before.pieces && print.pieces && findDifference(before, print) === undefined
+        ? [[id, print] as const]
+        : [];
+    });
+    return completed.length > 0 ? { ...code, prints: { ...code.prints, ...Object.fromEntries(completed) } } : code;
+  });
+  return accepted.every((code, at) => code === stored.accepted[at]) ? stored : { ...stored, accepted };
+}
+
+function judge(stored: CodeHistory, declared: DeclaredCode): CodeVerdict {
   const { revision, ingredients, ownEvents } = declared;
   const unknown = ownEvents.filter((type) => !stored.known.includes(type));
   const same = stored.accepted.filter(({ prints }) => findChange(prints, ingredients) === undefined);
@@ -92,7 +109,8 @@ function findChange(prints: Record<string, Print>, ingredients: Ingredient[]): s
   for (const { id, label, print } of ingredients) {
     const before = prints[id];
     if (!before) return `${label} is new`;
-    if (!isSamePrint(before, print)) return `${label} has changed`;
+    const changed = findDifference(before, print);
+    if (changed !== undefined) return changed ? `${label} uses ${changed}, which has changed` : `${label} has changed`;
   }
   const gone = Object.keys(prints).find((id) => !ingredients.some((each) => each.id === id));
   return gone && `it no longer handles ${gone}`;

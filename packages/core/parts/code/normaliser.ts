@@ -1,4 +1,6 @@
+import { hash } from 'node:crypto';
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import type { Helper } from './outer-names.ts';
 import { listOf, type Node } from './syntax.ts';
 
 /** The fields of a node that only say how it was written. */
@@ -30,6 +32,8 @@ class Text {
 export class Normaliser {
   /** The fields that are read of each thing from outside, in the order of the source. */
   readonly members: string[] = [];
+  /** The values of the nodes of the type `Helper`, in the order of the result. */
+  readonly helpers: Helper[] = [];
   readonly #variables: ReadonlyMap<unknown, unknown>;
   readonly #numbers = new Map<unknown, number>();
 
@@ -86,6 +90,10 @@ export class Normaliser {
       return this.normalise(statements.length === 1 ? statements[0] : statements);
     },
     EmptyStatement: () => [],
+    Helper: ({ helper, method }) => {
+      this.helpers.push(helper as Helper);
+      return ['helper', method];
+    },
     ArrowFunctionExpression: (node) => this.#function(node),
     FunctionExpression: (node) => this.#function(node),
   };
@@ -120,6 +128,10 @@ export class Normaliser {
     const before = this.#membersOfOuter(asRecord(object));
     return before === undefined ? undefined : `${before}.${String(asRecord(property)['name'])}`;
   }
+}
+
+export function digestOfData(data: unknown): string {
+  return hash('sha256', JSON.stringify([data]), 'base64url').slice(0, 16);
 }
 
 /** A later parser may give each node a further field for new syntax, which must not change the prints of old code. */

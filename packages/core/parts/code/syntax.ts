@@ -1,5 +1,6 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { parse, type Options } from 'acorn';
+import { analyze, type Variable } from 'eslint-scope';
 import type { Program } from 'estree';
 
 export type Code = (...args: never[]) => unknown;
@@ -22,6 +23,29 @@ export function parseFunction(source: string): { program: Program; node: Node } 
   const expression = asRecord(asRecord(program?.body[0])['expression']);
   const [method] = listOf(expression['properties']);
   return program && { program, node: method ? asRecord(method['value']) : expression };
+}
+
+export interface Analysed {
+  node: Node;
+  /** Has the variable of each identifier that names one, and null for one from outside. */
+  variables: ReadonlyMap<unknown, unknown>;
+  /** Whether a node declares a variable that nothing uses. */
+  isUnused: (name: Node) => boolean;
+}
+
+/** Parses a function as `parseFunction` does, and resolves its names. */
+export function analyseFunction(source: string): Analysed | undefined {
+  const parsed = parseFunction(source);
+  if (!parsed) return undefined;
+  const { scopes } = analyze(parsed.program, { ecmaVersion: 2022, sourceType: 'module' });
+  const references = scopes.flatMap((scope) => scope.references);
+  const declared = scopes.flatMap((scope) => scope.variables);
+  const variables = new Map<unknown, Variable | null>([
+    ...references.map(({ identifier, resolved }) => [identifier, resolved] as const),
+    ...declared.flatMap((variable) => variable.identifiers.map((each) => [each, variable] as const)),
+  ]);
+  const isUnused = (name: Node) => variables.get(name)?.references.every(({ init }) => init) ?? false;
+  return { node: parsed.node, variables, isUnused };
 }
 
 export function listOf(nodes: unknown): Node[] {
