@@ -10,6 +10,7 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
+import type { Owner } from '../commands/owner.ts';
 import { ID_RULE, isStreamId, toStreamId } from '../parts/stream-id.ts';
 import { isolate } from '../state/isolation.ts';
 import { ValueTaken } from '../unique/rule.ts';
@@ -138,6 +139,11 @@ function checkFilled({ path, params, owner, takes, fixed = {} }: RouteSpec, fill
         : `POST ${path} does not take ${field}, which has no default: add it to "takes", or give it a value in "fixed"`,
     );
   }
+}
+
+/** Returns the owner whom a route binds a caller to; undefined for an operator, and on a route without `owner`. */
+export function ownerBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>): Owner | undefined {
+  return owner !== undefined && caller.role === 'customer' ? { field: owner, id: caller.customerId } : undefined;
 }
 
 /** Whether the caller may read or change a record with these fields, by the route's `owner` option. */

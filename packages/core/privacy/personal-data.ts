@@ -1,5 +1,6 @@
 import { configErrors } from '@tradewind/chassis/config.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { hideTexts } from '@tradewind/chassis/private-texts.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -16,7 +17,8 @@ import { privacyErrors, privacyProblems } from './errors.ts';
 import { Keyring } from './keyring.ts';
 import { memoryKeyStore } from './keys/memory/store.ts';
 import { KEYS_VARIABLE, type KeyStore } from './keys/port.ts';
-import { marksOf, PersonalMessages } from './personal-messages.ts';
+import { textsIn } from './mentions.ts';
+import { marksOf, PersonalMessages, valuesOf } from './personal-messages.ts';
 import { SealedBrokers } from './ports/brokers.ts';
 import { sealedStore } from './ports/store.ts';
 import { personalDataRoutes } from './routes.ts';
@@ -62,6 +64,8 @@ export interface Personal {
   openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
   /** Seals the personal values of messages that are in their wire format. */
   sealAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
+  /** Takes out of a text the personal values of a message, and all others that this process has had in clear. */
+  hideIn(text: string, message: WireMessage): string;
   /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
   asDelivered<Message extends WireMessage>(message: Message): Promise<Message>;
   /**
@@ -179,6 +183,10 @@ function createPersonal(
     openWithin: (value) => sealer.open((replace) => replaceSealed(messages.fields, value, replace) as typeof value),
     openAll: (all) => sealer.open((replace) => all.map((message) => messages.replace(message, replace))),
     sealAll: (all) => sealer.seal((replace) => all.map((message) => messages.replace(message, replace))),
+    hideIn(text, message) {
+      const own = valuesOf((replace) => messages.replace(message, replace)).flatMap(({ value }) => textsIn(value));
+      return hideTexts(sealer.known.hideIn(text), own);
+    },
     async asDelivered(clear) {
       const sealed = await sealer.seal((replace) => messages.replace(clear, replace));
       return sealer.open((replace) => messages.replace(sealed, replace));

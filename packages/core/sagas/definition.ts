@@ -69,6 +69,8 @@ export interface CommandStep extends AnyStep {
   attempts: number;
   pivot?: boolean;
   mayStay?: boolean;
+  owner?: string;
+  shared?: boolean;
   /** Set if the step declares neither `attempts` nor `timeout`. */
   declaresNoLimit?: boolean;
   /** Its stack has the user's line, for the faults that are found when none of their code runs. */

@@ -49,6 +49,10 @@ export interface StepOptions extends PlacementOptions {
   pivot?: boolean;
   /** In the place of an undo: the step has no effect, or one that may stay if the saga is cancelled. */
   mayStay?: boolean;
+  /** The field of the aggregate that must have the id of the customer who has started the saga. Default: the route's `owner`, if the command has it. */
+  owner?: string;
+  /** Says that the step may reach another customer's aggregate, as a transfer does. */
+  shared?: boolean;
   /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
   reason?: string;
 }

@@ -29,7 +29,9 @@ export interface Draft extends SagaDefinition {
 const MAX_NAME_LENGTH = 48;
 
 interface CommandOptions
-  extends FlowOptions, Partial<Pick<CommandStep, 'name' | 'key' | 'reason' | 'attempts' | 'pivot' | 'mayStay'>> {
+  extends
+    FlowOptions,
+    Partial<Pick<CommandStep, 'name' | 'key' | 'reason' | 'attempts' | 'pivot' | 'mayStay' | 'owner' | 'shared'>> {
   done: EventType | readonly EventType[];
   rejected?: EventType | readonly EventType[];
   tolerated?: EventType | readonly EventType[];
@@ -43,13 +45,15 @@ const PLACEMENT = 'name alongside retired when';
 
 export function commandStep(saga: string, send: CommandType, options: CommandOptions): CommandStep {
   checkCommand(saga, send);
-  const known = `done rejected tolerated data timeout attempts pivot mayStay key reason detail each by atOnce ${PLACEMENT}`;
+  const known = `done rejected tolerated data timeout attempts pivot mayStay owner shared key reason detail each by atOnce ${PLACEMENT}`;
   checkOptions(`${nameOf(send)} in the saga ${saga}`, options, known);
   const { name = kebabCase(send.formerly ?? send.type), timeout, data = defaultData } = options;
   const { attempts = timeout === undefined ? Infinity : ATTEMPTS_WITH_TIMEOUT } = options;
   const what = `the step ${name} of the saga ${saga}`;
   if (!(Number.isInteger(attempts) || attempts === Infinity) || attempts < 1)
     refuseDeclaration(`${what} needs one attempt or more`);
+  if (options.owner !== undefined && options.shared)
+    refuseDeclaration(`${what} has an owner and is shared: choose one`);
   const step = { reason: `${name}-rejected`, ...options, ...answersOf(what, options), name, send, attempts, data };
   const limit = { ...timeoutOf(what, timeout), declaresNoLimit: (options.attempts ?? timeout) === undefined };
   const declaredAt = new Error(`${what} is declared here`);

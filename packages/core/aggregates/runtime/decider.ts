@@ -24,6 +24,7 @@ import { decodeState, encodeState } from '../../state/snapshot.ts';
 import { describeUnstorable } from '../../state/warnings.ts';
 import { ValueTaken } from '../../unique/rule.ts';
 import type { UniqueValues } from '../../unique/runtime/unique-values.ts';
+import { checkSameOwner, type OwnedCommand } from '../../commands/owner.ts';
 
 /** From this version on, a stream without snapshots is slow to load. */
 const LONG_STREAM = 10_000;
@@ -145,11 +146,12 @@ export class AggregateDecider implements RunningAggregate {
   }
 
   /** Calls the user's `decide`, and returns a write that expects the loaded version. */
-  async decide({ type, data }: Named, loaded: Loaded, lineage: Lineage): Promise<AggregateExecution> {
+  async decide({ type, data, owner }: OwnedCommand, loaded: Loaded, lineage: Lineage): Promise<AggregateExecution> {
     if (loaded instanceof Refusal) return { refusal: loaded, events: [] };
     const { contract, runtime } = this.#context;
     const { id, before } = loaded;
     try {
+      if (owner) checkSameOwner(owner, this.#rules.name, this.#fieldsOf(loaded));
       const world = { now: runtime.clock.now() };
       const decideOn = (given: unknown) =>
         checkEvents(contract, this.#rules.decide[type]?.(given, isolate(before.state), world), this.#local);
@@ -168,6 +170,10 @@ export class AggregateDecider implements RunningAggregate {
       if (!(refusal instanceof Refusal)) throw refusal;
       return { refusal, events: [], before, write: { stream: before.stream, expected: before.version, events: [] } };
     }
+  }
+
+  #fieldsOf({ id, before }: Exclude<Loaded, Refusal>): object {
+    return { ...(before.version > 0 && asRecord(before.state)), [this.#rules.id]: unscopedId(id) };
   }
 
   #checkNoCopy({ type, data }: Named, events: Named[], decideOn: (data: unknown) => Named[]): void {

@@ -13,6 +13,7 @@ import type { DispatchContext } from '../../commands/runtime/delivered.ts';
 import { NO_RECEIPT } from '../../commands/runtime/receipt-store.ts';
 import type { Draft, Step } from '../../commands/runtime/shared-commits/draft.ts';
 import type { Receiver } from '../../commands/runtime/shared-commits/shared-commits.ts';
+import { withOwner, type OwnerAttributes } from '../../commands/owner.ts';
 import type { AggregateDecider } from './decider.ts';
 
 /**
@@ -25,18 +26,18 @@ export function createReceiver(parts: DispatchContext, decider: AggregateDecider
   const handling = parts.handlings.get(type.definition.type);
   const operation = { type: 'process', system: tasks.features.adapter, destination: type.queue } as const;
 
-  const answer = async (envelope: Envelope, draft: Draft): Promise<Step | undefined> => {
+  const answer = async (envelope: Envelope & OwnerAttributes, draft: Draft): Promise<Step | undefined> => {
     const span = startMessageSpan(runtime.tracer ?? noTracer, envelope, operation);
     const lineage = { ...lineageOf(continueUnder(span, envelope)), ...principalOf(envelope) };
     const execution = await decider.executeIn(
       draft,
-      decode(personal ? await personal.asDelivered(envelope) : envelope),
+      withOwner(decode(personal ? await personal.asDelivered(envelope) : envelope), envelope),
       lineage,
     );
     if (!execution) return undefined;
     const step = toExecutedStep(
       parts,
-      { executor: decider, handling, lineage, receiptId: envelope.id },
+      { wire: envelope, executor: decider, handling, lineage, receiptId: envelope.id },
       NO_RECEIPT,
       execution,
     );

@@ -4,7 +4,6 @@ import { EventWriter } from '../../parts/own-events.ts';
 import { CommandAnswered, toDetail, type UndidAttribute } from '../engine-events.ts';
 import type { Execution } from '../execution.ts';
 import type { Delivered, DispatchContext } from './delivered.ts';
-import type { ExecutorTraits } from './executor.ts';
 import type { StoredReceipt } from './receipt-store.ts';
 import { recordAnswer, type Answer, type RecordedAnswer } from './receipt.ts';
 import { withoutEndedCalls } from './runners.ts';
@@ -12,7 +11,7 @@ import type { Step } from './shared-commits/draft.ts';
 
 type Answered = Pick<
   Delivered,
-  'executor' | 'lineage' | 'receiptId' | 'compensation' | 'handling' | 'inbox' | 'isInInbox'
+  'wire' | 'executor' | 'lineage' | 'receiptId' | 'compensation' | 'handling' | 'inbox' | 'isInInbox'
 >;
 
 /** Returns the step that gives an answer which follows from the receipt, such as that to a repeated command. */
@@ -45,7 +44,7 @@ export function toExecutedStep(
     const step = toStep(service, answered, stored, { answer: service.receipts.toRecorded(write), writes: [write] });
     return complete(withLevels(step, levels));
   }
-  const answer = toEventlessAnswer(execution, answered.executor);
+  const answer = toEventlessAnswer(service, answered, execution);
   const writes = [...(write ? [write] : []), answerWrite(service, answered, answer)];
   return complete(toStep(service, answered, stored, { answer, writes }));
 }
@@ -75,7 +74,9 @@ function answerWrite({ context }: DispatchContext, { lineage }: Answered, answer
   return { stream: `answers:${lineage.correlationid}`, expected: 'any', events: [event] };
 }
 
-function toEventlessAnswer({ refusal }: Execution, { actsOutside }: ExecutorTraits): Answer {
-  if (refusal) return { outcome: 'rejected', detail: toDetail(`${refusal.code}: ${refusal.message}`) };
-  return { outcome: actsOutside ? 'accepted' : 'done' };
+function toEventlessAnswer({ context }: DispatchContext, { executor, wire }: Answered, { refusal }: Execution): Answer {
+  if (!refusal) return { outcome: executor.actsOutside ? 'accepted' : 'done' };
+  // The detail is stored in clear, so no erasure would reach a personal value that it quotes.
+  const message = context.personal?.hideIn(refusal.message, wire) ?? refusal.message;
+  return { outcome: 'rejected', detail: toDetail(`${refusal.code}: ${message}`) };
 }

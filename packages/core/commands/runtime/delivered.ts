@@ -2,6 +2,7 @@ import type { AppendEffects } from '@tradewind/event-store/port.ts';
 import { Decoder, parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { Lineage, Envelope } from '@tradewind/messages/envelope.ts';
+import { withOwner, type OwnerAttributes } from '../owner.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { isOld, type CausedAt } from '../../retention/runtime/late-messages.ts';
 import type { BacklogAttributes, UndoAttributes } from '../engine-events.ts';
@@ -89,7 +90,7 @@ export interface DispatchContext<Pool extends Workers = Workers> {
 export function toDelivered(
   service: DispatchContext,
   decoded: Pick<Delivered, 'command' | 'executor' | 'lineage' | 'copy' | 'turn'>,
-  envelope: Envelope & UndoAttributes & CausedAt & BacklogAttributes,
+  envelope: Envelope & UndoAttributes & CausedAt & BacklogAttributes & OwnerAttributes,
 ): Delivered {
   const { id, time, source, causedat = time, undoes, undoestype = '', undoesunless = '' } = envelope;
   // A command with a hand-written handler leaves no receipt, so its compensation counts as an ordinary command.
@@ -102,7 +103,16 @@ export function toDelivered(
         }
       : { receiptId: id };
   const oldSince = isOld(service.context, causedat) ? causedat : undefined;
-  return complete(service, { ...decoded, wire: toWire(envelope), time, oldSince, isLate: envelope.late, ...receipt });
+  const command = withOwner(decoded.command, envelope);
+  return complete(service, {
+    ...decoded,
+    command,
+    wire: toWire(envelope),
+    time,
+    oldSince,
+    isLate: envelope.late,
+    ...receipt,
+  });
 }
 
 function inertEventsOf({ executors }: DispatchContext, { undoestype = '', undoesdone }: UndoAttributes) {

@@ -11,7 +11,7 @@ import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { isAggregate, type Aggregate } from '../../aggregates/aggregate.ts';
 import { commitCommand, checkOwned, exists } from '../../aggregates/runtime/commit-command.ts';
 import { keepRefusal } from '../../http/keep-refusal.ts';
-import { isOwnedBy, toLineage } from '../../http/write-request.ts';
+import { isOwnedBy, ownerBy, toLineage } from '../../http/write-request.ts';
 import { AFTER_HEADER, decodeWrite, encodeWrite } from '../../http/write-token.ts';
 import type { Part, PartContext } from '../../parts/part.ts';
 import { isSettings } from '../../parts/settings.ts';
@@ -171,6 +171,7 @@ export class RouteWrites {
     if (this.#context.personal) await this.#context.personal.checkNotErased(saga.definition.input, write.input);
     await sagas.startParsed(write.input, {
       ...options,
+      owner: ownerBy(caller, guard),
       check: (state) => (checkAbsent(sagas, state), this.#startChecks.get(saga)?.(caller, id, write.input)),
     });
     return response;

@@ -103,6 +103,10 @@ export const engine = contract('engine', {
         input: wireMessage,
         plan: planSchema,
         parent: parentSchema.optional(),
+        owner: z
+          .object({ field: z.string(), id: z.string() })
+          .optional()
+          .meta({ description: 'The customer who has started it on a route with `owner`.' }),
         since: z.number().optional().meta({ description: 'For a saga with children: when its start was caused.' }),
         sent,
       }),

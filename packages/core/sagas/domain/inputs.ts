@@ -1,11 +1,19 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
+import type { Owner } from '../../commands/owner.ts';
 import type { ByHand, Decision, EarlyEvent, Parent, Place, Plan } from './events.ts';
 import type { Cancellation, DoneStep, PendingStep, Underway } from './state.ts';
 
 /** An input to a saga's state machine. */
 export type SagaInput =
   /** A saga that starts as `cancelled` sends nothing. */
-  | { type: 'start'; input: WireMessage; plan: Plan; parent?: Parent; cancelled?: Cancellation }
+  | {
+      type: 'start';
+      input: WireMessage;
+      plan: Plan;
+      parent?: Parent;
+      owner?: Owner | undefined;
+      cancelled?: Cancellation;
+    }
   /** An event has come for a saga that has not started. */
   | { type: 'early'; event: EarlyEvent }
   /** A step is done. `rivals` has all steps that wait for such an event, if there may be several. */

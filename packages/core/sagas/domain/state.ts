@@ -1,4 +1,5 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
+import type { Owner } from '../../commands/owner.ts';
 import type { ByHand, Decision, EarlyEvent, FlowEvent, Parent, Plan, EngineEvent, Sent } from './events.ts';
 import { compensationStages, firstStages, needsDecision, PARENT_STEP, runningOf, stagesAfter } from './flow.ts';
 import { baseOf, positionOf, suffixOf, withoutItem } from './instance.ts';
@@ -43,6 +44,8 @@ export interface Underway {
   notesAllSent?: true;
   /** When the start was caused, in a saga with children. Their events count from then on. */
   since?: number;
+  /** The customer whose aggregates the steps may reach. */
+  owner?: Owner;
   parent?: Parent;
   cancellation?: Cancellation;
 }
@@ -228,7 +231,7 @@ function eventKept(
   return { ...saga, early: alike.length > MAX_EARLY ? early.filter((each) => each !== alike[0]) : early };
 }
 
-function started(data: Pick<Underway, 'input' | 'plan' | 'parent' | 'since'>): SagaState {
+function started(data: Pick<Underway, 'input' | 'plan' | 'parent' | 'owner' | 'since'>): SagaState {
   return advance({ status: 'running', ...data, stages: firstStages(data.plan), done: [], pending: [] });
 }
 

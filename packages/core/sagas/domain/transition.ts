@@ -114,11 +114,11 @@ function decide(input: SagaInput, saga: SagaState, rules: SagaRules): EngineEven
 type Input<Type extends SagaInput['type']> = Extract<SagaInput, { type: Type }>;
 
 /** Starts a saga, and gives it the events that have waited for that. */
-function start({ input, plan, parent, cancelled }: Input<'start'>, before: SagaState, rules: SagaRules) {
+function start({ input, plan, parent, owner, cancelled }: Input<'start'>, before: SagaState, rules: SagaRules) {
   if (before.status !== 'absent') return [];
   const early = earlyEventsOf(before, rules);
   const events: EngineEvent[] = [
-    engine.SagaStarted({ input, plan, ...(parent && { parent }), ...sinceOf(plan, rules) }),
+    engine.SagaStarted({ input, plan, ...(parent && { parent }), ...(owner && { owner }), ...sinceOf(plan, rules) }),
   ];
   const why = cancelled ?? early.find(({ beforeStart }) => beforeStart.cancels)?.beforeStart.cancels;
   if (why) return [...events, engine.SagaCompensating({ ...why, steps: [] })];

@@ -2,6 +2,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { IdempotencyKey, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
+import type { Owner } from '../../commands/owner.ts';
 import { encodeWrite } from '../../http/write-token.ts';
 import type { PartContext } from '../../parts/part.ts';
 import type { SagaState } from '../domain/state.ts';
@@ -40,6 +41,7 @@ export interface StartRequest {
   cause: Cause;
   /** Set if the start was asked for some time ago. */
   origin?: InputOptions['origin'];
+  owner?: Owner | undefined;
   /** May refuse the start. A repeated request has its answer, and is not checked again. */
   admit?(): void;
 }
@@ -47,14 +49,14 @@ export interface StartRequest {
 /** Creates the function that starts a saga once for each key. It throws Problem `saga-exists` · `person-erased`. */
 export function startOnce(context: PartContext, sagas: Sagas): (request: StartRequest) => Promise<RouteResponse> {
   const accept = acceptOnce(context);
-  return ({ key, id, data, cause, origin, admit }) => {
+  return ({ key, id, data, cause, origin, owner, admit }) => {
     const check = (state: SagaState): void => {
       checkAbsent(sagas, state);
       admit?.();
     };
     return accept(key, id, async (respond) => {
       if (context.personal) await context.personal.checkNotErased(sagas.definition.input, data);
-      return sagas.startParsed(data, { cause, origin, check, respond });
+      return sagas.startParsed(data, { cause, origin, owner, check, respond });
     });
   };
 }

@@ -13,6 +13,7 @@ import { STREAMS } from '../../http/runtime/live/protocol.ts';
 import { shownSchema, toShown } from '../../http/shown-fields.ts';
 import {
   checkAllowed,
+  ownerBy,
   idParam,
   isVisible,
   toLineage,
@@ -60,7 +61,14 @@ export function createStartRoute(context: PartContext, sagas: Sagas, route: Rout
       const { id, data } = reader.read(request, context.runtime.random);
       checkAllowed(request.caller, route, data);
       const admit = () => checkStart(request.caller, id, data);
-      const accepted = await start({ key, id, data, admit, cause: toLineage(id, request) });
+      const accepted = await start({
+        key,
+        id,
+        data,
+        admit,
+        owner: ownerBy(request.caller, route),
+        cause: toLineage(id, request),
+      });
       // The saga has started, so a failed read must not look like a failed start.
       return seconds > 0 ? withOutcome(sagas, accepted, seconds, request.tenant).catch(() => accepted) : accepted;
     },

@@ -1,9 +1,11 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { BacklogAttributes, UndoAttributes } from '../../commands/engine-events.ts';
 import { toTask } from '../../commands/runtime/command-task.ts';
 import { SAGA_COMMAND_ID } from '../../commands/runtime/senders.ts';
+import type { OwnerAttributes } from '../../commands/owner.ts';
 import { CommandWithdrawn, toCancelledNotice, type Withdrawal } from '../../commands/withdrawal.ts';
 import { checkMadeData, type EventWriter } from '../../parts/own-events.ts';
 import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
@@ -49,6 +51,13 @@ export function toCommandId({ saga, step, resumed, id }: CommandName): string {
 export function parseCommandId(commandId: string): CommandName | undefined {
   const [, saga, step, resumed, id] = SAGA_COMMAND_ID.exec(commandId) ?? [];
   return saga && step && id ? { saga, step, resumed: Number(resumed), id } : undefined;
+}
+
+/** A step is bound to the saga's owner if it says so, or if its command names that customer. An undo follows its step. */
+function ownerAttributesOf(step: CommandStep, { owner }: Underway, data: unknown): OwnerAttributes | undefined {
+  if (!owner || step.shared || step.undoes !== undefined) return undefined;
+  const isBound = step.owner !== undefined || asRecord(data)[owner.field] === owner.id;
+  return isBound ? { ownerfield: step.owner ?? owner.field, ownerid: owner.id } : undefined;
 }
 
 /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
@@ -148,7 +157,13 @@ export class SagaCommands {
       const address = this.#addressOf(id, saga, pending);
       const undoing = address.isOwn && this.#undoAttributes(id, saga, pending.step);
       const copy: BacklogAttributes = pending.attempt > 1 || !address.isOwn ? { resent: pending.attempt > 1 } : {};
-      return [toTask(send, { ...writer.message(send, data, address.id), ...undoing, ...copy }, address.subject)];
+      return [
+        toTask(
+          send,
+          { ...writer.message(send, data, address.id), ...undoing, ...copy, ...ownerAttributesOf(step, saga, data) },
+          address.subject,
+        ),
+      ];
     });
   }
 

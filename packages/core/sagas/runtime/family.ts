@@ -74,7 +74,12 @@ export class Family {
     let child = await kin.load(childId);
     if (child.status === 'absent') {
       // A child that is undone before its start is stored as cancelled, so that a slower process cannot start it.
-      const start = { input: this.#commands.childInputOf(saga, forward), plan: planOf(kin, parent), parent };
+      const start = {
+        input: this.#commands.childInputOf(saga, forward),
+        plan: planOf(kin, parent),
+        parent,
+        owner: saga.owner,
+      };
       const origin = saga.since === undefined ? undefined : { time: saga.since };
       await kin.apply(
         childId,

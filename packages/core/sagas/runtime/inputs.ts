@@ -1,12 +1,15 @@
+import { isDeepStrictEqual } from 'node:util';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, writtenVersion, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
+import { blank, replacePersonal } from '@tradewind/messages/personal.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { CommandAnswered, toDetail } from '../../commands/engine-events.ts';
 import { checkMadeData } from '../../parts/own-events.ts';
 import { toStreamId } from '../../parts/stream-id.ts';
+import { marksOf } from '../../privacy/personal-messages.ts';
 import type { CommandStep, SagaDefinition, StepDefinition, Trigger } from '../definition.ts';
 import type { StepInput } from '../domain/choose-step.ts';
 import { baseOf } from '../domain/instance.ts';
@@ -121,8 +124,19 @@ export class SagaInputs {
       ...(awaited.length > 0 ? oneForEachSaga([...answers, ...awaited]).map((each) => this.#inRounds(each)) : answers),
       ...this.#definition.triggers
         .filter(({ event }) => event.definition.type === type)
-        .flatMap((each) => fire(this.#definition, each, data, envelope)),
+        .flatMap((each) =>
+          each.type === 'start'
+            ? toStart(this.#definition, each, data, envelope)
+            : toCancel(each, [data, this.#withoutPersonal(envelope)], envelope),
+        ),
     ];
+  }
+
+  /** Returns an event's data with placeholders for its personal values, for the texts that are stored in clear. */
+  #withoutPersonal(event: WireMessage): unknown {
+    const { data } = this.#decoder.decode(event);
+    const message = this.#decoder.find(event);
+    return message ? replacePersonal(marksOf(message), data, blank) : data;
   }
 
   /** A step of a `repeat` is its own rival: one event must not end it in two rounds. */
@@ -170,7 +184,7 @@ export class SagaInputs {
     const isAmong = (events: readonly EventType[]) => events.some(({ definition }) => definition.type === known);
     if (step.kind === 'command' && isAmong([...step.rejected, ...(step.tolerated ?? [])])) {
       const tolerable = !isAmong(step.rejected) && { tolerable: { answer: { type, data } } };
-      const detail = detailOf(step, this.#decoder.decode({ type, data }));
+      const detail = detailOf(step, this.#decoder.decode({ type, data }), this.#withoutPersonal({ type, data }));
       return [{ type: 'rejected', step: step.name, detail, ...tolerable }];
     }
     return isAmong(answersTo(step)) ? [{ type: 'done', step: step.name, answer: { type, data } }] : [];
@@ -195,19 +209,33 @@ function oneForEachSaga(awaited: StepAddressed[]): StepAddressed[] {
   });
 }
 
-function fire({ input }: SagaDefinition, trigger: Trigger, data: unknown, { time, tenant }: Envelope): Addressed[] {
-  if (trigger.type === 'start') {
-    const start = trigger.read(data, { time });
-    return start === undefined ? [] : [{ start: checkMadeData(input, start, [trigger.event]) }];
-  }
-  const { id, ...why } = trigger.read(data) ?? {};
-  return id !== undefined && 'reason' in why
-    ? [{ id: toStreamId(tenant, id) ?? '', input: { type: 'cancel', ...why } }]
-    : [];
+function toStart(
+  { input }: SagaDefinition,
+  trigger: Trigger & { type: 'start' },
+  data: unknown,
+  { time }: Envelope,
+): Addressed[] {
+  const start = trigger.read(data, { time });
+  return start === undefined ? [] : [{ start: checkMadeData(input, start, [trigger.event]) }];
 }
 
-function detailOf(step: CommandStep, { type, data }: { type: string; data: unknown }): string {
-  const { detail, reason } = asRecord(data);
-  const text = step.detail?.(data) ?? [detail, reason].find((each) => typeof each === 'string') ?? type;
-  return toDetail(text);
+function toCancel(
+  trigger: Trigger & { type: 'cancel' },
+  [data, blanked]: [unknown, unknown],
+  { tenant }: Envelope,
+): Addressed[] {
+  const { id, ...why } = trigger.read(data) ?? {};
+  if (id === undefined || !('reason' in why)) return [];
+  const { reason = why.reason, detail } = isDeepStrictEqual(data, blanked) ? why : (trigger.read(blanked) ?? {});
+  return [
+    { id: toStreamId(tenant, id) ?? '', input: { type: 'cancel', reason, ...(detail !== undefined && { detail }) } },
+  ];
+}
+
+function detailOf(step: CommandStep, { type, data }: { type: string; data: unknown }, blanked: unknown): string {
+  const unmarked = ['detail', 'reason'].flatMap((field) => {
+    const text = asRecord(data)[field];
+    return typeof text === 'string' && text === asRecord(blanked)[field] ? text : [];
+  });
+  return toDetail(step.detail?.(blanked) ?? unmarked[0] ?? type);
 }

@@ -5,6 +5,7 @@ import { parseData, toWritten } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import type { TakenAttribute } from '../../commands/engine-events.ts';
+import type { Owner } from '../../commands/owner.ts';
 import type { Sender } from '../../commands/runtime/shared-commits/shared-commits.ts';
 import { causedUntil } from '../../parts/event-times.ts';
 import type { PartContext } from '../../parts/part.ts';
@@ -132,8 +133,12 @@ export class Sagas implements Kin {
   }
 
   /** Like `start`, for an input that the saga's schema has already parsed. */
-  async startParsed(input: unknown, options: InputOptions): Promise<void> {
-    const { id, toInput } = this.#toStart(input, options.cause.tenant);
+  async startParsed(
+    input: unknown,
+    { owner, ...options }: InputOptions & { owner?: Owner | undefined },
+  ): Promise<void> {
+    // A custom format would lose the owner.
+    const { id, toInput } = this.#toStart(input, options.cause.tenant, this.definition.format ? undefined : owner);
     return this.#committer.handle(id, { ...options, toInput, begins: true });
   }
 
@@ -353,10 +358,10 @@ export class Sagas implements Kin {
     return chooseStep(meant, saga, (step) => this.#commands.stepOf(step));
   }
 
-  #toStart(data: unknown, tenant: string | undefined): { id: string; toInput(): SagaInput } {
+  #toStart(data: unknown, tenant: string | undefined, owner?: Owner): { id: string; toInput(): SagaInput } {
     const input = toWritten(this.definition.input.definition, data);
     const id = readStreamId(data, this.definition.id, tenant);
-    return { id, toInput: () => ({ type: 'start', input, plan: this.#options.choosePlan() }) };
+    return { id, toInput: () => ({ type: 'start', input, plan: this.#options.choosePlan(), owner }) };
   }
 
   #streamOf(id: string): string {

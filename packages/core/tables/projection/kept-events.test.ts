@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import type pg from 'pg';
 import { contract, id, personal, projection, tables, z } from 'tradewind';
 import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
 import { ViewTestBed } from '../../views/conformance/test-bed.ts';
@@ -30,7 +29,7 @@ const board = projection('board', {
   into: tables({ migrations: MIGRATIONS }),
   fills: ['orders'],
   on: {
-    Placed: (db: pg.Pool, { orderId }) => db.query('insert into orders values ($1) on conflict do nothing', [orderId]),
+    Placed: (db, { orderId }) => db.query('insert into orders values ($1) on conflict do nothing', [orderId]),
     Paid(db, { orderId }) {
       payments += 1;
       return db.query('update orders set paid = paid + 1 where id = $1', [orderId]);

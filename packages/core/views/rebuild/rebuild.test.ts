@@ -78,12 +78,13 @@ describe("an operator's rebuild", () => {
   });
 
   test('rows that only one generation has are differences', async () => {
-    const only = (...kept: string[]) =>
+    const only = (...kept: string[]) => withOnly(kept.includes.bind(kept));
+    const withOnly = (isKept: (id: string) => boolean) =>
       view('takings', {
         from: [billing],
         row: z.object({}),
         key: 'bookingId',
-        on: { Charged: (_, { bookingId }) => (kept.includes(bookingId) ? {} : undefined) },
+        on: { Charged: (_, { bookingId }) => (isKept(bookingId) ? {} : undefined) },
       });
     for (const stream of 'abcde') await charge(stream, 1);
     await (await bed.start([only('b', 'c', 'd')])).stop();
@@ -141,6 +142,26 @@ describe("an operator's rebuild", () => {
     await pod.request('POST', `${PARKED}/redrive`, undefined, {});
     expect(await ended(pod)).toMatchObject({ state: 'done', comparison: { equal: true } });
     expect(await total(pod)).toBe(6_200);
+  });
+
+  test('a generation that comes back gets the events that were redriven while it was retired', async () => {
+    await charge('a', 1);
+    const broken = await bed.start(parts((cents) => (cents === 10 ? 0.5 : cents)));
+    for (const [stream, cents] of [
+      ['a', 10],
+      ['a', 100],
+      ['b', 1_000],
+    ] as const)
+      await charge(stream, cents);
+    await clock.sleep(60_000);
+    expect(await rebuild(broken)).toMatchObject({ state: 'done', comparison: { equal: true, leftOut: 2 } });
+    await broken.stop();
+    const mended = await bed.start(parts());
+    await mended.request('POST', `${PARKED}/redrive`, undefined, {});
+    await clock.sleep(10_000);
+    expect(await total(mended, await charge('a', 10_000))).toBe(11_111);
+    expect(await rebuild(mended, '?from=retired')).toMatchObject({ state: 'done', comparison: { equal: true } });
+    expect(await total(mended)).toBe(11_111);
   });
 
   test('it fails at an event that only the live generation could fold, which stays', async () => {

@@ -1,5 +1,5 @@
-import { expect, test } from '@jest/globals';
-import { contract, id, on, service, worker, z } from 'tradewind';
+import { describe, expect, test } from '@jest/globals';
+import { contract, id, on, renamed, service, worker, z } from 'tradewind';
 import { recordOf } from '../record.ts';
 import { judgeStore } from './judge.ts';
 
@@ -23,4 +23,26 @@ test.each<[keyof typeof releases, string[], RegExp[]]>([
   const stored = { events: [], openSagas: [], isComplete: true, hasRun: false, hasRunExactly: false };
   const found = judgeStore({ declared, ...records, ...stored });
   expect(found.map(({ text }) => text)).toEqual(texts.map((text) => expect.stringMatching(text)));
+});
+
+describe('an optional field of a stored event', () => {
+  const withField = (name: string) => order.extend({ [name]: z.int().optional() });
+  const release = (Sold: never) => service(contract('till', { events: { Sold } }), []);
+
+  test.each([
+    [
+      'renamed',
+      withField('rebate'),
+      [[true, /discount, which is gone, while rebate is new.*renamed\(schema, \{ rebate: 'discount' \}\)/]],
+    ],
+    ['removed', order, [[false, /discount, which is gone/]]],
+    ['renamed with its former name', renamed(withField('rebate'), { rebate: 'discount' }), []],
+  ] as const)('that is %s', (_, schema, expected) => {
+    const declared = release(schema as never);
+    const records = { last: recordOf(release(withField('discount') as never)), current: recordOf(declared) };
+    const stored = { events: [], openSagas: [], isComplete: false, hasRun: false, hasRunExactly: false };
+    expect(judgeStore({ declared, ...records, ...stored })).toEqual(
+      expected.map(([harms, text]) => ({ harms, text: expect.stringMatching(text) })),
+    );
+  });
 });

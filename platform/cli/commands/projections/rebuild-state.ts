@@ -10,6 +10,7 @@ interface Comparison {
   candidate: never;
   differing: number;
   examples: string[];
+  leftOut?: number;
 }
 
 export interface Generation {
@@ -49,6 +50,7 @@ export function formatRebuild({ state, records, error, comparison }: Rebuild, pr
   return [
     `${state}  ${formatCount(records, 'record')}${why}`,
     ...(comparison ? formatComparison(comparison, projection) : []),
+    ...(comparison?.leftOut ? [`left out  ${formatCount(comparison.leftOut, 'parked or dropped event')}`] : []),
   ]
     .map(escapeControls)
     .join('\n');

@@ -1,0 +1,136 @@
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { aggregate, contract, get, id, personal, post, Refusal, saga, service, system, z } from 'tradewind';
+import { ending, expectLedgerToHold } from '../../../test/harness/endings.ts';
+import { SystemTestBed } from '../../../test/harness/system-test-bed.ts';
+import { assembleSystem } from '../systems/system.ts';
+
+let bed: SystemTestBed;
+beforeEach(() => void (bed = new SystemTestBed()));
+afterEach(() => bed.stop());
+
+describe("a customer's saga", () => {
+  const amount = z.object({ accountId: id, cents: z.int() });
+  const owned = amount.extend({ customerId: id });
+  const bank = contract('bank', {
+    commands: { Open: owned, Take: owned, Move: amount },
+    events: { Opened: owned, Taken: amount },
+  });
+  const orders = contract('orders', {});
+  const account = aggregate(bank, 'account', {
+    id: 'accountId',
+    initial: { customerId: '' },
+    decide: { Open: bank.Opened, Take: bank.Taken, Move: bank.Taken },
+    evolve: { Opened: (_, { customerId }) => ({ customerId }) },
+  });
+  const OWN = { owner: 'customerId', takes: 'all' } as const;
+  const TAKEN = { done: bank.Taken, mayStay: true };
+  const input = owned.extend({ orderId: id });
+  const begin = saga(orders, 'order', { input, id: 'orderId' });
+  const payment = saga(bank, 'payment', { input, id: 'orderId' });
+  const child = saga(orders, 'payment', { input, id: 'orderId' }).step(bank.Take, TAKEN);
+  const bankWith = (guard: object) => service(bank, [account, post('/accounts', bank.Open, guard as never)]);
+  const guarded = bankWith({ ...OWN, shows: 'all' });
+  const ordersWith = (ordering: unknown) =>
+    service(orders, [post('/orders', ordering as typeof begin, OWN), get('/orders/{id}', ordering as typeof begin)]);
+  const withChild = begin.child(child, { data: ({ orderId: _, ...data }) => data });
+
+  test.each<[string, unknown, string, string]>([
+    ['reaches her own account', begin.step(bank.Take, TAKEN), 'customer:ada', 'confirmed'],
+    ["is kept from another's", begin.step(bank.Take, TAKEN), 'customer:eve', 'cancelled'],
+    ['binds its child', withChild, 'customer:eve', 'cancelled'],
+    [
+      'binds a step that names the field',
+      begin.step(bank.Move, { ...TAKEN, owner: 'customerId' }),
+      'customer:eve',
+      'cancelled',
+    ],
+    ['may share a step', begin.step(bank.Take, { ...TAKEN, shared: true }), 'customer:eve', 'confirmed'],
+    ['does not bind an operator', begin.step(bank.Take, TAKEN), 'operator:olga', 'confirmed'],
+  ])('%s', async (...[, ordering, caller, outcome]) => {
+    const declared = ordersWith(ordering);
+    const [atBank, atOrders] = [await bed.start(guarded), await bed.start(declared)];
+    await bed.request(atBank, 'POST /accounts', { body: { accountId: 'a1', customerId: 'ada', cents: 9 } });
+    const customerId = caller === 'customer:ada' ? 'ada' : 'eve';
+    const body = { orderId: 'o1', accountId: 'a1', customerId, cents: 9 };
+    expect((await bed.request(atOrders, 'POST /orders', { body, caller })).status).toBe(202);
+    expect(await ending(bed, atOrders, '/orders/o1')).toMatchObject({ outcome });
+    expect(bed.happened('bank').includes('taken')).toBe(outcome === 'confirmed');
+    await expectLedgerToHold(bed, guarded, declared);
+  });
+
+  test("is kept from another's account in a commit that it shares with it", async () => {
+    const paying = payment.step(bank.Take, TAKEN);
+    const routes = [post('/payments', paying, OWN), get('/payments/{id}', paying)];
+    const declared = service(bank, [account, post('/accounts', bank.Open, { ...OWN, shows: 'all' }), ...routes]);
+    const pod = await bed.start(declared);
+    await bed.request(pod, 'POST /accounts', { body: { accountId: 'a1', customerId: 'ada', cents: 9 } });
+    await bed.request(pod, 'POST /payments', {
+      body: { orderId: 'o1', accountId: 'a1', cents: 9 },
+      caller: 'customer:eve',
+    });
+    expect(await ending(bed, pod, '/payments/o1')).toMatchObject({
+      detail: expect.stringMatching(/^aggregate-unknown/),
+    });
+    await expectLedgerToHold(bed, declared);
+  });
+
+  test.each([
+    [
+      'its command does not name the owner',
+      guarded,
+      begin.step(bank.Move, TAKEN),
+      /\/orders .* step move .* owner: 'customerId'.* shared: true/,
+    ],
+    [
+      'no route says that the aggregate has an owner',
+      bankWith({}),
+      withChild,
+      /step take sends bank.Take to any account/,
+    ],
+    [
+      'its owner is misspelt',
+      guarded,
+      begin.step(bank.Move, { ...TAKEN, owner: 'customerID' }),
+      /not a field of a account/,
+    ],
+  ])('is refused if %s', (...[, atBank, ordering, message]) => {
+    const services = [atBank, ordersWith(ordering)];
+    expect(() => assembleSystem(system('shop', { services }), services)).toThrow(message);
+  });
+});
+
+describe('the detail of a cancellation', () => {
+  const marked = personal(z.string(), { subject: 'claimId' });
+  const claim = z.object({ claimId: id, name: marked });
+  const claims = contract('claims', {
+    commands: { Assess: claim },
+    events: { Granted: claim, Denied: claim.extend({ reason: marked }) },
+  });
+  const deny = (data: z.output<typeof claim>) => claims.Denied({ ...data, reason: 'she has asthma' });
+  const refuse = ({ name }: z.output<typeof claim>): never => {
+    throw new Refusal('unknown', `Nobody is called ${name}.`);
+  };
+  const STEP = { done: claims.Granted, rejected: claims.Denied, mayStay: true };
+  const begin = saga(claims, 'claim', { input: claim, id: 'claimId' });
+  const quote = ({ reason }: { reason: string }) => `because ${reason.toUpperCase()}`;
+  const cancelling = begin
+    .step(claims.Assess, { ...STEP, done: claims.Denied, rejected: claims.Granted })
+    .wait('1m')
+    .cancelOn(claims.Denied, (data) => ({ id: data.claimId, reason: 'denied', detail: quote(data) }));
+
+  test.each([
+    ['by default', deny, begin.step(claims.Assess, STEP), /^Denied$/],
+    ['by a function', deny, begin.step(claims.Assess, { ...STEP, detail: quote }), /^because /],
+    ['by cancelOn', deny, cancelling, /^because /],
+    ['from a refusal', refuse, begin.step(claims.Assess, STEP), /^unknown: Nobody is called \[hidden\]\.$/],
+  ])('has no personal value %s', async (...[, Assess, claiming, detail]) => {
+    const assessment = aggregate(claims, 'assessment', { id: 'claimId', initial: {}, decide: { Assess }, evolve: {} });
+    const routes = [post('/claims', claiming as typeof begin), get('/claims/{id}', claiming as typeof begin)];
+    const declared = service(claims, [assessment, ...routes]);
+    const pod = await bed.start(declared);
+    await bed.request(pod, 'POST /claims', { body: { claimId: 'c1', name: 'Ada Lovelace' } });
+    expect(await ending(bed, pod, '/claims/c1')).toMatchObject({ detail: expect.stringMatching(detail) });
+    expect(JSON.stringify(bed.stored('claims'))).not.toMatch(/asthma|Lovelace/i);
+    await expectLedgerToHold(bed, declared);
+  });
+});
