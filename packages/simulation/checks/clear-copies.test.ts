@@ -26,7 +26,7 @@ async function breachesWith(options: { detail?: () => string }, name = 'Ada Love
 }
 
 test('a personal value that is copied in clear is a breach, which names its field and its place', async () => {
-  expect(await breachesWith({})).toEqual([
+  expect(await breachesWith({ detail: () => 'an earlier illness' })).toEqual([
     {
       invariant: 'personal-values-stay-sealed',
       subject: 'reason',
@@ -38,6 +38,6 @@ test('a personal value that is copied in clear is a breach, which names its fiel
 test.each(['Ada Lovelace', 'claim-of-ada'])(
   'the name %s is no breach where it is sealed, or is also sent as an id',
   async (name) => {
-    expect(await breachesWith({ detail: () => 'denied' }, name)).toEqual([]);
+    expect(await breachesWith({}, name)).toEqual([]);
   },
 );

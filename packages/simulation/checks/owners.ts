@@ -2,6 +2,7 @@ import { isAggregate, type Aggregate } from '@tradewind/core/aggregates/aggregat
 import type { Served } from '@tradewind/core/http/served.ts';
 import { decodeWrite } from '@tradewind/core/http/write-token.ts';
 import { storedNameOf } from '@tradewind/core/parts/stored-names.ts';
+import { findStep } from '@tradewind/core/sagas/find-step.ts';
 import { qualifiedName } from '@tradewind/core/sagas/needs.ts';
 import { parseCommandId } from '@tradewind/core/sagas/runtime/commands.ts';
 import type { Saga } from '@tradewind/core/sagas/saga.ts';
@@ -92,12 +93,18 @@ export class OwnerWatch {
 
   /** Lists the commands of the started saga that name the customer as the owner. A transfer to somebody else does not. */
   #listCommands({ served, body, tenant, field, customer }: OwnedRequest): string[] {
-    const saga = qualifiedName((served.target as Saga).definition);
+    const { definition } = served.target as Saga;
+    const saga = qualifiedName(definition);
+    const isShared = (instance: string) => {
+      const step = findStep(definition.steps, instance);
+      const forward = step?.undoes === undefined ? step : definition.steps.get(step.undoes);
+      return forward?.kind === 'command' && forward.shared === true;
+    };
     const ids = [String(body['id']), scopedId(tenant, String(body['id']))];
     return [...this.#simulation.sagaCommands.copies].flatMap(([commandId, [first]]) => {
       const name = parseCommandId(commandId);
       const isOwn = name?.saga === saga && ids.includes(name.id) && (first?.tenant ?? tenant) === tenant;
-      return isOwn && asRecord(first?.data)[field] === customer ? commandId : [];
+      return isOwn && !isShared(name.step) && asRecord(first?.data)[field] === customer ? commandId : [];
     });
   }
 

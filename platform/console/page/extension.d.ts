@@ -157,6 +157,7 @@ export interface Rebuild {
     live: number | string;
     candidate: number | string;
     differing: number;
+    leftOut?: number;
     examples: string[];
   };
   generations: { name: string; version?: number; rows: number; records: number }[];

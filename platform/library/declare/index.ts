@@ -13,7 +13,6 @@ export {
   type EventType,
 } from '@tradewind/messages/contract.ts';
 export { renamed } from '@tradewind/messages/renamed.ts';
-export { renamed } from '@tradewind/messages/renamed.ts';
 export { versions } from '@tradewind/messages/versions.ts';
 export { personal } from '@tradewind/messages/personal.ts';
 export { id, int64 } from '@tradewind/messages/id.ts';

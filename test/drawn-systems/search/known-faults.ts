@@ -11,19 +11,9 @@ interface KnownFault {
 
 const ORDER = 'effects-keep-the-order-of-their-stream';
 const LIMITS = 'the-provider-sees-the-limits-hold';
-const LEDGER_VIEWS = 'views-equal-their-fold';
-const RELEASE = 'a-release-serves-what-its-code-computes';
 
 function hasFault(kind: string) {
   return ({ plan }: Trial) => plan?.faults.some((fault) => fault.kind === kind) === true;
-}
-
-function renamesField({ design }: Trial): boolean {
-  return design.release !== undefined && design.discount?.change === 'renamed';
-}
-
-function says(words: RegExp) {
-  return (_: Trial, { detail }: Finding) => words.test(detail);
 }
 
 /** The faults of the runtime that are known and not cured yet. A search counts them, and fails only for others. */
@@ -43,15 +33,7 @@ export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'past-retry-after-hammers', oracle: 'a-failing-command-backs-off', traits: ['retry-after'] },
   { name: 'dead-keys-delay-a-retry', oracle: 'a-keys-trouble-stays-its-own', traits: ['dead-keys'] },
   { name: 'urgent-waits-behind-its-key', oracle: 'urgent-commands-go-first', traits: ['behind-its-key'] },
-  { name: 'saga-reaches-anothers-account', oracle: 'no-request-changes-anothers-data', traits: ['through-a-saga'] },
-  {
-    name: 'saga-reaches-anothers-account',
-    oracle: 'owners-stay-apart',
-    given: (_, { part }) => part.startsWith('POST /order'),
-  },
   { name: 'rejection-escapes-shows', oracle: 'a-route-shows-only-its-fields', traits: ['in-a-detail'] },
-  { name: 'erasure-leaves-sagas-detail', oracle: 'personal-values-stay-sealed', given: says(/detail$/) },
-  { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },
   { name: 'renamed-field-loses-values', oracle: RELEASE, traits: ['renamed-field'] },
   // A release that renames a field starts, and then cannot read the commands that were on their way.
   ...[LEDGER_VIEWS, 'each-cause-has-its-effect', 'no-dead-letters', 'only-poison-is-parked', 'comes-to-rest'].map(

@@ -7,6 +7,7 @@ import { startRedriver } from '@tradewind/log/parking/redriver.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { startSweep, type Sweepable } from '../../views/consumer/sweep.ts';
 import { viewErrors } from '../../views/errors.ts';
+import { findShrinking } from '../../views/rebuild/expired-rows.ts';
 import { readByTime } from '../../views/rebuild/read-by-time.ts';
 import type { Position } from '../../views/store/port.ts';
 import { adoptTables } from './adopt-tables.ts';
@@ -185,6 +186,7 @@ export class Follower {
   /** Says whether this process may write. It takes the tables from another version or projection when that is due. */
   async #takeTurn(writer: ProjectionWriter, isBehind: boolean): Promise<boolean> {
     const { projection, runtime } = this.#running;
+    await this.#holdFirstBuild(writer);
     const { version, tables } = writer.stored.state;
     const isOwner = projection.definition.fills.every((each) => tables.includes(each));
     if (isOwner && version === projection.version) return true;
@@ -202,6 +204,14 @@ export class Follower {
     if (!isOwner) return this.#adopt().then(() => false);
     await writer.change(async (state) => ({ state: askRebuild(state, projection.version, runtime.clock.now()) }));
     return true;
+  }
+
+  /** A new projection whose events have expired gets the version 0, and so waits for an operator as a new version does. */
+  async #holdFirstBuild(writer: ProjectionWriter): Promise<void> {
+    const { projection, expiries } = this.#running;
+    const { build, version } = writer.stored.state;
+    if (build > 0 || version === 0 || !(await findShrinking(expiries, projection.folds))) return;
+    await writer.change(async (state) => ({ state: { ...state, version: 0 } }));
   }
 
   #leavesToRival({ revision, state }: StoredState, ends: Position[]): boolean {

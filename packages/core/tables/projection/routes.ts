@@ -112,7 +112,9 @@ async function requestRebuild(running: RunningProjection, { from, acceptDifferen
   if (cut && acceptDifferences !== 'true') throw new Problem('log-incomplete', cut);
   const stored = await commitChange(running, async (state) => {
     const goesOn = state.phase.type !== 'whole' && state.version === projection.version && from === 'candidate';
-    return { state: goesOn ? state : askRebuild(state, projection.version, runtime.clock.now()) };
+    // The request counts as a build, so that a new projection does not wait for another.
+    const asked = cut ? { ...state, build: Math.max(1, state.build) } : state;
+    return { state: goesOn ? asked : askRebuild(asked, projection.version, runtime.clock.now()) };
   });
   return stored.state;
 }

@@ -33,11 +33,13 @@ export const status = view('status', {
 
 /** A test view that sums all charges in one row, so that a lost or doubled event shows. */
 export function takings(worth: (cents: number) => number = (cents) => cents, version = 1) {
+  // No print sees into a bound function, so a release with another one starts on the same rows.
+  const worthOf = worth.bind(undefined);
   return view('takings', {
     from: [billing],
     row: z.object({ cents: z.int() }),
     key: () => 'all',
     version,
-    on: { Charged: (row, { cents }) => ({ cents: (row?.cents ?? 0) + worth(cents) }) },
+    on: { Charged: (row, { cents }) => ({ cents: (row?.cents ?? 0) + worthOf(cents) }) },
   });
 }

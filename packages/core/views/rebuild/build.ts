@@ -1,5 +1,5 @@
 import { recordName } from '@tradewind/log/parking/parking-cache.ts';
-import type { ParkingLot } from '@tradewind/log/parking/port.ts';
+import type { ExcludedRecord, ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
 import { isUnreadable, refuseUnreadable } from '@tradewind/log/unreadable.ts';
 import { firstHistory } from '../../parts/code/history.ts';
@@ -9,7 +9,7 @@ import { foldOrPark } from '../consumer/fold-or-park.ts';
 import { GenerationWriter } from '../consumer/writer.ts';
 import { indexNamesOf } from '../indexes/indexes.ts';
 import { BATCH_SIZE, type RunningView } from '../running-view.ts';
-import type { Position } from '../store/port.ts';
+import { partitionName, type Position } from '../store/port.ts';
 import { BuildInterrupted, type Attempt } from './attempt.ts';
 import { endsOfLog, type Follower } from './catch-up.ts';
 import { codeOf } from './changed-code.ts';
@@ -75,8 +75,9 @@ export class Build {
     const { writer, candidate } = await this.#prepare();
     const isWhole = candidate in (before.lacksEvents ?? {}) && (await this.#isWholeAgain(before, candidate, writer));
     const followLive = async () => this.#replay(writer, await store.positions(live));
+    if (before.skipped?.generation === candidate) await this.#foldSkipped(writer, before.skipped.from);
     await this.#approach(followLive);
-    const comparison = await this.#compare(writer, { live, candidate });
+    const comparison = await this.#withLeftOut(await this.#compare(writer, { live, candidate }));
     await this.#attempt.checkNoRedrive();
     const judge = (is: Generations) => this.#attempt.judge(is.rebuild, comparison);
     const judged = await this.#change((is) => (judge(is).state === 'done' ? is : { ...is, rebuild: judge(is) }));
@@ -85,8 +86,32 @@ export class Build {
     await this.#approach(followLive);
     await this.#change((is) => ({ ...is, builder: is.builder && { ...is.builder, sealed: true } }));
     await followLive();
+    const skipped = { generation: live, from: firstParkedOf(await this.#listAside()) };
     await this.#attempt.checkNoRedrive();
-    return this.#change((is) => this.#switch(noteLack(is, lacks), judge(is)));
+    return this.#change((is) => ({ ...this.#switch(noteLack(is, lacks), judge(is)), skipped }));
+  }
+
+  /**
+   * Gives a generation that comes back the records which were redriven while it was retired. It reads them again with those
+   * around them, which the versions of their streams show to be duplicates.
+   */
+  async #foldSkipped(writer: GenerationWriter, from: Position[]): Promise<void> {
+    const ranges = from.map(({ next, ...place }) => ({ ...place, from: next, to: writer.positionOf(place) }));
+    const write = await this.#writingUnparked(writer);
+    for await (const records of readByTime(this.#running.log, ranges, BATCH_SIZE)) {
+      await write(records);
+      await this.#attempt.reportIfDue();
+    }
+  }
+
+  async #withLeftOut(comparison: Comparison): Promise<Comparison> {
+    const { length: leftOut } = await this.#listAside();
+    return leftOut > 0 ? { ...comparison, leftOut } : comparison;
+  }
+
+  #listAside(): Promise<ExcludedRecord[]> {
+    const { lot, group } = this.#running.parking;
+    return lot.aside(group);
   }
 
   async #warnIfLacking(): Promise<boolean> {
@@ -159,14 +184,17 @@ export class Build {
    * lot is read after `targets` were, and has every record that the live generation skipped.
    */
   async #replay(writer: GenerationWriter, targets: Position[]): Promise<number> {
-    const { parking } = this.#running;
-    const aside = new Set((await parking.lot.aside(parking.group)).map(recordName));
+    return this.#attempt.follow(this.#follower(writer, await this.#writingUnparked(writer)), targets);
+  }
+
+  /** Returns a function that folds records, except those that are parked or dropped now. */
+  async #writingUnparked(writer: GenerationWriter): Promise<(records: LogRecord[]) => Promise<void>> {
+    const aside = new Set((await this.#listAside()).map(recordName));
     const isAside = (record: LogRecord) => aside.has(recordName(record));
-    const follower = this.#follower(writer, (records) => {
+    return (records) => {
       const unreadable = records.find((record) => isUnreadable(record) && !isAside(record));
       return unreadable ? refuseUnreadable(unreadable) : writer.writeAll(records, isAside);
-    });
-    return this.#attempt.follow(follower, targets);
+    };
   }
 
   #follower(writer: GenerationWriter, write: (records: LogRecord[]) => Promise<void>): Follower {
@@ -187,6 +215,12 @@ export class Build {
       },
     };
   }
+}
+
+function firstParkedOf(aside: ExcludedRecord[]): Position[] {
+  const parked = aside.filter(({ state }) => state === 'parked').sort((one, other) => other.offset - one.offset);
+  const firsts = new Map(parked.map((record) => [partitionName(record), record]));
+  return [...firsts.values()].map(({ topic, partition, offset }) => ({ topic, partition, next: offset }));
 }
 
 /**

@@ -12,6 +12,8 @@ export interface Comparison {
   differing: number;
   /** The keys of the first few differing rows. */
   examples: string[];
+  /** How many parked or dropped events both generations lack, if any. */
+  leftOut?: number;
 }
 
 const MAX_EXAMPLES = 5;

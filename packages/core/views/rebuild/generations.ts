@@ -1,4 +1,5 @@
 import type { CodeHistory } from '../../parts/code/history.ts';
+import type { Position } from './catch-up.ts';
 import type { Comparison } from './compare.ts';
 import { rebuildErrors } from './errors.ts';
 import { isPending, neverRebuilt, recordDiscard, requestRebuild, type RebuildState } from './state.ts';
@@ -12,6 +13,8 @@ export interface Generations {
   live?: string | undefined;
   candidate?: string | undefined;
   retired?: string | undefined;
+  /** For the generation that was retired last: the first record of each partition that it has skipped, since that was parked. */
+  skipped?: { generation: string; from: Position[] } | undefined;
   /** Generations whose rows are still to be deleted. */
   garbage: string[];
   /** How many generations were ever begun. It makes their names unique. */

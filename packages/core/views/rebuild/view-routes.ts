@@ -24,6 +24,7 @@ export const rebuildSchema = rebuildSchemaWith(
     candidate: count.meta({ description: 'Rows of the new generation.' }),
     differing: count,
     examples: z.array(z.string()).meta({ description: 'Keys of the first rows that differ.' }),
+    leftOut: count.optional().meta({ description: 'Parked or dropped events, which both generations lack.' }),
   }),
 ).meta({ id: 'ViewRebuild' });
 

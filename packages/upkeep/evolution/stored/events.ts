@@ -129,14 +129,20 @@ function judgeVersion(evidence: Evidence, of: Version, sample: SampledEvent[]): 
   if (missing && sample.length === 0)
     return [{ harms: true, text: `any ${subject} lack the field ${missing.field}: ${NEW_VERSION}` }];
   const dropped = edits.find(({ kind }) => kind === 'ignored');
-  return dropped
-    ? [
-        {
-          harms: false,
-          text: `${subject} may have the field ${dropped.field}, which is gone: if it was renamed, ${NEW_VERSION}`,
-        },
-      ]
-    : [];
+  return dropped ? [judgeDropped(evidence, of, subject, dropped.field)] : [];
+}
+
+/** A field that goes while another comes was probably renamed, and its stored values would no longer count. */
+function judgeDropped({ last, current, ...evidence }: Evidence, of: Version, subject: string, field: string): Orphan {
+  const gone = `${subject} may have the field ${field}, which is gone`;
+  const added =
+    last && findEdits({ ...evidence, last: current, current: last }, of).find(({ kind }) => kind === 'ignored');
+  if (!added) return { harms: false, text: `${gone}: if it was renamed, ${NEW_VERSION}` };
+  const isPlain = of.message.definition.versions.length === 1 && /^[^.[]+$/.test(field + added.field);
+  const byName = isPlain
+    ? `if it was renamed, declare the event as renamed(schema, { ${added.field}: '${field}' }); otherwise `
+    : '';
+  return { harms: true, text: `${gone}, while ${added.field} is new: ${byName}${NEW_VERSION}` };
 }
 
 /** Lists the ways in which what the last declaration wrote may not fit the current one. */

@@ -125,6 +125,9 @@ function Details({ rebuild }: { rebuild: Rebuild }) {
         empty="No generation is built yet."
       />
       {comparison && <p class={state === 'differs' ? 'bad' : 'quiet'}>{describeComparison(comparison, state)}</p>}
+      {comparison?.leftOut && (
+        <p class="bad">The rebuild has left out {countOf(comparison.leftOut, 'parked or dropped event')}.</p>
+      )}
     </>
   );
 }
