@@ -2,17 +2,29 @@ import { isFullPage } from '@tradewind/chassis/bytes/page.ts';
 import type { Task } from '@tradewind/tasks/port.ts';
 
 // A backlog has one row for each command of a queue that waits. This port only stores and sorts the rows. Which of them may
-// start is decided in packages/core/commands/runtime/backlog. All times are epoch milliseconds by the store's clock.
+// start is decided in packages/core/commands/runtime/backlog. All times are epoch milliseconds by the backlog's clock. That runs
+// with the store's clock, but never goes back behind the backlog's last change. So a step back delays no row by more than its wait.
 
 /** Each key has a line of rows in each lane. A row in this lane needs no call, so no hold and no order keeps it back. */
 export const FREE_LANE = 0;
+
+/** The word under which a row is counted while it waits behind an earlier one of its stream. */
+export const BEHIND = 'earlier';
+
+/**
+ * Returns the lane of a row that takes the priority of other lanes, if one of them is more urgent. From 2 on, two lanes in a row
+ * have one priority, and the row keeps its side of the pair.
+ */
+export function hastenedLane(own: number, others: number[]): number {
+  return others.reduce((lane, other) => (other > 1 ? Math.min(lane, other - (other % 2) + (own % 2)) : lane), own);
+}
 
 const PAGE_SIZE = 200;
 
 export interface Backlogs {
   /**
    * Makes a step's changes in the order of its fields, all or none, and reads the backlog as it is then. A step without changes
-   * writes nothing.
+   * writes nothing, unless the store's clock has gone back.
    * @throws CodedError `store-unavailable`
    */
   stepBacklog(queue: string, step: BacklogStep): Promise<BacklogView>;
@@ -20,6 +32,8 @@ export interface Backlogs {
   summarizeBacklogs(queues: string[]): Promise<BacklogSummary[]>;
   /** Returns the number of a backlog's rows if this command has one, and otherwise 0. Concurrent calls share a statement. */
   sizeOfBacklogWith(queue: string, commandId: string): Promise<number>;
+  /** Whether a backlog has a row of this stream. Concurrent calls share a statement. */
+  hasStreamInBacklog(queue: string, stream: string): Promise<boolean>;
   /** Reads a page of a backlog's commands, oldest first. Large commands may end before `limit`: see `isFullPage`. */
   listBacklog(queue: string, after: ListedCommand | undefined, limit: number): Promise<ListedCommand[]>;
 }
@@ -70,11 +84,21 @@ export interface NewRow extends Waiting {
   sentAt: number;
   redelivered: boolean;
   key: string;
-  /** Whether the rows of the key start by rank, so that one which is not due holds back the others. Otherwise they start by due time. */
+  /**
+   * Whether the rows of the key start by rank, so that one which is not due holds back the others. The key then has the priority
+   * of its most urgent row. Otherwise they start by due time.
+   */
   inOrder: boolean;
+  /** A rank that contradicts the positions in a stream is moved between those of the row's neighbours there. */
   rank: number;
-  /** Decides between equal ranks. Default: the order of adding. */
+  /** Decides between equal ranks, and is the position of a row that has a stream. Default: the order of adding. */
   tie?: number | undefined;
+  stream?: string | undefined;
+  /**
+   * Whether the row stays out of its key's lines while its stream has an earlier row, unless it is in the free lane. The first row
+   * of the stream takes the priority of the most urgent one that waits so.
+   */
+  isSerial?: boolean | undefined;
   series?: string | undefined;
   /** Set if the holder has begun with the command. It gets the row, unless another holder has it. */
   isHeld?: boolean;
@@ -82,6 +106,8 @@ export interface NewRow extends Waiting {
 
 export interface BacklogView {
   now: number;
+  /** How far the backlog's clock is ahead of the store's. */
+  aheadMs: number;
   revision: number;
   state: object;
   /** The number of all rows. */
@@ -105,10 +131,11 @@ export interface ClaimedRow extends Pick<
   'id' | 'key' | 'lane' | 'waitsFor' | 'notes' | 'task' | 'redelivered'
 > {
   inOrder: boolean;
+  /** Whether the row has failed, and later rows of its stream or its key wait for it. */
+  holdsOthers: boolean;
 }
 
-export interface BacklogSummary {
-  now: number;
+export interface BacklogSummary extends Pick<BacklogView, 'now' | 'aheadMs'> {
   state: object;
   /** The number of rows that processes hold. */
   held: number;

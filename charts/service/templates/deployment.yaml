@@ -1,6 +1,6 @@
 {{- if eq .Values.workload "Deployment" }}
 {{- /* The format of the databases. Pods of another keep their partitions but do no work, so all are replaced at once, and without a canary. */}}
-{{- $format := "16" }}
+{{- $format := "17" }}
 {{- $running := lookup "apps/v1" "Deployment" .Release.Namespace (include "service.name" .) | default dict }}
 {{- $changesFormat := and $running (ne $format (dig "spec" "template" "metadata" "annotations" "tradewind.dev/format" "" $running)) }}
 apiVersion: apps/v1

@@ -11,7 +11,7 @@ export type SessionSettings = Record<string, string>;
 export const SILENCE_LIMIT_MS = 8_000;
 
 /** The format of the databases that this release writes. Raise it with each change that the release before cannot bear. */
-export const FORMAT = 16;
+export const FORMAT = 17;
 
 /** The setting by which a session tells the fence its format. */
 export const FORMAT_SETTING = 'tradewind.format';

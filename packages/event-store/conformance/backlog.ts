@@ -152,6 +152,49 @@ export function backlog(open: OpenStore): void {
       expect(await ready({ holder: as('me'), remove: ['a'] })).toEqual(['b', 'c']);
     });
 
+    test('gives a key that keeps its order the priority of its most urgent row', async () => {
+      const inOrder = (id: string, rank: number, lane: number) => row(id, { key: 'k', inOrder: true, rank, lane });
+      const add = [row('other', { lane: 6 }), inOrder('bulk', 1, 11), inOrder('urgent', 2, 2), inOrder('last', 3, 10)];
+      expect((await step({ add })).ready).toMatchObject([{ id: 'bulk', lane: 3 }, { id: 'other' }]);
+      expect((await claim(['bulk'])).ready).toMatchObject([{ id: 'urgent', lane: 2 }, { id: 'other' }]);
+      expect((await claim(['urgent'])).ready).toMatchObject([{ id: 'other' }, { id: 'last', lane: 10 }]);
+    });
+
+    const serial = (id: string, fields: Partial<NewRow> = {}) =>
+      row(id, { stream: id[0], tie: Number(id[1]), isSerial: true, lane: 6, ...fields });
+
+    test('offers only the first row of a stream, while that is held or waits for its retry', async () => {
+      expect(await ready({ add: [serial('a3'), serial('a2', { key: 'k' }), serial('b5')] })).toEqual(['b5', 'a2']);
+      expect((await ready({ add: [serial('a1')] })).sort()).toEqual(['a1', 'b5']);
+      expect((await claim(['a1', 'a2', 'b5'])).claimed).toMatchObject([{ holdsOthers: false }, { holdsOthers: false }]);
+      expect(await ready({ holder: as('me'), putBack: [fail('a1', 0), fail('b5', 0)] })).toEqual(['a1', 'b5']);
+      expect((await summary())?.counts).toEqual({ retry: 2, earlier: 2 });
+      const { claimed } = await claim(['a1', 'b5']);
+      expect(claimed.map(({ id, holdsOthers }) => `${id} ${holdsOthers}`).sort()).toEqual(['a1 true', 'b5 false']);
+      expect(await ready({ holder: as('me'), remove: ['a1', 'b5'] })).toEqual(['a2']);
+      expect((await summary())?.counts).toEqual({ turn: 1, earlier: 1 });
+      expect(await Promise.all(['a', 'b'].map((id) => fixture.store.hasStreamInBacklog('q', id)))).toEqual([true, false]);
+      expect(await ready({ recheck: ['a3'] })).toEqual(['a3', 'a2']);
+    });
+
+    test('gives the first row of a stream the priority of the most urgent one behind it', async () => {
+      const view = await step({ add: [serial('a1', { lane: 10 }), serial('a2', { lane: 2 }), serial('b1')] });
+      expect(view.ready).toMatchObject([{ id: 'a1', lane: 2 }, { id: 'b1' }]);
+      await claim(['a1']);
+      const failed = await step({ holder: as('me'), putBack: [{ ...fail('a1', 0), lane: 11 }] });
+      expect(failed.ready).toMatchObject([{ id: 'a1', lane: 3 }, { id: 'b1' }]);
+    });
+
+    test('goes by the positions in a stream, where the ranks contradict them', async () => {
+      const ranked = (id: string, rank: number, series?: string) =>
+        serial(id, { key: id[0], inOrder: true, isSerial: false, rank, series });
+      await step({ add: [ranked('a2', 90), ranked('a3', 50), ranked('b2', 90, 's')] });
+      await step({ add: [ranked('a4', 10), ranked('a1', 99), ranked('b3', 10, 's')] });
+      const view = await step({ want: 20, add: [ranked('b1', 99, 's')] });
+      const lanes = view.ready.map(({ id, lane }) => `${id} ${lane}`);
+      expect(lanes).toEqual(['b1 0', 'b2 0', 'a1 6', 'a2 6', 'a3 6', 'a4 6']);
+    });
+
     test('lets the newest row of a series replace the others that wait', async () => {
       const tick = (rank: number) => row(`t${rank}`, { series: 's', rank });
       await step({ add: [tick(1), tick(2), row('other', { series: 'another' })] });

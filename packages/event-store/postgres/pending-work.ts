@@ -27,7 +27,17 @@ export function pendingWorkOfStore(url: string, keepsLeases = false): PendingWor
         where e.position <> all(r.ahead) and not exists (select from ${at}published_ahead where id = e.position offset 0))`,
     ),
     { kinds: ['timers'], source: `where coalesce((select min(due_at) from ${at}timers) < ${soon}, false)` },
-    { kinds: ['backlog'], name: 'queue', stamp: 'changes::text', source: `from ${at}backlog_queues` },
+    { kinds: ['backlog'], name: 'queue', stamp: 'changes::text', source: `from (${selectQueues(at)}) queues` },
   ];
   return { url, toClauses };
+}
+
+/** Goes from the row of one backlog to the next by their index, and so passes none of the dead versions that an old snapshot keeps. */
+function selectQueues(at: string): string {
+  const last = (where: string) =>
+    `(select queue, changes from ${at}backlog_queues ${where} order by queue desc, generation desc limit 1)`;
+  return `
+    with recursive found as (
+      ${last('')} union all select next.* from found, lateral ${last('where queue < found.queue')} next)
+    table found`;
 }

@@ -34,6 +34,7 @@ const operationsOn = (name: string) =>
       'summarizeBacklogs',
       'listBacklog',
       'sizeOfBacklogWith',
+      'hasStreamInBacklog',
     ],
     changing: [
       'append',
