@@ -9,7 +9,7 @@ import { closeAll, type Closing } from '@tradewind/chassis/close-all.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { SharedCommits, type CommitObserver } from '@tradewind/core/commands/runtime/shared-commits/shared-commits.ts';
 import { SagaDirectory } from '@tradewind/core/parts/runtime/saga-directory.ts';
-import { SharedProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
+import { SharedProcess, type ReplaceProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
 import { canShareCommits } from '@tradewind/core/services/access.ts';
 import { createService } from '@tradewind/core/services/runtime/create-service.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/core/services/runtime/service-ports.ts';
@@ -65,6 +65,8 @@ interface ProcessPlan<Adapters> {
   clock: Clock;
   /** Opens what all services share, such as the brokers. The caller closes whatever its adapters open. */
   openAdapters(ports: ProcessPorts): Promise<Adapters>;
+  /** Is called once if a call of a worker hangs. */
+  replaceProcess: ReplaceProcess | undefined;
   /** Gets what the process itself must close, whether or not it has started. */
   closing: Closing;
 }
@@ -93,7 +95,7 @@ export async function buildProcess<Opened extends OpenedService, Door extends Ga
   );
   // Every opening must end before a failure is thrown. Otherwise a service could open after the cleanup has run.
   refuseTogether(await Promise.allSettled(opening));
-  const portsOf = sharePorts(form, adapters, { clock: plan.clock, wakeup: hints });
+  const portsOf = sharePorts(plan, adapters, { clock: plan.clock, wakeup: hints });
   const services = (await Promise.all(opening)).map((opened): BuiltService<Opened> => {
     const { declared, runtime, settings } = opened;
     const service = expose(createService(declared, portsOf(opened), runtime, settings));
@@ -145,7 +147,7 @@ export async function buildProcess<Opened extends OpenedService, Door extends Ga
 
 /** Returns the function that adds to a service's adapters what the process gives it. */
 function sharePorts<Opened extends OpenedService>(
-  form: ProcessForm,
+  { form, replaceProcess }: Pick<ProcessPlan<unknown>, 'form' | 'replaceProcess'>,
   { observeCommits }: Pick<ProcessAdapters<Opened, undefined>, 'observeCommits'>,
   { clock, wakeup }: ProcessPorts,
 ): (opened: Opened) => ServicePorts {
@@ -153,13 +155,13 @@ function sharePorts<Opened extends OpenedService>(
     const observer = opened && !canShareCommits(opened.declared) ? undefined : observeCommits(opened);
     return observer && new SharedCommits(clock, observer, opened ? 'service' : 'system');
   };
+  const sharedProcess = new SharedProcess({ isDebugged: form.type === 'embedded' && form.isDebugged, replaceProcess });
   if (form.type === 'pod')
     // A canary leaves its failures to other replicas, so it keeps no command.
     return (opened) =>
       form.isCanary
-        ? asCanary({ ...opened.ports, wakeup }, clock)
-        : { ...opened.ports, wakeup, sharedCommits: share(opened) };
-  const sharedProcess = new SharedProcess(form.type === 'embedded' ? form : {});
+        ? asCanary({ ...opened.ports, wakeup, sharedProcess }, clock)
+        : { ...opened.ports, wakeup, sharedProcess, sharedCommits: share(opened) };
   const ofAll = { wakeup, sagaDirectory: new SagaDirectory(), sharedProcess };
   if (form.type === 'embedded')
     return (opened) => ({ ...opened.ports, ...ofAll, sharedCommits: share(opened), rebuildsChanged: true });

@@ -2,6 +2,7 @@ import { readConfig } from '@tradewind/chassis/config.ts';
 import { scanDatabase } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Service } from '@tradewind/chassis/service.ts';
 import { countCommits } from '@tradewind/core/commands/runtime/shared-commits/metrics.ts';
+import type { ReplaceProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
 import { accessOf } from '@tradewind/core/services/access.ts';
 import { createService, declareBrokers } from '@tradewind/core/services/runtime/create-service.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/core/services/runtime/service-ports.ts';
@@ -42,11 +43,11 @@ export function runDeclared(
     {
       name: declared.name,
       config: configOf(declared),
-      async open(config, resources) {
+      async open(config, resources, replaceProcess) {
         await resources.passFence(fencedUrlsOf(declared, config as Config), (trial) =>
           rehearse(declared, config as Config, trial),
         );
-        return openPod(declared, config as Config, resources, env);
+        return openPod(declared, config as Config, resources, { env, replaceProcess });
       },
     },
     env,
@@ -59,7 +60,7 @@ async function openPod(
   declared: DeclaredService,
   config: Config,
   resources: ServiceResources,
-  env: Record<string, string | undefined>,
+  { env, replaceProcess }: { env: Record<string, string | undefined>; replaceProcess: ReplaceProcess },
 ): Promise<Service> {
   const { runtime } = resources;
   const sharesCommits = readConfig(z.object(sharingConfig), env).SHARED_COMMITS === 'on';
@@ -67,6 +68,7 @@ async function openPod(
     form: { type: 'pod', isCanary: config.TRADEWIND_CANARY === 'true' },
     services: [declared],
     clock: runtime.clock,
+    replaceProcess,
     closing: [],
     openAdapters: async ({ wakeup }) => ({
       async openService(_, { clock }) {

@@ -19,6 +19,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { runUntilSignal } from '@tradewind/chassis/system/run.ts';
+import type { ReplaceProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
 import { SharedPort } from './active-passive/shared-port.ts';
@@ -46,7 +47,7 @@ export interface ServiceDefinition<Config extends Schema, M extends RunnableServ
   /** The schema of the service's environment variables. */
   config: Config;
   /** Opens the adapters that the settings name, and creates the service. */
-  open(config: z.infer<Config>, resources: ServiceResources): Promise<M>;
+  open(config: z.infer<Config>, resources: ServiceResources, replaceProcess: ReplaceProcess): Promise<M>;
   /** Returns what comes before the service on its port: limits of bodies, a rewriting of targets, pages and middleware. */
   front?: (config: z.infer<Config>, service: M) => Partial<ListenOptions>;
 }
@@ -59,7 +60,8 @@ export interface RunOptions extends Pick<TracerOptions, 'collect' | 'onlyFailure
 
 /**
  * Runs one service as this process, until SIGTERM or SIGINT, or until the parent process closes its channel. If the start
- * fails, one line on standard error says why: exit code 2 if a restart would not help, otherwise 1.
+ * fails, one line on standard error says why: exit code 2 if a restart would not help, otherwise 1. A process that must be
+ * replaced stops in order, and ends with 1 too, so that its supervisor starts another.
  */
 export async function runService<Config extends Schema, M extends RunnableService>(
   definition: ServiceDefinition<Config, M>,
@@ -84,15 +86,22 @@ export async function runService<Config extends Schema, M extends RunnableServic
       ...options,
     });
     const runtime = { clock, random, logger, metrics, tracer };
+    const { promise: stopRequested, resolve: requestStop } = Promise.withResolvers<void>();
+    let whyReplaced: string | undefined;
+    const replaceProcess = (reason: string) => {
+      whyReplaced = reason;
+      requestStop();
+    };
     const components = createComponents({
       name: definition.name,
       settings,
       runtime,
-      open: (resources) => definition.open(config, resources),
+      open: (resources) => definition.open(config, resources, replaceProcess),
       front: (service) => ({ bodies: bodyRulesOf(service.routes), ...definition.front?.(config, service) }),
     });
-    await runUntilSignal(components, { logger: runtime.logger, graceMs: settings.DRAIN_MS + settings.STOP_WITHIN_MS });
+    await runUntilSignal(components, { logger, graceMs: settings.DRAIN_MS + settings.STOP_WITHIN_MS, stopRequested });
     await closeTracer();
+    if (whyReplaced !== undefined) exitWithError(definition.name, new Error(whyReplaced));
   } catch (error) {
     exitWithError(definition.name, error, locate?.(error));
   }

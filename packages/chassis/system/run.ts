@@ -5,6 +5,13 @@ import { logUncaught } from './log-uncaught.ts';
 
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const;
 
+interface RunOptions {
+  logger: Logger;
+  graceMs?: number;
+  /** Stops the parts as the first signal does, once it resolves. */
+  stopRequested?: Promise<unknown>;
+}
+
 /**
  * Runs parts until SIGTERM or SIGINT, then stops them. If they are still starting, it waits for that first. A second
  * signal ends the process at once with exit code 1, and so does a stop that takes longer than `graceMs`.
@@ -12,12 +19,16 @@ const SIGNALS = ['SIGTERM', 'SIGINT'] as const;
  */
 export async function runUntilSignal(
   parts: LifecycleComponent[],
-  { logger, graceMs = 25_000 }: { logger: Logger; graceMs?: number },
+  { logger, graceMs = 25_000, stopRequested }: RunOptions,
 ): Promise<void> {
-  const { told, cancel } = waitForSignal(() => {
-    logger.error({ graceMs }, 'did not stop in time');
-    process.exit(1);
-  }, graceMs);
+  const { told, cancel } = waitForSignal(
+    () => {
+      logger.error({ graceMs }, 'did not stop in time');
+      process.exit(1);
+    },
+    graceMs,
+    stopRequested,
+  );
   const stopLogging = logUncaught(logger);
   try {
     const running = await startAll(parts, logger);
@@ -33,14 +44,18 @@ export async function runUntilSignal(
  * Waits for SIGTERM or SIGINT. A second signal ends the process.
  * @param overdue called `graceMs` after the first signal, unless cancelled.
  */
-function waitForSignal(overdue: () => void, graceMs: number): { told: Promise<NodeJS.Signals>; cancel(): void } {
-  const { promise: told, resolve } = Promise.withResolvers<NodeJS.Signals>();
-  let cancel = (): void => undefined;
-  const onSignal = (signal: NodeJS.Signals): void => {
-    for (const each of SIGNALS) process.off(each, onSignal).once(each, () => process.exit(1));
-    cancel = systemClock.after(graceMs, overdue);
+function waitForSignal(overdue: () => void, graceMs: number, stopRequested?: Promise<unknown>) {
+  const { promise: told, resolve } = Promise.withResolvers<NodeJS.Signals | undefined>();
+  let cancel: (() => void) | undefined;
+  const stop = (signal?: NodeJS.Signals): void => {
+    cancel ??= systemClock.after(graceMs, overdue);
     resolve(signal);
   };
+  const onSignal = (signal: NodeJS.Signals): void => {
+    for (const each of SIGNALS) process.off(each, onSignal).once(each, () => process.exit(1));
+    stop(signal);
+  };
   for (const each of SIGNALS) process.on(each, onSignal);
-  return { told, cancel: () => cancel() };
+  void stopRequested?.then(() => stop());
+  return { told, cancel: () => cancel?.() };
 }

@@ -26,7 +26,15 @@ export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http
   undoes: string | undefined;
   /** Set if the command was a dead letter, and later commands of its key may have run since. */
   isLate?: boolean;
-  /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
+  /**
+   * In a worker with `limits`, a number that is higher than that of each earlier call for the same key. The external system can
+   * keep the highest that it has seen, and refuse a call with a lower one.
+   */
+  fencingToken?: number;
+  /**
+   * Aborts at the call's deadline, and when the process stops or has lost its lease. The call holds its key and its place until it
+   * has returned. If it still runs a minute after its deadline, its process is replaced.
+   */
   signal: AbortSignal;
   /** The command's correlation id and trace context, to pass on to the external system. */
   lineage?: Pick<Lineage, 'correlationid' | 'traceparent'>;
@@ -39,7 +47,7 @@ export interface WorkerDefinition<Command extends CommandType, Result, Db = unkn
   uses?: readonly Part[];
   /** For a command with an `exchange` of its own: the worker's durable queue, and the patterns that bind it there. */
   queue?: WorkerQueue;
-  /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. Default 5 minutes. */
+  /** How long a call may take. Then its signal aborts, and it is tried again once it has returned. Default 5 minutes. */
   deadline?: Duration;
   /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
   limits?: Limits<DataOf<Command>>;

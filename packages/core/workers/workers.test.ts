@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
 import { timeForCalls } from '@tradewind/chassis/stop-budget.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
 import { contract, get, id, post, Refusal, saga, service, worker, z, type Duration } from 'tradewind';
 import { ending, expectLedgerToHold } from '../../../test/harness/endings.ts';
 import { SystemTestBed, type Replica } from '../../../test/harness/system-test-bed.ts';
@@ -71,19 +72,20 @@ test('calls that never return hold one slot each, are named, and a healthy job i
   await expectLedgerToHold(bed, declared);
 });
 
-test('past its deadline a call is aborted and tried again, and its compensation still waits for it', async () => {
+test('past its deadline a call is aborted, and both its retry and its compensation wait until it has returned', async () => {
   const declared = printShop({ deadline: '1s', hangsOnce: true });
   const replica = await bed.start(declared);
+  await bed.start(declared);
   await order(replica, 'hang');
   await bed.clock.sleep(5_000);
-  expect(signals.map(({ aborted, reason }) => aborted && reason.code)).toEqual(['worker-deadline-passed', false]);
+  expect(signals.map(({ aborted, reason }) => aborted && reason.code)).toEqual(['worker-deadline-passed']);
   await bed.request(replica, 'POST /jobs/hang/cancel');
-  await bed.clock.sleep(60_000);
-  expect(of('hang')).toEqual(['begin', 'begin', 'end']);
+  await bed.clock.sleep(50_000);
+  expect(of('hang')).toEqual(['begin']);
   release();
   expect(await ending(bed, replica, '/jobs/hang')).toMatchObject({ outcome: 'cancelled' });
   expect([of('hang'), bed.happened('prints')]).toEqual([
-    ['begin', 'begin', 'end', 'end', 'shred'],
+    ['begin', 'end', 'begin', 'end', 'shred'],
     ['rendered', 'shredded'],
   ]);
   await bed.clock.sleep(40_000);
@@ -97,6 +99,8 @@ test('a worker that declares no deadline is aborted after five minutes, and trie
   await bed.clock.sleep(290_000);
   expect(aborts()).toEqual([false]);
   await bed.clock.sleep(30_000);
+  release();
+  await bed.clock.sleep(5_000);
   expect(aborts()).toEqual(['worker-deadline-passed', false]);
 });
 
@@ -145,6 +149,32 @@ test('no compensation overtakes a call that runs in another process', async () =
   expect(await ending(bed, replica, '/jobs/hang')).toMatchObject({ outcome: 'cancelled' });
   expect(of('hang')).toEqual(['begin', 'end', 'shred']);
   await bed.clock.sleep(40_000);
+  await expectLedgerToHold(bed, declared);
+});
+
+test('a process that has stood still since it noted a call does not begin it after the undo', async () => {
+  const declared = printShop();
+  let hasStalled = false;
+  const stalling =
+    (store: EventStore): EventStore['append'] =>
+    async (writes, effects) => {
+      const versions = await store.append(writes, effects);
+      if (hasStalled || !JSON.stringify(effects?.levels ?? []).includes('begun')) return versions;
+      hasStalled = true;
+      await bed.clock.sleep(55_000);
+      return versions;
+    };
+  const first = await bed.start(declared, {
+    ports: ({ store }) => ({ store: { ...store!, append: stalling(store!) } }),
+  });
+  await order(first, 'late');
+  await bed.clock.until(() => hasStalled);
+  // The consumers of the first process take nothing more, as in a freeze.
+  void first.service.finishCalls?.(600_000);
+  const second = await bed.start(declared);
+  await bed.request(second, 'POST /jobs/late/cancel');
+  await bed.clock.sleep(120_000);
+  expect(of('late')).toEqual(['begin', 'end', 'shred']);
   await expectLedgerToHold(bed, declared);
 });
 

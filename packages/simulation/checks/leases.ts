@@ -1,4 +1,4 @@
-import { LEASE_MS } from '@tradewind/core/commands/runtime/backlog/holder.ts';
+import { LEASE_MS } from '@tradewind/core/commands/runtime/backlog/lease.ts';
 import type { BacklogStep, BacklogView } from '@tradewind/event-store/backlog.ts';
 
 /** Follows the lease of one process on one worker's backlog, in true time. */

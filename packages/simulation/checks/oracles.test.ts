@@ -198,14 +198,14 @@ test('an undo may differ from its step in what its schema fills in or changes', 
 describe('a worker with limits', () => {
   const inOrder = { each: { by: 'productId', atOnce: 1 } } as const;
 
-  test('has one call too many if an overdue call goes on', async () => {
+  test('keeps them if an overdue call goes on', async () => {
     const visit = setPrices([
       ['tea', 100],
       ['rye', 100],
     ]);
     const hang: Fault = { kind: 'hung-call', at: 0, target: 'port:market', nth: 1, ms: 10_000 };
     const withDeadline = (deadline: Duration) => market(visit, { limits: { atOnce: 1 }, deadline }).simulated;
-    expect(namesOf(await play(withDeadline('2s'), [hang]))).toEqual(['overdue-calls-keep-their-place']);
+    expect(namesOf(await play(withDeadline('2s'), [hang]))).toEqual([]);
     expect(namesOf(await play(withDeadline('20s'), [hang]))).toEqual([]);
   });
 
@@ -229,10 +229,7 @@ describe('a worker with limits', () => {
     },
   );
 
-  test.each([
-    [20_000, ['calls-need-their-lease']],
-    [5_000, []],
-  ])('must begin no call for what it has lost in a freeze of %i ms', async (ms, broken) => {
+  test.each([20_000, 5_000])('begins no call for what it has lost in a freeze of %i ms', async (ms) => {
     const found = new Set<string>();
     for (const index of [0, 1]) {
       const { simulated } = market(
@@ -246,6 +243,6 @@ describe('a worker with limits', () => {
       const freeze: Fault = { kind: 'freeze', at: 0, ...aim, moment: 'after', ms };
       for (const name of namesOf(await play(simulated, [freeze], { replicas: { feed: 2 } }))) found.add(name);
     }
-    expect([...found]).toEqual(broken);
+    expect([...found]).toEqual([]);
   });
 });

@@ -43,7 +43,7 @@ type Members = ReadonlyMap<string, RunningService>;
  * database a process of `tradewind serve`.
  * @returns the handler of each member, and the function that stops the process in order
  */
-export async function startProcess(simulation: Simulation, members: Members) {
+export async function startProcess(simulation: Simulation, members: Members, replaceProcess: () => void) {
   const [{ process: first }] = [...members.values()] as [RunningService];
   const services = [...members.keys()].flatMap((name) => simulation.declarationOf(name, first.version) ?? []);
   const replicas = simulation.oneDatabase ? joinReplicas(simulation, first) : undefined;
@@ -52,6 +52,7 @@ export async function startProcess(simulation: Simulation, members: Members) {
     form: replicas ? { type: 'one-database', replicas } : { type: 'pod' },
     services,
     clock: first.clock,
+    replaceProcess,
     closing,
     openAdapters: async (shared) => new Adapters(simulation, members, { ...shared, replicas, calls, closing }),
   });

@@ -7,7 +7,7 @@ import { SimulatedProcess } from './process.ts';
 import type { RunningService, Replica } from './replica.ts';
 import type { Simulation } from './simulation.ts';
 
-/** A process that fails to start is started again after this time. */
+/** A process that fails to start, or asks to be replaced, is started again after this time. */
 const RESTART_DELAY_MS = 700;
 /** A process that was told to stop is killed after this time. */
 const STOP_TIMEOUT_MS = 15_000;
@@ -38,7 +38,8 @@ export class Supervisor {
       simulation.trace.note(each.running.process, 'starts');
     }
     const [first] = [...members.values()] as [RunningService];
-    const started = first.process.clock.sleep(0).then(() => startProcess(simulation, members));
+    const replace = () => this.restart(replica, RESTART_DELAY_MS);
+    const started = first.process.clock.sleep(0).then(() => startProcess(simulation, members, replace));
     first.stop = () => started.then(({ stop }) => stop());
     started.then(
       ({ handlers }) => {

@@ -26,7 +26,8 @@ export function serve(program: Command, context: CommandContext): void {
     examples: ['serve', 'serve hotel/system.ts --port 3000', 'serve --migrate-only'],
     exits: {
       0: 'the process was stopped by a signal, or has migrated',
-      [TRY_AGAIN]: 'the database did not answer, or the stop took too long; another start may help',
+      [TRY_AGAIN]:
+        'the database did not answer, a call of a worker hung, or the stop took too long; another start may help',
     },
   })
     .addOption(portOption())
@@ -62,12 +63,18 @@ async function run(file: string, { port, migrateOnly, json }: Options, context: 
     return writeResult(context, json, { migrated: system.name }, () => `The tables of ${system.name} are up to date.`);
   }
   const { serveSystem } = await import('@tradewind/run/serve/serve.ts');
+  const replacing = new AbortController();
   await serveSystem(system, env, {
-    signal,
+    signal: AbortSignal.any([signal, replacing.signal]),
+    replaceProcess: (reason) => replacing.abort(reason),
     onReady: (gateway) => json && writeResult(context, json, { gateway }, () => ''),
     onOverdue() {
       context.err('tradewind: not stopped within STOP_WITHIN_MS: a request, a handler or a close does not return');
       process.exit(TRY_AGAIN);
     },
   });
+  if (!replacing.signal.aborted) return;
+  context.err(`tradewind: ${String(replacing.signal.reason)}`);
+  // The call that hangs may keep the process alive.
+  process.exit(TRY_AGAIN);
 }

@@ -7,6 +7,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { countCommits } from '@tradewind/core/commands/runtime/shared-commits/metrics.ts';
+import type { ReplaceProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
 import { accessOf } from '@tradewind/core/services/access.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { describePartners, partnersOf } from '@tradewind/core/systems/partners.ts';
@@ -53,6 +54,8 @@ export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
   restsLike?: 'pods' | 'serve';
   /** Whether a debugger may pause such a process. */
   isDebugged?: boolean | undefined;
+  /** Is called once if a call of a worker hangs. */
+  replaceProcess?: ReplaceProcess | undefined;
   /** Opens the way by which services are called. Default: directly. */
   openCalls?: ((closing: Closing) => ServiceCalls) | undefined;
   /** The adapters that an application brings for some ports. */
@@ -127,6 +130,7 @@ async function build(options: AssemblyOptions, closing: Closing, isRehearsal = f
       : { type: 'embedded', restsLike: options.restsLike ?? 'serve', isDebugged: options.isDebugged },
     services,
     clock: systemClock,
+    replaceProcess: options.replaceProcess,
     closing,
     async openAdapters(ports) {
       const brokers = await openBrokers({ ...options, ...ports }, closing);

@@ -12,6 +12,7 @@ import { acceptDatabaseTokens } from '../running-system/one-database/issuer.ts';
 import { runSystem, type RunSystemOptions } from '../serve/run-system.ts';
 import { askAs, toCaller, trustingTokens } from './caller.ts';
 import { createFetchHandler } from './fetch-handler.ts';
+import { endApplication } from './end-application.ts';
 import { createRouteFinder } from './find-route.ts';
 import { createHandle } from './handle.ts';
 import { toSystem } from './load.ts';
@@ -28,6 +29,7 @@ const OPTIONS: KnownOptions<EmbedOptions> = {
   env: 'plain',
   logger: 'plain',
   again: 'plain',
+  replaceProcess: 'plain',
 };
 
 /** Implements `embed`. */
@@ -44,23 +46,26 @@ export async function openEmbedded(
   const env = { ...given, DATABASE_URL: options.databaseUrl ?? given['DATABASE_URL'], PATH_PREFIX: undefined };
   const system = await toSystem(declared);
   const adapters = toAdapters(system, options.ports);
-  const open = () => start({ system, env, logger, adapters });
+  const open = () => start({ system, env, logger, adapters, replaceProcess: options.replaceProcess });
   return again
     ? embedOnce(JSON.stringify([system.name, env.DATABASE_URL, given['DATABASE_SCHEMA']]), again, open)
     : open();
 }
 
-async function start(options: Pick<RunSystemOptions, 'system' | 'env' | 'logger' | 'adapters'>): Promise<Embedded> {
-  const { system, logger } = options;
+async function start(
+  options: Pick<RunSystemOptions, 'system' | 'env' | 'logger' | 'adapters' | 'replaceProcess'>,
+): Promise<Embedded> {
+  const { system, env, logger } = options;
+  const replaceProcess = options.replaceProcess ?? (() => endApplication(() => embedded.stop(), env));
   const secret = random.id();
-  const running = await runSystem({ ...options, tokens: trustingTokens, deferralSecret: secret });
+  const running = await runSystem({ ...options, tokens: trustingTokens, deferralSecret: secret, replaceProcess });
   const gate = createGate(running.handler);
   const ask = askAs(gate.handler);
   const commandLine = acceptDatabaseTokens(running.database, system);
   const findRoute = createRouteFinder(system.services);
   const context = { ask, findRoute, enqueue: createEnqueue(running.database), secret, clock, random };
   const forHandlers = { ask, commandLine, logger, declared: system, bodies: running.bodies };
-  return {
+  const embedded: Embedded = {
     as: (caller) => createHandle(context, toCaller(caller, system)),
     handler: (settings) => createRequestHandler(forHandlers, settings),
     fetchHandler: (settings) => createFetchHandler(forHandlers, settings),
@@ -72,6 +77,7 @@ async function start(options: Pick<RunSystemOptions, 'system' | 'env' | 'logger'
       await running.stop();
     },
   };
+  return embedded;
 }
 
 /** `LOG_LEVEL` is the application's variable too, so a value that is no level of ours counts as none. */

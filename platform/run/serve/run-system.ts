@@ -33,7 +33,7 @@ import { Watch } from './watch.ts';
 
 export interface RunSystemOptions extends Pick<
   ServicesOptions,
-  'collect' | 'deferralSecret' | 'adapters' | 'beforeFence'
+  'collect' | 'deferralSecret' | 'adapters' | 'beforeFence' | 'replaceProcess'
 > {
   system: System;
   /** The variables of the database, the gateway and the services. */

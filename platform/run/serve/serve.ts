@@ -9,6 +9,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { identificationOf } from '@tradewind/core/identify/identify.ts';
+import type { ReplaceProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { databaseWaitOf, identityConfig } from '@tradewind/gateway/config.ts';
 import { frontOf, graceOf } from '@tradewind/gateway/express/front.ts';
@@ -32,6 +33,8 @@ export interface ServeOptions {
   onReady(origin: string): void;
   /** Called if the stop takes longer than the settings allow. */
   onOverdue(): void;
+  /** Called if a call of a worker hangs. The caller then aborts `signal`, and ends the process. */
+  replaceProcess: ReplaceProcess;
 }
 
 /** What the ports of the process serve at the moment. */
@@ -46,7 +49,7 @@ interface Process {
  * @throws CodedError, with one line for a user. A mistake in a setting is found before anything is changed.
  */
 export async function serveSystem(system: System, env: Environment, options: ServeOptions): Promise<void> {
-  const { signal, onReady, onOverdue } = options;
+  const { signal, onReady, onOverdue, replaceProcess } = options;
   const config = readConfig(serveSchema, env);
   readSystemConfig(system, env);
   const console = config.CONSOLE === 'on' ? await (await import('./console.ts')).prepareConsole(system) : undefined;
@@ -77,6 +80,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
       signal,
       collect: console?.collect,
       beforeFence,
+      replaceProcess,
     });
     own.running = running;
     closing.push(() => running.stop(clock.elapsed() - drainEndsAt));

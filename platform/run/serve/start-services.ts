@@ -9,7 +9,7 @@ import type { Watch } from './watch.ts';
 
 export interface ServicesOptions extends Pick<
   AssemblyOptions,
-  'system' | 'env' | 'tokens' | 'logger' | 'metrics' | 'collect' | 'adapters' | 'beforeFence'
+  'system' | 'env' | 'tokens' | 'logger' | 'metrics' | 'collect' | 'adapters' | 'beforeFence' | 'replaceProcess'
 > {
   database: OneDatabase;
   watch: Watch;

@@ -7,6 +7,7 @@ import type { ServingTerminal } from '../os/serve-until-signal.ts';
 import { readLocalConfig, readLoadOptions, type Environment } from '../running-system/local-config.ts';
 import { admitDebugger, type DebugAddress } from './debugger.ts';
 import { ensureEnding } from './ensure-ending.ts';
+import { startAnew } from './start-anew.ts';
 import { startEmbedded } from './start.ts';
 import { formatUp, type Serving } from './welcome.ts';
 
@@ -31,11 +32,13 @@ export async function servePlatform(
   const system = await loadSystemFile(file, readLoadOptions(env));
   const config = readLocalConfig(system, env);
   if (inspect) await admitDebugger(inspect, !config.replicas);
+  const { promise: whyReplaced, resolve: replaceProcess } = Promise.withResolvers<string>();
   // Replicas are processes of their own, and their supervisor limits their stop.
-  if (saysFaults && !config.replicas) ensureEnding({ say, stopRequested });
+  if (saysFaults && !config.replicas) ensureEnding({ say, stopRequested: Promise.race([stopRequested, whyReplaced]) });
   const sayFault = saysFaults ? say : undefined;
   const isDebugged = inspect !== undefined;
-  const platform = await startEmbedded({ ...config, system, say, sayFault, isDebugged }).catch((cause: unknown) => {
+  const options = { ...config, system, say, sayFault, isDebugged, replaceProcess };
+  const platform = await startEmbedded(options).catch((cause: unknown) => {
     throw new DescribedFault(cause);
   });
   const { origin, folder, consoleSecret } = platform;
@@ -44,6 +47,10 @@ export async function servePlatform(
   const serving = { origin, folder, consoleSecret, manifest, ticks, inOneProcess: !config.replicas };
   say(formatUp(serving));
   onReady?.(serving);
-  await stopRequested;
+  let isStopped = false;
+  const stopped = stopRequested.then(() => void (isStopped = true));
+  const reason = await Promise.race([stopped, whyReplaced]);
+  if (reason !== undefined) say(`tradewind: ${reason}`);
   await platform.stop();
+  if (!isStopped) startAnew();
 }

@@ -21,6 +21,7 @@ const TOLD_AS_LOGGED = [
 /** Entries with these codes are told as logged too, and count as repeats if they agree in this field. */
 const TOLD_FOR_EACH = new Map([
   ['worker-overdue', 'worker'],
+  ['worker-lease-lost', 'worker'],
   ['step-timed-out', 'step'],
 ]);
 

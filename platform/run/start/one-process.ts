@@ -12,6 +12,7 @@ import { systemLogger, type LogEntry } from '@tradewind/chassis/system/logger.ts
 import { bundle, type Bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
+import type { ReplaceProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
 import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
 import { outlineOf } from '@tradewind/core/systems/runtime/outline.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
@@ -60,6 +61,8 @@ export interface OneProcessOptions {
   env?: Environment;
   /** Whether a debugger may pause the process. */
   isDebugged?: boolean;
+  /** Is called if a call of a worker hangs. */
+  replaceProcess?: ReplaceProcess | undefined;
   /** The console without pages of the user's, if it is bundled already. */
   plainConsole?: Bundle | undefined;
   /** Called with a line for each error of the user's code, parked record and failed compensation. */
@@ -102,8 +105,9 @@ async function start(
   const metrics = new Registry();
   const manner = config.RUN_LIKE === 'serve' ? {} : ({ restsLike: 'pods', openCalls: createSocketCalls } as const);
   const collect = traces.add.bind(traces);
-  const { isDebugged, plainConsole } = options;
-  const starting = assemble({ system, env, databases, tokens, logger, metrics, collect, isDebugged, ...manner });
+  const { isDebugged, replaceProcess, plainConsole } = options;
+  const ofProcess = { isDebugged, replaceProcess, ...manner };
+  const starting = assemble({ system, env, databases, tokens, logger, metrics, collect, ...ofProcess });
   closing.push(async () => (await starting.catch(() => undefined))?.stop());
   const bundling = plainConsole && system.console === undefined ? plainConsole : bundle(system.console);
   // A bundle ends by stopping esbuild. If it outlived a failed start, it would hang the bundle of the next one.

@@ -11,7 +11,6 @@ interface KnownFault {
 }
 
 const ORDER = 'effects-keep-the-order-of-their-stream';
-const LIMITS = 'the-provider-sees-the-limits-hold';
 const LEDGER_VIEWS = 'views-equal-their-fold';
 const RELEASE = 'a-release-serves-what-its-code-computes';
 
@@ -49,19 +48,8 @@ export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'view-loses-later-event', oracle: LEDGER_VIEWS, given: says(/was read before the older/) },
   { name: 'view-needs-rows-in-any-order', oracle: 'views-ignore-the-order-of-keys', given: needsRows },
   { name: 'reaction-keeps-older-value', oracle: ORDER, traits: ['by-default'] },
-  { name: 'newer-passes-overdue-call', oracle: ORDER, traits: ['overdue'] },
-  ...[ORDER, LIMITS, 'an-undo-follows-its-step'].map((oracle) => ({
-    name: 'woken-process-calls-late',
-    oracle,
-    traits: ['woken'],
-  })),
   { name: 'clock-set-back-reorders', oracle: ORDER, given: hasFault('database-clock-jump') },
   { name: 'clock-set-back-reorders', oracle: 'keys-keep-their-order', given: hasFault('database-clock-jump') },
-  { name: 'woken-process-calls-late', oracle: 'calls-need-their-lease' },
-  { name: 'overdue-calls-exceed-limit', oracle: 'overdue-calls-keep-their-place' },
-  { name: 'overdue-calls-exceed-limit', oracle: LIMITS, traits: ['overdue'] },
-  { name: 'past-retry-after-hammers', oracle: 'a-failing-command-backs-off', traits: ['retry-after'] },
-  { name: 'dead-keys-delay-a-retry', oracle: 'a-keys-trouble-stays-its-own', traits: ['dead-keys'] },
   { name: 'urgent-waits-behind-its-key', oracle: 'urgent-commands-go-first', traits: ['behind-its-key'] },
   {
     name: 'undo-differs-from-its-step',

@@ -15,6 +15,9 @@ const LIFE_FOR_EACH_DEATH_MS = 15_000;
 /** A suspect keeps other calls out for this long at most. It doubles with each further death, for a call that kills slowly. */
 const ALONE_MS = { first: 30_000, longest: 1_800_000 };
 
+/** A command is set aside once this many processes were replaced because its call hung. It needs no trial, since its fault is known. */
+const MOST_HANGS = DEATHS_OF_A_SUSPECT + DEATHS_ALONE;
+
 /** The code of the log line, and the beginning of the dead letter's reason. */
 export const SET_ASIDE = 'command-set-aside';
 
@@ -36,6 +39,8 @@ export interface Deaths {
   alone?: Begins | undefined;
   /** The processes that do not count: they stopped in order, or a later call has ended without harm. */
   excused?: string[] | undefined;
+  /** How many processes were replaced because a call hung. */
+  hangs?: number | undefined;
   /** The message that has become the dead letter. */
   setAside?: Pick<Copy, 'id' | 'time'> | undefined;
 }
@@ -66,6 +71,10 @@ export function mayBeSuspect(begins: Begins, deaths: Deaths, process: string): b
   return unended(begins, deaths, process).length >= DEATHS_OF_A_SUSPECT;
 }
 
+export function hasHungTooOften({ hangs = 0 }: Deaths = {}): boolean {
+  return hangs >= MOST_HANGS;
+}
+
 /** @param begins the `runners` of a command, or the `undoing` of a compensation */
 export function judge(begins: Begins, deaths: Deaths, { process, now, livedMs, busy }: Judge): Verdict {
   const isAlive = ([other]: [string, number]) => busy.includes(other);
@@ -94,7 +103,8 @@ export function classifyCopy({ id, time }: Pick<Copy, 'id' | 'time'>, copy: Copy
 /** A redriven command gets one more call alone. If that process dies too, the command is set aside again. */
 export function afterRedrive(deaths: Deaths, process: string): Deaths {
   const alone = unended(deaths.alone ?? {}, deaths, process).slice(1 - DEATHS_ALONE);
-  return { ...deaths, alone: Object.fromEntries(alone), setAside: undefined };
+  const hangs = deaths.hangs && Math.min(deaths.hangs, MOST_HANGS - 1);
+  return { ...deaths, alone: Object.fromEntries(alone), hangs, setAside: undefined };
 }
 
 /** Returns the deaths without a call of this process that has ended, or that no longer runs alone. */
@@ -106,10 +116,13 @@ export function without(deaths: Deaths, field: 'alone' | 'undoing', process: str
 }
 
 /** Says why a command is set aside, and what an operator can do. */
-export function explainSettingAside(commandId: string): string {
+export function explainSettingAside(commandId: string, deaths: Deaths | undefined): string {
+  const why = hasHungTooOften(deaths)
+    ? `${MOST_HANGS} processes were replaced because its call did not return. Let its worker pass the signal on`
+    : `${DEATHS_ALONE} processes have died or frozen while it was their only suspect, and the last ran no other call. ` +
+      'Look for a lack of memory, a crash or an endless loop in its worker';
   return (
-    `the command ${commandId} is set aside, since ${DEATHS_ALONE} processes have died or frozen while it was their only ` +
-    'suspect, and the last ran no other call. Look for a lack of memory, a crash or an endless loop in its worker. Then redrive this dead letter, ' +
+    `the command ${commandId} is set aside, since ${why}. Then redrive this dead letter, ` +
     'or end its step by hand. No other copy of the command runs meanwhile'
   );
 }

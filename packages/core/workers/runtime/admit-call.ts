@@ -39,12 +39,12 @@ async function checkNoOtherCall(
   call: Call,
   { runners, backoff }: Receipt,
 ) {
-  const { compensation, turn, time, receiptId } = call;
+  const { compensation, lineage, time } = call;
   const { clock, random } = context.runtime;
   const pollMs = () => pollByAge(clock.now() - Date.parse(time), random);
+  // A service that has paused may still run a call from before.
+  if (calls.isRunning(lineage.causationid)) throw waitFor('call', pollMs());
   if (compensation) return checkUndoRunsOnce(call);
-  // If a retry ended first, the next command of the key would overtake a call that has passed its deadline.
-  if (turn.place?.inOrder && backoff && (await calls.mayBeRunning(receiptId, runners))) throw waitFor('call', pollMs());
   const elsewhere = await calls.findCallElsewhere(runners, backoff?.at);
   if (elsewhere) throw waitFor('call', elsewhere.unsureMs ?? pollMs());
 }

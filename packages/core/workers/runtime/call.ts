@@ -16,6 +16,9 @@ interface CallContext {
   /** Whether the receipt promises that this call has no effect outside of its transaction. */
   confined: boolean | undefined;
   isLate: boolean;
+  fencingToken: number | undefined;
+  /** @throws CodedError `worker-lease-lost` unless the user's code may begin now */
+  checkLease(): void;
   /** Called if the user's code ends after `run` has stopped waiting for it. */
   onLateEnd(): void;
 }

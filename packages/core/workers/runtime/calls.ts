@@ -20,6 +20,10 @@ const DEFAULT_DEADLINE_MS = 300_000;
 const OVERDUE_AFTER_MS = 30_000;
 /** A service that stops without `finishCalls`, as for a pause, waits for a call until the call is this old. */
 const STOP_AT_AGE_MS = 10_000;
+/** A stop waits this long for a call that it has aborted. */
+const RETURNS_WITHIN_MS = 250;
+/** A call that still runs this long after its deadline hangs. Only the end of its process can free its key and its place. */
+const HUNG_AFTER_MS = 60_000;
 
 export interface CallRequest {
   /** The worker's queue. */
@@ -27,7 +31,7 @@ export interface CallRequest {
   /** The lineage of the call's events. Its `causationid` is the id of the command. */
   lineage: Lineage;
   deadlineMs: number | undefined;
-  /** Called if the user's code returns after the runtime has stopped waiting for it. */
+  /** Called if the user's code returns after a stop, when the service has started again. */
   onLateEnd?: (() => void) | undefined;
 }
 
@@ -36,21 +40,24 @@ interface RunningCall extends CallRequest {
   since: number;
   began: number;
   isOverdue: boolean;
-  /** Aborts the call's signal, and stops waiting for the call. */
-  giveUp(error: Error): void;
+  /** A call is `late` after its deadline, and `hung` once its process is to be replaced. */
+  stage: 'in-time' | 'late' | 'hung';
+  controller: AbortController;
+  /** Stops waiting for the call. */
+  abandon(error: Error): void;
   timers: (() => void)[];
   /** What waits for the end of the user's code. */
   atEnd: (() => void)[];
 }
 
 /**
- * Knows the calls that the workers of one service run in this process. It ends the wait for a call at its deadline and
- * at a stop, names the calls that are overdue, and tells the other processes that slow calls still run.
+ * Knows the calls that the workers of one service run in this process. It aborts a call at its deadline and at a stop, names
+ * the calls that are overdue, has the process replaced if one hangs, and tells the other processes that slow calls still run.
  */
 export class WorkerCalls {
   /** Counts the calls of all services in this process. */
   readonly gate: CallGate;
-  readonly #context: Pick<PartContext, 'runtime'>;
+  readonly #context: Pick<PartContext, 'runtime' | 'sharedProcess'>;
   readonly #workers = new Set<string>();
   readonly #calls = new Map<string, Set<RunningCall>>();
   readonly #registry: ProcessRegistry<{ overdue: OverdueWorker[] }>;
@@ -83,21 +90,27 @@ export class WorkerCalls {
   }
 
   /**
-   * Runs the user's code for a command.
-   * @throws CodedError `worker-deadline-passed` · `worker-unavailable`, or what `work` throws
+   * Runs the user's code for a command, and waits until it has returned, even after an abort. Only a stop ends that wait.
+   * The result of an aborted call is dropped, since the code may have left its work half done.
+   * @throws CodedError `worker-deadline-passed` · `worker-lease-lost` · `worker-unavailable`, or what `work` throws
    */
   run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
     const { clock } = this.#context.runtime;
     const { lineage, deadlineMs } = request;
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
     const controller = new AbortController();
-    const giveUp = (error: Error) => (reject(error), controller.abort(error));
+    let isAbandoned = false;
     const call: RunningCall = {
       ...request,
       since: clock.now(),
       began: clock.elapsed(),
       isOverdue: false,
-      giveUp,
+      stage: 'in-time',
+      controller,
+      abandon(error) {
+        isAbandoned = true;
+        reject(error);
+      },
       timers: [],
       atEnd: [this.gate.count(clock.elapsed())],
     };
@@ -105,12 +118,32 @@ export class WorkerCalls {
     this.#calls.set(lineage.causationid, (this.#calls.get(lineage.causationid) ?? new Set()).add(call));
     if (this.#isStopping) this.#giveUpSoon(call);
     else this.#cancelHeartbeat ??= clock.after(SLOW_FROM_MS, () => void this.#heartbeat());
-    const end = () => this.#end(call, controller.signal.aborted);
-    work(controller.signal).then(
-      (result) => (end(), resolve(result)),
-      (error: unknown) => (end(), reject(error)),
+    const { signal } = controller;
+    const end = (settle: () => void) => {
+      this.#end(call, isAbandoned);
+      if (signal.aborted) reject(signal.reason);
+      else settle();
+    };
+    work(signal).then(
+      (result) => end(() => resolve(result)),
+      (error: unknown) => end(() => reject(error)),
     );
     return promise;
+  }
+
+  /** Aborts the calls of a command that another process may have taken. */
+  abortLost(commandId: string): void {
+    for (const { worker, lineage, controller } of this.#calls.get(commandId) ?? []) {
+      if (controller.signal.aborted) continue;
+      const text = `this process has lost its lease, so the call of the worker ${worker} for ${lineage.correlationid} is aborted`;
+      this.#context.runtime.logger.warn({ code: 'worker-lease-lost', worker, ...messageFields(lineage) }, text);
+      controller.abort(workerErrors.error('worker-lease-lost', text));
+    }
+  }
+
+  /** Whether a call for a command has made this process ask for its replacement. */
+  isHung(commandId: string): boolean {
+    return [...(this.#calls.get(commandId) ?? [])].some(({ stage }) => stage === 'hung');
   }
 
   /** Whether the user's code still runs for a command in this process, even past its deadline. */
@@ -170,18 +203,20 @@ export class WorkerCalls {
     const { clock } = this.#context.runtime;
     const giveUp = () => {
       call.timers.forEach((cancel) => cancel());
-      call.giveUp(workerErrors.error('worker-unavailable', `the process of the worker ${call.worker} stops`));
+      const error = workerErrors.error('worker-unavailable', `the process of the worker ${call.worker} stops`);
+      call.timers.push(clock.after(RETURNS_WITHIN_MS, () => call.abandon(error)));
+      call.controller.abort(error);
     };
     call.timers.push(clock.after(call.isOverdue ? 0 : this.#abortAtAgeMs - (clock.elapsed() - call.began), giveUp));
   }
 
-  #end(call: RunningCall, isLate: boolean): void {
+  #end(call: RunningCall, isAbandoned: boolean): void {
     const { causationid } = call.lineage;
     const ofCommand = this.#calls.get(causationid);
     call.timers.forEach((cancel) => cancel());
     if (ofCommand?.delete(call) && ofCommand.size === 0) this.#calls.delete(causationid);
     call.atEnd.forEach((tell) => tell());
-    if (isLate && !this.#isStopping) call.onLateEnd?.();
+    if (isAbandoned && !this.#isStopping) call.onLateEnd?.();
   }
 
   #passDeadline(call: RunningCall): void {
@@ -191,7 +226,20 @@ export class WorkerCalls {
         ? `${DEFAULT_DEADLINE_MS} ms: give it a deadline if it needs longer`
         : `${deadlineMs} ms`;
     this.#markOverdue(call);
-    call.giveUp(workerErrors.error('worker-deadline-passed', `the worker ${worker} has not returned within ${limit}`));
+    call.stage = 'late';
+    call.timers.push(this.#context.runtime.clock.after(HUNG_AFTER_MS, () => this.#replaceProcess(call)));
+    const text = `the worker ${worker} has not returned within ${limit}`;
+    call.controller.abort(workerErrors.error('worker-deadline-passed', text));
+  }
+
+  #replaceProcess(call: RunningCall): void {
+    const { runtime, sharedProcess } = this.#context;
+    if (sharedProcess?.isDebugged) return;
+    call.stage = 'hung';
+    const { worker, lineage } = call;
+    const text = `the worker ${worker} still runs for ${lineage.correlationid} ${HUNG_AFTER_MS / 1_000} s after its deadline, so this process is replaced: pass the call's signal on, or raise its deadline`;
+    runtime.logger.error({ code: 'worker-hung', worker, ...messageFields(lineage) }, text);
+    sharedProcess?.replace(text);
   }
 
   #markOverdue(call: RunningCall): void {
@@ -227,7 +275,7 @@ export class WorkerCalls {
   }
 
   #watchCallsWithoutDeadline(): void {
-    for (const call of this.#all().filter(({ deadlineMs }) => deadlineMs === undefined)) {
+    for (const call of this.#all().filter(({ deadlineMs, stage }) => deadlineMs === undefined && stage === 'in-time')) {
       const ageMs = this.#context.runtime.clock.elapsed() - call.began;
       if (ageMs >= DEFAULT_DEADLINE_MS) this.#passDeadline(call);
       else if (ageMs >= OVERDUE_AFTER_MS) this.#markOverdue(call);

@@ -17,6 +17,7 @@ import type { Uncommitted } from '../transactional.ts';
 import type { WorkContext, Worked, WorkerDefinition, DeclaredWorker } from '../worker.ts';
 import type { RunningWorker } from './call.ts';
 import { Confinement } from './confinement.ts';
+import { toUnusableAnswer } from './errors.ts';
 import { keyingOf, placeOf } from './place.ts';
 import type { WorkerPool } from './pool.ts';
 import { registerWorker } from './register.ts';
@@ -58,18 +59,19 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
     place,
     retry,
     hasNoAttemptLimit: definition.retries?.attempts === undefined,
-    async run({ data }, { lineage, undoes, confined, isLate, onLateEnd }) {
+    async run({ data }, { lineage, undoes, confined, isLate, fencingToken, checkLease, onLateEnd }) {
       const { causationid: key, tenant = firstOf(context.tenants) } = lineage;
       if (isLate) warnOfLateCall(runtime, command.queue, lineage);
       let worked: Uncommitted<Worked> | undefined;
       try {
         worked = await calls.run({ worker: command.queue, lineage, deadlineMs, onLateEnd }, (signal) => {
           const call = (reach = { use, http }) =>
-            perform(definition, data, {
+            perform(definition, data, checkLease, {
               key,
               tenant,
               undoes,
               ...(isLate && { isLate }),
+              ...(fencingToken !== undefined && { fencingToken }),
               signal,
               lineage,
               runtime: withLineage(runtime, lineage),
@@ -83,7 +85,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
       } catch (refusal) {
         void worked?.transaction?.end();
         if (refusal instanceof Refusal) return { refusal };
-        throw refusal;
+        throw (worked && toUnusableAnswer(refusal)) ?? refusal;
       }
     },
   };
@@ -105,6 +107,7 @@ function withLineage(runtime: PartContext['runtime'], lineage: Lineage): PartCon
 async function perform<Command extends CommandType, Db, StandIn>(
   { run, simulate, transaction }: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>,
   data: DataOf<Command>,
+  checkLease: () => void,
   context: WorkContext,
 ): Promise<Uncommitted<Worked>> {
   if (!transaction) return { result: await run(data, context as WorkContext & { db: Db }) };
@@ -112,7 +115,11 @@ async function perform<Command extends CommandType, Db, StandIn>(
   return transaction.begin<Worked>(context, {
     tenant,
     signal,
-    run: (db) => run(data, { ...context, db }),
+    run(db) {
+      // The transaction has waited for its connection.
+      checkLease();
+      return run(data, { ...context, db });
+    },
     simulate: (db) => simulate?.(data, { key, tenant, undoes, db }),
   });
 }

@@ -25,7 +25,12 @@ export function consumeCommands<Command extends CommandType>(
     if (turn?.type === 'replaced') return;
     if (turn && !mayCall(turn)) throw waitFor('turn');
     turn?.begin();
-    const obey = (error: unknown) => Promise.reject(obeyProvider(error, runtime.clock.now()).error ?? withHold(error));
+    const obey = (error: unknown) => {
+      // No receipt sums the waits of a handler's command, so its age stands in for them.
+      const now = runtime.clock.now();
+      const waitedMs = now - Date.parse(envelope.time) || 0;
+      return Promise.reject(obeyProvider(error, now, { waitedMs }).error ?? withHold(error));
+    };
     const call = async () => handle(command, facts, envelope);
     return retryByAge(runtime, envelope, () => call().catch(obey));
   };

@@ -18,7 +18,7 @@ import { isInInbox } from '../../commands/runtime/takeover.ts';
 import { afterItsCommand } from '../../commands/runtime/waiting-undos.ts';
 import { admitCall, isReplaced, REPLACED } from './admit-call.ts';
 import type { Call, RunningWorker } from './call.ts';
-import { callWorker, rollBackUnanswered } from './outside-calls.ts';
+import { callWorker, explainFailedCommit, rollBackUnanswered } from './outside-calls.ts';
 import type { WorkerContext } from './pool.ts';
 
 // This file is the way of a worker's command from its queue to its answer, from top to bottom.
@@ -97,9 +97,13 @@ async function attempt(
   );
   if (isOutdated()) return 'outdated';
   // 6. Commit the answer with the receipt. After a conflict, step 2 begins again.
-  const ending = await commit(service, toExecutedStep(service, call, called.stored, called.execution));
-  wakeCompensation(service, called.stored.receipt);
-  return ending;
+  try {
+    const ending = await commit(service, toExecutedStep(service, call, called.stored, called.execution));
+    wakeCompensation(service, called.stored.receipt);
+    return ending;
+  } catch (error) {
+    throw await explainFailedCommit(service, call, called.stored, error);
+  }
 }
 
 /** @throws as `Suspects.admit`. A call that was recorded early, and does not begin, must not look like a death. */

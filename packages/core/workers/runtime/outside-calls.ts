@@ -1,13 +1,17 @@
 import type { Execution } from '../../commands/execution.ts';
+import { mayCall, waitFor } from '../../commands/runtime/backlog/turn.ts';
 import { workerErrors } from '../../commands/runtime/errors.ts';
 import type { StoredReceipt } from '../../commands/runtime/receipt-store.ts';
 import { recordBegun, recordNoEffect, type Receipt } from '../../commands/runtime/receipt.ts';
 import { recordEnd } from '../../commands/runtime/runners.ts';
 import type { Call } from './call.ts';
-import { isAfterEffect } from './errors.ts';
+import { isAfterEffect, toUnusableAnswer } from './errors.ts';
 import type { WorkerContext } from './pool.ts';
 import { afterFailure, backoffFor, hadNoEffect } from './retries.ts';
 import { recordIfSlow } from './slow-undos.ts';
+
+/** A call begins this soon after its note in the receipt, or not at all. Its first heartbeat then comes while an undo still waits. */
+const BEGIN_WITHIN_MS = 10_000;
 
 /**
  * Calls a worker, and records in the receipt when the call begins and when it has ended.
@@ -69,19 +73,49 @@ async function runUndo(service: WorkerContext, call: Call, receipt: Receipt): Pr
 }
 
 async function run(service: WorkerContext, call: Call, receipt: Receipt): Promise<Execution> {
-  const { command, worker, compensation, receiptId, lineage, isLate = false } = call;
+  const { command, worker, compensation, receiptId, lineage, turn, isLate = false } = call;
   const { confined, awaitedBy } = receipt;
   const onLateEnd = () => void (compensation ?? recordEnd(service, receiptId));
+  const checkLease = () => {
+    if (!mayCall(turn)) throw workerErrors.error('worker-lease-lost');
+  };
   call.confined = confined;
-  call.watch.wasCalled = true;
   try {
-    call.turn.begin();
-    const context = { lineage, undoes: compensation && receiptId, confined, isLate, onLateEnd };
+    checkLease();
+    checkBeginIsFresh(service, call, receipt);
+    call.watch.wasCalled = true;
+    turn.onLost = () => service.workers.calls.abortLost(lineage.causationid);
+    turn.begin();
+    const undoes = compensation && receiptId;
+    const context = { lineage, undoes, confined, isLate, fencingToken: turn.fencingToken, checkLease, onLateEnd };
     return (call.executed = await worker.run(command, context));
   } catch (error) {
     if (awaitedBy && isAfterEffect(error)) return (call.executed = {});
-    throw await recordFailure(service, call, receipt, error);
+    throw await endWithoutAnswer(service, call, receipt, error);
   }
+}
+
+/**
+ * A command without a row has no lease. Others wait for its call because of the note in its receipt, and only for so long.
+ * @throws CodedError `worker-lease-lost` if this process has stood still since it made that note
+ */
+function checkBeginIsFresh({ context, workers }: WorkerContext, call: Call, { runners }: Receipt): void {
+  const notedAt = runners?.[workers.calls.process];
+  if (call.turn.type !== 'direct' || call.compensation || notedAt === undefined) return;
+  if (context.runtime.clock.now() - notedAt >= BEGIN_WITHIN_MS) throw workerErrors.error('worker-lease-lost');
+}
+
+/** Only a call that has returned, and whose command is still this process's, has failed. @returns the error to throw */
+async function endWithoutAnswer(service: WorkerContext, call: Call, before: Receipt, error: unknown): Promise<unknown> {
+  const { calls } = service.workers;
+  const { causationid } = call.lineage;
+  if (calls.isRunning(causationid)) {
+    call.turn.runsOn = calls.untilEnded(causationid);
+    return error;
+  }
+  if (!workerErrors.is(error, 'worker-lease-lost')) return recordFailure(service, call, before, error);
+  if (!call.compensation) await recordEnd(service, call.receiptId);
+  return waitFor('turn');
 }
 
 /** @returns the error that says what becomes of the command */
@@ -96,7 +130,10 @@ async function recordFailure(service: WorkerContext, call: Call, before: Receipt
     now,
     random,
   });
-  if (!next) return (compensation ?? (await recordEnd(service, receiptId)), error);
+  if (!next) {
+    if (!compensation) await recordEnd(service, receiptId);
+    return error;
+  }
   await recordEnd(service, receiptId, (receipt) => {
     // Another process has made a call meanwhile if it is among the runners, or has left a backoff.
     const wasAlone = Object.keys(receipt.runners ?? {}).length === 1 && receipt.backoff?.at === before.backoff?.at;
@@ -104,6 +141,17 @@ async function recordFailure(service: WorkerContext, call: Call, before: Receipt
     return { ...(isUntouched ? recordNoEffect(receipt, now) : receipt), backoff: next.backoff };
   });
   return next.error;
+}
+
+/** Notes in the receipt if a commit has failed for its answer, so that no copy of the command gets another call. @returns the error to throw */
+export async function explainFailedCommit(
+  service: WorkerContext,
+  call: Call,
+  { receipt }: StoredReceipt,
+  error: unknown,
+): Promise<unknown> {
+  const failure = toUnusableAnswer(error);
+  return failure ? recordFailure(service, call, receipt, failure) : error;
 }
 
 /** Rolls back a worker's writes that no answer has committed. Its result is void with them. */

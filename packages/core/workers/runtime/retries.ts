@@ -11,6 +11,8 @@ import { RetryAfterOutage } from './errors.ts';
 
 /** An outside that asks for no wait at all must not be called in a tight loop. */
 const SHORTEST_WAIT_MS = 100;
+/** A command that is turned away again waits at least this share of what it has waited so far, up to its longest backoff. */
+const LEAST_SHARE_OF_WAITED = 1 / 4;
 /** A wait that seems to begin this far in the future was timed by a wrong clock. */
 const MOST_SKEW_MS = 60_000;
 
@@ -23,6 +25,8 @@ export interface Backoff {
   waitMs: number;
   /** How many calls have met an outage, which uses up no attempt. */
   outages?: number;
+  /** The sum of the waits after a `RetryAfter`. */
+  waitedMs?: number;
   /** When the first attempt failed, in epoch milliseconds. */
   since?: number;
   /** When the copy was sent that has become a dead letter. If that copy comes again, it was redriven. */
@@ -64,12 +68,13 @@ export function afterFailure(cause: unknown, before: Partial<Backoff>, given: Ci
     error: new OutcomeError({ ...outcome, delayMs: waitMs, uncounted }, { cause }),
     backoff: { failed: 0, ...before, isPermanent: undefined, ...counts, at, waitMs },
   });
-  const obeying = obeyProvider(cause, at);
+  const { waitedMs = 0 } = before;
+  const obeying = obeyProvider(cause, at, { waitedMs, policy: given.policy });
   if (obeying.error)
     return {
       error: obeying.error,
       backoff: {
-        ...again(obeying.waitMs).backoff,
+        ...again(obeying.waitMs, { waitedMs: waitedMs + obeying.waitMs }).backoff,
         ...(obeying.isPermanent && { dead: before.dead ?? copy.time, isPermanent: true }),
       },
     };
@@ -109,6 +114,7 @@ function afterAttempt(
 export function obeyProvider(
   cause: unknown,
   now: number,
+  past: { waitedMs: number; policy?: RetryPolicy | undefined },
 ): { error?: OutcomeError; waitMs: number; isPermanent?: true } {
   const reason = () => errorMessage(cause);
   if (cause instanceof CallFailure && cause.permanent) {
@@ -117,10 +123,20 @@ export function obeyProvider(
   }
   const askedMs = cause instanceof RetryAfter ? readWait(String(cause.wait).trim(), now) : NaN;
   if (Number.isNaN(askedMs)) return { waitMs: 0 };
-  const waitMs = Math.min(Math.max(askedMs, SHORTEST_WAIT_MS), LONGEST_WAIT_MS);
+  const holdsMs = Math.min(Math.max(askedMs, SHORTEST_WAIT_MS), LONGEST_WAIT_MS);
+  const { maxDelayMs } = past.policy ?? DEFAULT_RETRY;
+  const waitMs = Math.max(holdsMs, Math.min(Math.ceil(past.waitedMs * LEAST_SHARE_OF_WAITED), maxDelayMs));
   const waitsFor = cause instanceof RetryAfterOutage ? 'retry' : 'provider';
   const { holds } = cause as RetryAfter;
-  const outcome: Retry = { type: 'retry', reason: reason(), delayMs: waitMs, uncounted: true, waitsFor, holds };
+  const outcome: Retry = {
+    type: 'retry',
+    reason: reason(),
+    delayMs: waitMs,
+    uncounted: true,
+    waitsFor,
+    holds,
+    holdsMs,
+  };
   return { error: new OutcomeError(outcome, { cause }), waitMs };
 }
 

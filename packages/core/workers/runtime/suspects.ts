@@ -7,6 +7,7 @@ import {
   afterRedrive,
   classifyCopy,
   explainSettingAside,
+  hasHungTooOften,
   judge,
   mayBeSuspect,
   SET_ASIDE,
@@ -77,7 +78,7 @@ export class Suspects {
     if (!setAside) return this.#judge(call, found).then(() => found);
     const copy = classifyCopy(setAside, call.copy);
     if (copy === 'other') return undefined;
-    if (copy === 'unsettled') throw deadLetter(call);
+    if (copy === 'unsettled') throw deadLetter(call, found.receipt.deaths);
     const stored = await this.#save(call, found, afterRedrive(found.receipt.deaths ?? {}, this.#calls.process));
     return this.#judge(call, stored).then(() => stored);
   }
@@ -102,14 +103,14 @@ export class Suspects {
     });
   }
 
-  /** Ends the watch when a delivery has been handled. A call that runs on past its deadline stays watched. */
+  /** Ends the watch when a delivery has been handled. A call runs on only if its process stops, which is no death. */
   async release(call: Call): Promise<void> {
     const { watch, lineage } = call;
     call.watch = {};
     watch.uncount?.();
     const runsOn = watch.wasCalled === true && this.#calls.isRunning(lineage.causationid);
-    if (runsOn && this.#isStopping) await this.#amend(call, ({ deaths }) => this.#excuseSelf(deaths));
-    else if (runsOn) return void this.#awaitLateEnd(call, watch);
+    const isHung = this.#calls.isHung(lineage.causationid);
+    if (runsOn) await this.#amend(call, ({ deaths }) => this.#excuseSelf(deaths, isHung));
     else await this.#recordEnd(call, watch);
     watch.trial?.end();
   }
@@ -119,18 +120,23 @@ export class Suspects {
     const { deaths = {}, runners } = stored.receipt;
     const [begins = {}, { process }] = [call.compensation ? deaths.undoing : runners, this.#calls];
     call.watch.alone = undefined;
+    if (hasHungTooOften(deaths)) return this.#setCommandAside(call, stored);
     if (this.#context.sharedProcess?.isDebugged || !mayBeSuspect(begins, deaths, process)) return;
     const busy = await this.#calls.listBusyProcesses();
     const [now, livedMs] = [runtime.clock.now(), runtime.clock.elapsed() - this.#startedAt];
     const verdict = judge(begins, deaths, { process, now, livedMs, busy });
     if (verdict.type === 'wait') throw this.#postponed(verdict.ms);
     if (verdict.type === 'run-alone') call.watch.alone = verdict;
-    if (verdict.type !== 'set-aside') return;
+    if (verdict.type === 'set-aside') await this.#setCommandAside(call, stored);
+  }
+
+  async #setCommandAside(call: Call, stored: StoredReceipt): Promise<never> {
+    const { deaths } = stored.receipt;
     const { id, time } = call.copy;
     await this.#save(call, stored, { ...deaths, setAside: { id, time } });
     this.#setAside.inc({ queue: call.copy.queue });
-    this.#log('error', SET_ASIDE, call, explainSettingAside(call.lineage.causationid));
-    throw deadLetter(call);
+    this.#log('error', SET_ASIDE, call, explainSettingAside(call.lineage.causationid, deaths));
+    throw deadLetter(call, deaths);
   }
 
   #count(watch: Watch): false {
@@ -165,13 +171,6 @@ export class Suspects {
     return trial;
   }
 
-  async #awaitLateEnd(call: Call, watch: Watch): Promise<void> {
-    if (!watch.isRecorded && !watch.trial) return;
-    await this.#calls.untilEnded(call.lineage.causationid);
-    await this.#recordEnd(call, watch);
-    watch.trial?.end();
-  }
-
   /** A call that has ended in a living process clears its command of the earlier deaths. */
   async #recordEnd(call: Call, watch: Watch): Promise<void> {
     if (!watch.isRecorded && !watch.trial) return;
@@ -184,8 +183,9 @@ export class Suspects {
     });
   }
 
-  #excuseSelf(deaths: Deaths | undefined): Deaths {
-    return { ...deaths, excused: [...(deaths?.excused ?? []), this.#calls.process] };
+  #excuseSelf(deaths: Deaths = {}, isHung: boolean): Deaths {
+    const { excused = [], hangs = 0 } = deaths;
+    return { ...deaths, excused: [...excused, this.#calls.process], ...(isHung && { hangs: hangs + 1 }) };
   }
 
   /** Changes the deaths in a receipt. If the database does not answer, that is tried again until the process stops. */
@@ -222,6 +222,9 @@ export class Suspects {
   }
 }
 
-function deadLetter({ lineage }: Call): OutcomeError {
-  return new OutcomeError({ type: 'dead', reason: `${SET_ASIDE}: ${explainSettingAside(lineage.causationid)}` });
+function deadLetter({ lineage }: Call, deaths: Deaths | undefined): OutcomeError {
+  return new OutcomeError({
+    type: 'dead',
+    reason: `${SET_ASIDE}: ${explainSettingAside(lineage.causationid, deaths)}`,
+  });
 }

@@ -66,7 +66,9 @@ try {
   // The version before has the debugger's port until now.
   if (inspect) await admitDebugger(inspect, !replicas);
   const [sayFault, isDebugged] = [saysFaults ? say : undefined, inspect !== undefined];
-  running = await startServices({ ...config, ...place, system, say, sayFault, isDebugged, plainConsole });
+  const replaceProcess = (line: string) => tell({ type: 'hung', line, files: files() });
+  const ofProcess = { say, sayFault, isDebugged, replaceProcess, plainConsole };
+  running = await startServices({ ...config, ...place, system, ...ofProcess });
   tell({ type: 'up', announcement: toAnnouncement(system, running, place.databases), toolkit, files: files() });
 } catch (error) {
   fail(describeFault(error));

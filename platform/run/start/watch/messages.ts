@@ -27,7 +27,7 @@ export interface Up {
  * A message from a child to its supervisor. Each comes with the files that the child has imported, each with its
  * `stampOf`.
  */
-export type ChildMessage = (Loaded | Up | { type: 'failed'; line: string }) & {
+export type ChildMessage = (Loaded | Up | { type: 'failed' | 'hung'; line: string }) & {
   files: [file: string, stamp: string][];
 };
 

@@ -16,6 +16,7 @@ export class Version {
   readonly #child: ChildProcess;
   readonly #loaded = Promise.withResolvers<Loaded>();
   readonly #up = Promise.withResolvers<Up>();
+  readonly #hung = Promise.withResolvers<string>();
   #killAfterMs = KILL_AFTER_MS;
   /** Resolves when the process has ended, with one line that says why. */
   readonly ended: Promise<string>;
@@ -30,6 +31,7 @@ export class Version {
       files.add(message.files);
       if (message.type === 'loaded') this.#loaded.resolve(message);
       else if (message.type === 'up') this.#up.resolve(message);
+      else if (message.type === 'hung') this.#hung.resolve(message.line);
       else fault ??= message.line;
     });
     this.ended = new Promise((resolve) => {
@@ -56,6 +58,11 @@ export class Version {
     if (message.inspect) this.#killAfterMs = KILL_DEBUGGED_AFTER_MS;
     this.#child.send(message);
     return this.#unlessEnded(this.#up.promise);
+  }
+
+  /** Resolves with one line if a call of a worker hangs, so that the process must be replaced. */
+  get hung(): Promise<string> {
+    return this.#hung.promise;
   }
 
   get isAlive(): boolean {

@@ -42,6 +42,8 @@ class Watcher {
   /** The process for the next save. */
   #spare: Version | undefined;
   #toolkit: string[] = [];
+  /** Why the next restart comes, if no file was saved. */
+  #whyReplaced: string | undefined;
 
   constructor(file: string, readEnv: () => Environment, options: ServeOptions) {
     this.#file = file;
@@ -79,7 +81,8 @@ class Watcher {
     this.#prepareSpare();
     for (let changed = await this.#files.nextChange(signal); changed !== undefined;) {
       const next = this.#files.nextChange(signal);
-      this.#options.say(`${path.relative('.', changed)} has changed.`);
+      this.#options.say(this.#whyReplaced ?? `${path.relative('.', changed)} has changed.`);
+      this.#whyReplaced = undefined;
       await this.#restart(next).catch((error: unknown) => this.#report(errorMessage(error)));
       if (this.#newest !== this.#serving) await this.#newest?.stop();
       this.#prepareSpare();
@@ -139,12 +142,21 @@ class Watcher {
     host.announce({ ...announcement, pid: process.pid });
     this.#port = Number(new URL(announcement.gateway).port || 80);
     this.#serving = version;
+    void version.hung.then((line) => this.#replace(version, line));
     void version.ended.then((line) => {
       if (this.#serving !== version) return;
       this.#serving = undefined;
       this.#report(line);
     });
     return announcement.gateway;
+  }
+
+  /** Stops a version in which a call hangs, and starts the saved files again. */
+  async #replace(version: Version, line: string): Promise<void> {
+    if (this.#serving !== version) return;
+    await this.#stopServing();
+    this.#whyReplaced = `tradewind: ${line}`;
+    this.#files.touch(this.#file);
   }
 
   async #stopServing(): Promise<void> {

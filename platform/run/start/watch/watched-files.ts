@@ -21,6 +21,11 @@ export class WatchedFiles {
     for (const [file, stamp] of files) if (!this.#stamps.has(file)) this.#stamps.set(file, stamp);
   }
 
+  /** Lets a file count as changed. */
+  touch(file: string): void {
+    this.#stamps.set(file, 'touched');
+  }
+
   /**
    * Resolves once files have changed and then stayed unchanged for a moment, so that saving several counts as one
    * change.

@@ -13,7 +13,17 @@ import { isSentOnce } from '../senders.ts';
 import { CallWatch } from './call-watch.ts';
 import { Holder } from './holder.ts';
 import { rekey } from './rekey.ts';
-import { decideFate, keyOf, notesOf, toNewRow, waitForTurn, type Fate, type Notes, type Wait } from './rows.ts';
+import {
+  decideFate,
+  isRetryLane,
+  keyOf,
+  notesOf,
+  toNewRow,
+  waitForTurn,
+  type Fate,
+  type Notes,
+  type Wait,
+} from './rows.ts';
 import { CallSlots } from './slots.ts';
 import { isClosed } from './state.ts';
 import type { Place, PlacedTask, Retry, Turn, TurnDelivery } from './turn.ts';
@@ -27,10 +37,12 @@ const OVERTAKES_BY_MS = 250;
 const POLL_MS = 1_000;
 /** A longer id would not fit into an index. */
 const MAX_ID_LENGTH = 512;
+/** In a worker with keys, so many retries of a command are no probes. A key's brief failure then waits for no key that is dead. */
+const EARLY_RETRIES = 3;
 const RUNS_LATE = 'later commands of its key go on, so a redrive runs it late';
 const DONE = { type: 'done' } as const;
 
-type Claim = { row?: ClaimedRow; newPlace?: Place | undefined };
+type Handled = { turn: Turn; row?: ClaimedRow };
 type Handle = (delivery: TurnDelivery) => Promise<DeliveryOutcome>;
 
 /** What a worker declares about the commands that wait for it. */
@@ -67,7 +79,8 @@ export class Backlog {
     this.policy = policy;
     this.#queue = queue;
     this.#ports = ports;
-    this.#holder = new Holder({ queue, limits: policy.limits ?? {}, keying: policy.keying, ...ports });
+    const { limits = {}, keying, place } = policy;
+    this.#holder = new Holder({ queue, limits, keying, drawsTokens: place !== undefined, ...ports });
     this.#calls = new CallWatch(queue, this.#holder, ports.runtime);
   }
 
@@ -101,19 +114,20 @@ export class Backlog {
     const [holder, { tasks, runtime }, name] = [this.#holder, this.#ports, this.#queue];
     const slots = (this.#slots = new CallSlots(options.prefetch, holder, runtime.clock));
     const stopping = new AbortController();
-    holder.taker = {
+    holder.claimFor({
       slots: options.prefetch,
       get freeSlots() {
         return slots.free;
       },
       start: (row) => this.#track(this.#runRow(row, slots, handle)),
       stepped: () => (this.#checkKeysOnce(stopping.signal), this.#calls.review(), slots.admitWaiting()),
-    };
+    });
     // The scheduler wakes this job when another process has changed the backlog.
     const run = () => (holder.hasJustStepped ? Promise.resolve() : holder.steps.wake());
     const job = startJob(runtime.clock, { kind: 'backlog', name, everyMs: POLL_MS, run, onError: () => undefined });
     const stop = async (consumer?: Consumer) => {
-      holder.taker = this.#slots = undefined;
+      holder.claimFor(undefined);
+      this.#slots = undefined;
       job.cancel();
       stopping.abort();
       slots.close();
@@ -149,7 +163,7 @@ export class Backlog {
     if (!this.#holder.state) await this.#holder.firstStep;
     const mayPass = this.#takesDirect && !resent && series === undefined;
     if (mayPass && (slots.takeIfFree() || (await slots.wait()))) return this.#runDirect(delivery, slots, handle);
-    const turn: Turn = { type: 'none', isFirst: false, begin: () => undefined };
+    const turn: Turn = { type: 'none', isFirst: false, hasLease: () => false, begin: () => undefined };
     return this.#keep(delivery, turn, await handle({ ...delivery, turn }).catch(retryAfterError));
   }
 
@@ -165,12 +179,12 @@ export class Backlog {
     const { promise, resolve } = Promise.withResolvers<DeliveryOutcome>();
     let adopting: Promise<boolean> | undefined;
     const cancel = this.#ports.runtime.clock.after(LONG_CALL_MS, () => {
-      adopting = this.#adopt(delivery, outcome).then((isAdopted) => (isAdopted && resolve(DONE), isAdopted));
+      adopting = this.#adopt(delivery, turn, outcome).then((isAdopted) => (isAdopted && resolve(DONE), isAdopted));
     });
     const end = async (ended: DeliveryOutcome) => {
       cancel();
       slots.give();
-      if (adopting && (await adopting)) await this.#settle(delivery, ended, notesOf(delivery));
+      if (adopting && (await adopting)) await this.#settle(delivery, ended, notesOf(delivery), { turn });
       else resolve(ended.type === 'done' ? ended : this.#keep(delivery, turn, ended));
     };
     this.#track(outcome.then(end));
@@ -194,10 +208,10 @@ export class Backlog {
   }
 
   /** The row of a long call stands in for its message, and is held by this process from the start. @returns false if the call ends first */
-  async #adopt(delivery: Delivery, call: Promise<unknown>): Promise<boolean> {
+  async #adopt(delivery: Delivery, turn: Turn, call: Promise<unknown>): Promise<boolean> {
     const [row, ended] = [toNewRow(delivery, undefined, waitForTurn(notesOf(delivery))), new AbortController()];
     void call.then(() => ended.abort());
-    this.#holder.take(row.id);
+    this.#holder.lease.take(row.id, { onLost: () => turn.onLost?.() });
     for (; !ended.signal.aborted; await this.#ports.runtime.clock.sleep(LONG_CALL_MS, ended.signal))
       if (await this.#store({ ...row, isHeld: true })) return true;
     this.#holder.settle(row.id, { remove: [row.id] });
@@ -231,7 +245,7 @@ export class Backlog {
     );
     const outcome = await called.outcome;
     slots.give();
-    await this.#settle(delivery, outcome, notes, { row, newPlace: this.#findNewPlace(row, called.turn.place) });
+    await this.#settle(delivery, outcome, notes, { turn: called.turn, row });
   }
 
   /** Returns the place that the handler has found for a row, unless the row has it already. */
@@ -241,21 +255,25 @@ export class Backlog {
   }
 
   /** 5. The row is deleted, waits again, or becomes a dead letter. */
-  async #settle(
-    delivery: Delivery,
-    outcome: DeliveryOutcome,
-    notes: Notes,
-    { row, newPlace }: Claim = {},
-  ): Promise<void> {
+  async #settle(delivery: Delivery, outcome: DeliveryOutcome, notes: Notes, { turn, row }: Handled): Promise<void> {
     const [{ runtime, isCanary }, { id }] = [this.#ports, delivery.envelope];
+    // A call that outlasts its consumer keeps its row, until it returns or the lease ends with its process.
+    if (turn.runsOn) return void turn.runsOn.then(() => this.#holder.release(id));
+    const newPlace = row && this.#findNewPlace(row, turn.place);
     const given =
       isCanary && outcome.type !== 'done' ? ({ ...outcome, type: 'retry', uncounted: true } as const) : outcome;
     const fate = decideFate(given, notes, runtime, row);
     const wait = fate.type === 'dead' ? await this.#bury(delivery, fate, notes, row?.inOrder) : fate;
     if (wait.type === 'done') return this.#holder.settle(id, { remove: [id] });
     if (newPlace) return this.#holder.settle(id, { remove: [id], replace: [toNewRow(delivery, newPlace, wait)] });
-    const { lane, waitMs, waitsFor } = wait;
-    this.#holder.settle(id, { putBack: [{ id, lane, waitMs, waitsFor, notes: wait.notes }] });
+    const { waitMs, waitsFor } = wait;
+    this.#holder.settle(id, { putBack: [{ id, lane: this.#laneOf(wait), waitMs, waitsFor, notes: wait.notes }] });
+  }
+
+  /** An early retry waits in the lane of new commands, which pass while a provider is probed. */
+  #laneOf({ lane, notes }: Wait): number {
+    const isEarly = this.policy.limits?.each !== undefined && notes.retries <= EARLY_RETRIES;
+    return isEarly && isRetryLane(lane) ? waitForTurn(notes).lane : lane;
   }
 
   async #bury(

@@ -35,7 +35,17 @@ export class CallWatch {
       hasBegun = true;
       if (type === 'claimed') this.#holder.noteBegin(call.id, call.key());
     };
-    const turn: Turn = { type, isFirst: call.isFirst, liftedAt: this.#holder.state?.liftedAt, begin };
+    const { lease, state } = this.#holder;
+    const claim = type === 'claimed' ? lease.find(call.id) : undefined;
+    const turn: Turn = {
+      type,
+      isFirst: call.isFirst,
+      liftedAt: state?.liftedAt,
+      fencingToken: claim?.fencingToken,
+      hasLease: () => lease.covers(call.id),
+      begin,
+    };
+    if (claim) claim.onLost = () => turn.onLost?.();
     const learn = (outcome: DeliveryOutcome) => {
       if (hasBegun && outcome.type === 'done') this.#noteSuccess();
       if (hasBegun && outcome.type === 'retry') this.#noteFailure(call, outcome);
@@ -72,7 +82,7 @@ export class CallWatch {
   }
 
   /** Lets the call's key or the whole worker wait, if the provider has asked for that. */
-  #holdBack(call: Call, { holds, delayMs: forMs = 0 }: Retry): void {
+  #holdBack(call: Call, { holds, delayMs = 0, holdsMs: forMs = delayMs }: Retry): void {
     const { state = {}, now } = this.#holder;
     if (holds === 'key') this.#holdKey(call.key(), forMs, state);
     if (holds !== 'worker') return;

@@ -20,5 +20,5 @@ test("while a provider is probed, a key's waiting retries do not put its new com
     row('other', 'eve', 2, false),
   ];
   const state = { probing: { since: now, probedAt: now, isOutage: false } };
-  expect(choose({ now, ready, held: [], holders: {}, state }, { atOnce: 1 }, 20).ids).toEqual(['new']);
+  expect(choose({ now, size: 4, ready, held: [], holders: {}, state }, { atOnce: 1 }, 20).ids).toEqual(['new']);
 });

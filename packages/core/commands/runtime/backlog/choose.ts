@@ -18,7 +18,7 @@ export interface Share {
   recent: [until: number, key: string][];
 }
 
-export type Backlog = Pick<BacklogView, 'now' | 'held' | 'ready' | 'holders'> & { state: WorkerState };
+export type Backlog = Pick<BacklogView, 'now' | 'size' | 'held' | 'ready' | 'holders'> & { state: WorkerState };
 
 type Ready = BacklogView['ready'][number];
 
@@ -43,7 +43,7 @@ export function choose(backlog: Backlog, limits: AllBounds, slots: number): Choi
 
 /** Takes the first rows that the limits allow. While a provider is probed, only one of them may have failed before. */
 function chooseCalls(backlog: Backlog, calls: Ready[], limits: AllBounds, slots: number): Choice {
-  const [usage, probeAt, ids] = [new Usage(backlog, limits), findNextProbe(backlog), new Array<string>()];
+  const [usage, probeAt, ids] = [new Usage(backlog, limits), findNextProbe(backlog, limits), new Array<string>()];
   const isProbeDue = probeAt <= backlog.now;
   let isProbe = false;
   const mayProbe = () => isProbeDue && !isProbe;
@@ -63,10 +63,10 @@ export function countRecentKeys(backlog: Backlog): number {
 }
 
 /** @returns -Infinity unless the commands that have failed must take turns as probes */
-function findNextProbe({ state, now, held }: Backlog): number {
+function findNextProbe({ state, now, size, held }: Backlog, { each }: AllBounds): number {
   const probing = probingOf(state, now);
   const isRunning = held.some(({ lane }) => isRetryLane(lane));
-  return probing ? nextProbeAt(probing, isRunning) : -Infinity;
+  return probing ? nextProbeAt(probing, isRunning, each && size) : -Infinity;
 }
 
 /**

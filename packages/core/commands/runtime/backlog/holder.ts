@@ -8,14 +8,12 @@ import {
 } from '@tradewind/event-store/backlog.ts';
 import type { AllBounds } from '../../../workers/limits.ts';
 import { choose, countRecentKeys, hasRate, WINDOW_MS, type Backlog, type Choice, type Share } from './choose.ts';
+import { lastTokenOf, tokenOf } from './fencing.ts';
+import { GRACE_MS, Lease, LEASE_MS, type Moment } from './lease.ts';
 import { isClosed, isRekeying, type StateChange, type WorkerState } from './state.ts';
 import { Steps, type Changes } from './steps.ts';
 
-/** A process that has made no step for this long counts as dead. */
-export const LEASE_MS = 13_000;
 const RENEW_AFTER_MS = 4_000;
-/** After an outage of the database all leases have ended, so a process gets this long to renew its own. */
-const GRACE_MS = 2_000;
 /** The store's clock may gain this much on the process's between two steps, without having been set. */
 const CLOCK_DRIFT_MS = 50;
 const AFTER_FAILURE_MS = 500;
@@ -26,6 +24,8 @@ const GATHER_MS = 10;
  * worker is closed. The longest bounds the delay after a jump of the store's clock.
  */
 const LOOK_AFTER_MS = { alone: 1, besideOthers: 250, closed: 5_000, longest: 60_000 };
+
+const NO_VIEW = { state: {}, size: 0, ready: [], held: [], holders: {} };
 
 /** The consumer for which a holder claims rows. */
 export interface Taker {
@@ -42,6 +42,8 @@ interface Options {
   queue: string;
   limits: AllBounds;
   keying: string | undefined;
+  /** Whether each call has a row, and so gets a fencing token. */
+  drawsTokens: boolean;
   store: Pick<Backlogs, 'stepBacklog'>;
   runtime: ServiceRuntime;
 }
@@ -52,15 +54,16 @@ interface Options {
  */
 export class Holder {
   readonly steps = new Steps((changes) => this.#step(changes));
-  taker: Taker | undefined;
+  /** The rows that this process has in hand. */
+  readonly lease: Lease;
   /** The slots that the step in flight may fill. */
   claiming = 0;
   readonly #options: Options;
   readonly #firstStep = Promise.withResolvers<void>();
-  /** The rows in hand by their ids, each with whether its call has begun. */
-  readonly #inHand = new Map<string, boolean>();
   /** When this process first saw that another's lease had ended, on its monotonic clock. */
   readonly #expiredSince = new Map<string, number>();
+  #taker: Taker | undefined;
+  #hasLeft = false;
   #recent: Share['recent'] = [];
   #last: { view: BacklogView; askedAt: number; answeredAt: number; isSure: boolean } | undefined;
   #id: string | undefined;
@@ -72,6 +75,7 @@ export class Holder {
 
   constructor(options: Options) {
     this.#options = options;
+    this.lease = new Lease(options.runtime.clock);
   }
 
   /** Undefined until the first step has succeeded. */
@@ -110,8 +114,10 @@ export class Holder {
     this.steps.change({ state });
   }
 
-  take(id: string): void {
-    this.#inHand.set(id, false);
+  /** Claims rows for a consumer from now on, or for none. */
+  claimFor(taker: Taker | undefined): void {
+    this.#taker = taker;
+    this.#hasLeft = false;
   }
 
   /** Counts a call that begins now for the limits of each second. */
@@ -119,7 +125,8 @@ export class Holder {
     const { limits, runtime } = this.#options;
     if (!hasRate(limits) || !this.#last) return;
     const { view, askedAt } = this.#last;
-    this.#inHand.set(id, true);
+    const claim = this.lease.find(id);
+    if (claim) claim.hasBegun = true;
     this.#recent.push([Math.ceil(view.now + runtime.clock.elapsed() - askedAt) + WINDOW_MS, key]);
     // Until the others are told, they count the call as one that is about to begin.
     this.#renewAt = Math.min(this.#renewAt, runtime.clock.elapsed() + WINDOW_MS);
@@ -128,23 +135,31 @@ export class Holder {
 
   /** Gives a row up, with what is to become of it. */
   settle(id: string, changes: Omit<Changes, 'add'>): void {
-    this.#inHand.delete(id);
+    this.lease.drop(id);
     this.steps.keep(changes);
     this.stepSoon();
+  }
+
+  /** Gives a row up as a dead process would. A process that has left makes no statement for it. */
+  release(id: string): void {
+    this.lease.drop(id);
+    if (!this.#hasLeft) this.stepSoon();
   }
 
   /** Asks for a step, which may wait briefly for further calls to end. */
   stepSoon(): void {
     const wake = () => void this.steps.wake();
-    if (!this.taker || this.#inHand.size <= this.taker.slots / 2) wake();
+    if (!this.#taker || this.lease.size <= this.#taker.slots / 2) wake();
     else this.#cancelGathering ??= this.#options.runtime.clock.after(GATHER_MS, wake);
   }
 
   /** Makes a last attempt at the changes that wait. What is left expires with the lease. */
   async leave(): Promise<void> {
     await (this.steps.hasChanges ? this.steps.wake() : this.steps.untilIdle());
+    this.#hasLeft = true;
     this.#cancelTimer?.();
     this.#cancelGathering?.();
+    this.lease.stopWatching();
   }
 
   get #me(): string {
@@ -153,7 +168,9 @@ export class Holder {
 
   async #step(changes: Changes): Promise<void> {
     const { queue, store, runtime } = this.#options;
-    const [step, askedAt] = [this.#plan(changes), runtime.clock.elapsed()];
+    const step = this.#plan(changes);
+    const asked = { elapsed: runtime.clock.elapsed(), now: runtime.clock.now() };
+    const askedAt = asked.elapsed;
     this.claiming = step.claim?.ids.length ?? 0;
     this.#cancelTimer?.();
     this.#cancelGathering = void this.#cancelGathering?.();
@@ -163,7 +180,7 @@ export class Holder {
       const view = await store.stepBacklog(queue, step);
       this.#noteClockStep(view);
       this.#last = { view: { ...view, claimed: [] }, askedAt, answeredAt: runtime.clock.elapsed(), isSure: true };
-      for (const row of view.claimed.toSorted(inOrderOf(step))) this.#start(row);
+      this.#takeRows(step, view, asked);
     } catch (err) {
       if (this.#last) this.#last.isSure = false;
       this.#renewAt = Math.min(this.#renewAt, renewAt);
@@ -173,7 +190,7 @@ export class Holder {
     } finally {
       this.claiming = 0;
       this.#firstStep.resolve();
-      this.taker?.stepped();
+      this.#taker?.stepped();
       this.#sleep();
     }
   }
@@ -186,10 +203,15 @@ export class Holder {
     if (now > latest + CLOCK_DRIFT_MS) this.#restsUntil = runtime.clock.elapsed() + WINDOW_MS;
   }
 
-  #start(row: ClaimedRow): void {
-    if (!this.taker) return;
-    this.take(row.id);
-    this.taker.start(row);
+  /** Notes which rows a step has left to this process, and starts those that it has claimed. */
+  #takeRows({ holder, claim = { revision: 0, ids: [] } }: BacklogStep, view: BacklogView, asked: Moment): void {
+    if (!holder || this.#hasLeft) return;
+    const byChoice = (a: ClaimedRow, b: ClaimedRow) => claim.ids.indexOf(a.id) - claim.ids.indexOf(b.id);
+    const claimed = this.#taker ? view.claimed.toSorted(byChoice) : [];
+    for (const { id } of claimed) this.lease.take(id, { fencingToken: tokenOf(claim, id) });
+    const own = view.held.filter((row) => row.holder === holder.id);
+    this.lease.renew(asked, own);
+    for (const row of claimed) this.#taker?.start(row);
   }
 
   #plan(changes: Changes): BacklogStep {
@@ -198,7 +220,7 @@ export class Holder {
     // The view does not show what a failure or a provider's word is about to hold back.
     const mayClaim = release.length === 0 && !(changes.putBack ?? changes.hold ?? changes.state);
     const step = { ...changes, release, ...(mayClaim && this.#toClaim(changes.remove ?? [])) };
-    const renews = hasChanges(step) || (this.#inHand.size > 0 && runtime.clock.elapsed() >= this.#renewAt);
+    const renews = hasChanges(step) || (this.lease.size > 0 && runtime.clock.elapsed() >= this.#renewAt);
     return {
       ...step,
       want: this.#countWanted(),
@@ -208,17 +230,21 @@ export class Holder {
 
   /** Keys that have used up their second must not crowd the others out of the view. */
   #countWanted(): number {
-    if (!this.taker) return 0;
+    if (!this.#taker) return 0;
     const hasResting = this.#options.limits.each?.perSecond !== undefined;
-    return this.taker.slots + (hasResting ? countRecentKeys(this.#known([])) : 0);
+    return this.#taker.slots + (hasResting ? countRecentKeys(this.#known([])) : 0);
   }
 
   #toClaim(removed: string[]): Pick<BacklogStep, 'claim'> {
-    if (!this.#last?.isSure || !this.taker) return {};
+    if (!this.#last?.isSure || !this.#taker) return {};
     const { revision, state } = this.#last.view as { revision: number; state: WorkerState };
-    const { ids, isProbe } = this.#choose(this.taker.freeSlots, removed);
-    const probed = isProbe && { state: { probing: { ...state.probing, probedAt: this.now } } };
-    return ids.length > 0 ? { claim: { revision, ids, ...probed } } : {};
+    const { ids, isProbe } = this.#choose(this.#taker.freeSlots, removed);
+    if (ids.length === 0) return {};
+    const change = {
+      ...(isProbe && { probing: { ...state.probing, probedAt: this.now } }),
+      ...(this.#options.drawsTokens && { lastToken: lastTokenOf(state, this.now, ids.length) }),
+    };
+    return { claim: { revision, ids, ...(Object.keys(change).length > 0 && { state: change }) } };
   }
 
   #choose(slots: number, removed: string[] = []): Choice {
@@ -231,14 +257,19 @@ export class Holder {
     return choose(known, limits, standsBack ? 0 : slots);
   }
 
-  /** Returns the last view, with what this process has done since. */
+  /** Returns the last view, with what this process has done since. A call whose row is lost keeps its place here until it returns. */
   #known(removed: string[]): Backlog {
-    const { state, ready, held, holders } = this.#last?.view ?? { state: {}, ready: [], held: [], holders: {} };
+    const { state, size, ready, held, holders } = this.#last?.view ?? NO_VIEW;
+    const stillHeld = held.filter(({ id, holder }) => holder !== this.#id || !removed.includes(id));
+    const lost = this.lease
+      .listLost()
+      .filter(({ id }) => !held.some((row) => row.id === id && row.holder === this.#id));
     return {
       now: this.now,
       state,
-      ready,
-      held: held.filter(({ id, holder }) => holder !== this.#id || !removed.includes(id)),
+      size,
+      ready: lost.length > 0 ? ready.filter(({ id }) => !this.lease.find(id)) : ready,
+      held: [...stillHeld, ...lost],
       holders: { ...holders, ...(this.#id && { [this.#id]: { until: Infinity, share: this.#share() } }) },
     };
   }
@@ -247,7 +278,7 @@ export class Holder {
     if (!hasRate(this.#options.limits)) return undefined;
     const { now } = this;
     this.#recent = this.#recent.filter(([until]) => until > now);
-    return { begun: [...this.#inHand].flatMap(([id, hasBegun]) => (hasBegun ? id : [])), recent: this.#recent };
+    return { begun: this.lease.listBegun(), recent: this.#recent };
   }
 
   /** Lists the rows of dead processes, and those that this one was given in an answer that never came. */
@@ -258,7 +289,7 @@ export class Holder {
     return view.held
       .filter(({ id, holder }) =>
         holder === this.#id
-          ? !this.#inHand.has(id) && !settling.has(id)
+          ? !this.lease.find(id) && !settling.has(id)
           : askedAt - (this.#expiredSince.get(holder) ?? Infinity) >= GRACE_MS,
       )
       .map(({ id, holder }) => ({ id, holder }));
@@ -269,15 +300,16 @@ export class Holder {
     this.#cancelTimer?.();
     const waitMs = this.#last?.isSure ? this.#findWait(this.#last.view) : AFTER_FAILURE_MS;
     if (waitMs <= 0) return this.stepSoon();
-    if (waitMs < Infinity && (this.taker || this.#inHand.size > 0))
+    const isNeeded = this.#taker !== undefined || (this.lease.size > 0 && !this.#hasLeft);
+    if (waitMs < Infinity && isNeeded)
       this.#cancelTimer = this.#options.runtime.clock.after(waitMs, () => void this.steps.wake());
   }
 
   #findWait(view: BacklogView): number {
-    const renewMs = this.#inHand.size > 0 ? this.#renewAt - this.#options.runtime.clock.elapsed() : Infinity;
+    const renewMs = this.lease.size > 0 ? this.#renewAt - this.#options.runtime.clock.elapsed() : Infinity;
     const leaseMs = this.#watchLeases(view);
     if (!this.steps.hasChanges && this.#listLost({}).length > 0) return 0;
-    const slots = this.taker?.freeSlots ?? 0;
+    const slots = this.#taker?.freeSlots ?? 0;
     const { ids, againAt } = this.#choose(slots);
     if (ids.length > 0) return 0;
     const againMs = slots > 0 ? againAt - this.now : Infinity;
@@ -304,9 +336,4 @@ function untilNextLook({ ready, state, nextAt }: BacklogView, now: number): numb
   const { alone, besideOthers, closed, longest } = LOOK_AFTER_MS;
   const leastMs = ready.length === 0 ? alone : isClosed(state, now) ? closed : besideOthers;
   return nextAt === null ? Infinity : Math.min(Math.max(nextAt - now, leastMs), longest);
-}
-
-function inOrderOf({ claim }: BacklogStep): (a: ClaimedRow, b: ClaimedRow) => number {
-  const ids = claim?.ids ?? [];
-  return (a, b) => ids.indexOf(a.id) - ids.indexOf(b.id);
 }

@@ -1,5 +1,7 @@
 /** Probes begin one second apart, and get rarer as the failures go on. While a probe hangs, the next comes after the longest gap. */
 const PROBE_GAP = { shortestMs: 1_000, longestMs: 5_000, ofAge: 1 / 60 };
+/** Each key of a worker may have a receiver of its own. So its probes come often enough to reach all rows in a minute, up to ten a second. */
+const KEYED_PROBES = { roundMs: 60_000, shortestGapMs: 100 };
 /** A worker that has made no probe for this long has no command that waits for one. */
 const PROBING_LASTS_MS = 120_000;
 
@@ -18,6 +20,8 @@ export interface WorkerState {
   keying?: string;
   /** Set while the processes of a new `keying` give the rows their keys. No call begins meanwhile. */
   rekeyingUntil?: number;
+  /** The highest fencing token that a claim has drawn. */
+  lastToken?: number;
 }
 
 export interface Probing {
@@ -51,9 +55,10 @@ export function probingOf({ probing }: WorkerState, now: number): Probing | unde
   return probing && Math.abs(now - probing.probedAt) < PROBING_LASTS_MS ? probing : undefined;
 }
 
-export function nextProbeAt({ since, probedAt }: Probing, isProbeRunning: boolean): number {
+/** @param keyedRows the number of rows, if the worker has keys */
+export function nextProbeAt({ since, probedAt }: Probing, isProbeRunning: boolean, keyedRows = 0): number {
   const { shortestMs, longestMs, ofAge } = PROBE_GAP;
-  return (
-    probedAt + (isProbeRunning ? longestMs : Math.min(Math.max((probedAt - since) * ofAge, shortestMs), longestMs))
-  );
+  if (isProbeRunning) return probedAt + longestMs;
+  const usualMs = Math.min(Math.max((probedAt - since) * ofAge, shortestMs), longestMs);
+  return probedAt + Math.min(usualMs, Math.max(KEYED_PROBES.roundMs / keyedRows, KEYED_PROBES.shortestGapMs));
 }

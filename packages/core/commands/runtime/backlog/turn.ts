@@ -42,12 +42,21 @@ export interface Turn {
   readonly liftedAt?: number | undefined;
   /** The handler sets this once it has read the command. */
   place?: Place | undefined;
+  /** A number that is higher than that of each earlier claim of the worker, if each of its calls has a row. */
+  readonly fencingToken?: number | undefined;
+  /** The handler sets this while its call runs. It is called if the command's row is lost with this process's lease. */
+  onLost?: (() => void) | undefined;
+  /** The handler sets this if it ends before its call, as at a stop. It resolves when that call has returned. */
+  runsOn?: Promise<void> | undefined;
+  /** Whether the command's row is certainly still this process's. */
+  hasLease(): boolean;
   /** Says that the call begins now. */
   begin(): void;
 }
 
-export function mayCall({ type }: Turn): boolean {
-  return type === 'direct' || type === 'claimed';
+/** Whether a call may begin now. A lease can end at any `await`, so this is asked again just before the call. */
+export function mayCall(turn: Turn): boolean {
+  return turn.type === 'direct' || (turn.type === 'claimed' && turn.hasLease());
 }
 
 /** A delivery has a turn if its queue has a backlog. */
@@ -58,8 +67,10 @@ export type PlacedTask = Task & { place?: Place };
 
 export type Retry = Extract<DeliveryOutcome, { type: 'retry' }> & {
   waitsFor?: WaitsFor;
-  /** Who waits for `delayMs` besides the command. */
+  /** Who waits besides the command. */
   holds?: 'key' | 'worker' | undefined;
+  /** How long those wait. Default: `delayMs`. */
+  holdsMs?: number;
 };
 
 /** Returns the error by which a command that was not tried waits. */
