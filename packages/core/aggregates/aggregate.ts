@@ -5,6 +5,7 @@ import { checkFieldOfSome } from '@tradewind/messages/named-field.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { dispatcher } from '../commands/dispatcher.ts';
 import type { RunningAggregate } from '../commands/execution.ts';
+import { CommandKept } from '../commands/engine-events.ts';
 import { toHandling } from '../commands/handling.ts';
 import type { Readable } from '../http/route.ts';
 import { engine } from '../parts/engine.ts';
@@ -175,7 +176,7 @@ export function aggregate<
     commands,
     expires: rules.closed && { idField: rules.id },
     uses: queued.length > 0 ? [dispatcher] : [],
-    needs: () => ({ handles: queued, streams: storedAs }),
+    needs: () => ({ handles: queued, streams: storedAs, publishes: queued.length > 0 ? [CommandKept] : [] }),
     warnings: () => [...doubts, ...[describeUnstorable(rules, rules.initial) ?? []].flat()],
     create: (context) => engine().createAggregate<State>(declared, context),
     get: (route) => readAggregateRoute(declared, route),

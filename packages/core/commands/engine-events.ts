@@ -44,8 +44,15 @@ export interface ConvertedAttribute {
 export interface BacklogAttributes {
   /** True on each copy that a saga sends after the first. False on a first one whose id does not show that a saga has sent it. */
   resent?: boolean;
-  /** For the command of a reaction: the time and the offset of its event in the log, which sort as a text too. */
+  /** For the command of a reaction: when the log took its event, and the event's position in its stream. */
   sequence?: string;
+  /** For the command of a reaction: a digest of the reaction's name and its event's stream. */
+  stream?: string;
+  /** Set if the command waits for the earlier ones of that stream. */
+  serial?: boolean;
+  /** The id of the command that was sent before this one for that stream, and the time of its event. */
+  follows?: string;
+  followsat?: string;
   /** A later command with the same value replaces this one while it waits. */
   series?: string;
   /** Set on a dead letter whose key has gone on without it. */

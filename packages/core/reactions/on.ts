@@ -19,6 +19,11 @@ interface ReactionOptions extends Pick<Beginning, 'from'> {
    * event, followed by that of the command for `send`.
    */
   name?: string;
+  /**
+   * With `'stream'`, the default, the effect of an event waits for those of the earlier events of its aggregate or saga. With
+   * `'any'`, they may run side by side, and pass one that fails.
+   */
+  order?: 'stream' | 'any';
 }
 
 type ToCommand<Data, Command extends CommandType> = (
@@ -47,7 +52,7 @@ interface On<Data> {
   ): Part<undefined, NamesIn<Awaited<Result>>>;
 }
 
-const OPTIONS: KnownOptions<ReactionOptions> = { name: 'plain', from: 'plain' };
+const OPTIONS: KnownOptions<ReactionOptions> = { name: 'plain', from: 'plain', order: 'plain' };
 
 /**
  * Declares a reaction to an event, which has one effect for each occurrence.
@@ -58,6 +63,8 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
   const subject = `the reaction to ${nameOf(event)}`;
   const { from = 'now', unsaid } = toBeginning(subject, options.from);
   if (options.name !== undefined) checkName(subject, options.name, MAX_NAME_LENGTH);
+  const { order = 'stream' } = options;
+  if (order !== 'stream' && order !== 'any') refuseDeclaration(`the order of ${subject} must be 'stream' or 'any'`);
   const nameBy = (...messages: (EventType | CommandType)[]) =>
     options.name ?? messages.map(({ type, formerly = type }) => kebabCase(formerly)).join('-');
   const doubts = reviewOptions(subject, options, OPTIONS);
@@ -67,7 +74,15 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
       if (command?.kind !== 'command' || !hasOwnQueue(command) || typeof toData !== 'function')
         refuseDeclaration(`${subject} needs a command that has a queue, and then a function that makes its data`);
       return withWarnings(
-        new Reaction<never>({ name: nameBy(event, command), event, from, unsaid, commandIn: () => command, toData }),
+        new Reaction<never>({
+          name: nameBy(event, command),
+          event,
+          from,
+          order,
+          unsaid,
+          commandIn: () => command,
+          toData,
+        }),
         doubts,
       );
     },
@@ -76,7 +91,10 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
       const name = nameBy(event);
       const commandIn = (service: string) => commandFor(event, service, name);
       const own = inAnyService((service) => worker(commandIn(service), { ...workerOptions, run }));
-      return withWarnings(new Reaction({ name, event, from, unsaid, commandIn, toData: same, worker: own }), doubts);
+      return withWarnings(
+        new Reaction({ name, event, from, order, unsaid, commandIn, toData: same, worker: own }),
+        doubts,
+      );
     },
   };
 }

@@ -9,6 +9,8 @@ export interface ReactionDefinition {
   name: string;
   event: EventType;
   from: 'now' | 'beginning';
+  /** Whether the commands for the events of one stream keep their order. */
+  order: 'stream' | 'any';
   /** Set if the declaration has no `from`: the refusal that is due if the reaction is new, and there are earlier events. */
   unsaid?: Error | undefined;
   /** The worker that handles the command, if the reaction has its own. */
@@ -21,7 +23,7 @@ export interface ReactionDefinition {
 
 /**
  * Sends a command for each event of one type. The command's id derives from the event's, so its receiver takes it once
- * however often the event is read, and the reaction stores nothing for an event.
+ * however often the event is read.
  */
 export class Reaction<Emits extends string = string> implements Part<undefined, Emits> {
   readonly kind = 'reaction';

@@ -6,6 +6,7 @@ export const WAITS = {
   provider: 'the provider',
   retry: 'a retry',
   limit: 'a limit or an earlier command',
+  earlier: 'an earlier command of their stream',
   process: 'a free process',
   call: 'another call',
   suspects: 'the trials of suspects',

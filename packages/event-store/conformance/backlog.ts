@@ -173,7 +173,10 @@ export function backlog(open: OpenStore): void {
       expect(claimed.map(({ id, holdsOthers }) => `${id} ${holdsOthers}`).sort()).toEqual(['a1 true', 'b5 false']);
       expect(await ready({ holder: as('me'), remove: ['a1', 'b5'] })).toEqual(['a2']);
       expect((await summary())?.counts).toEqual({ turn: 1, earlier: 1 });
-      expect(await Promise.all(['a', 'b'].map((id) => fixture.store.hasStreamInBacklog('q', id)))).toEqual([true, false]);
+      expect(await Promise.all(['a', 'b'].map((id) => fixture.store.hasStreamInBacklog('q', id)))).toEqual([
+        true,
+        false,
+      ]);
       expect(await ready({ recheck: ['a3'] })).toEqual(['a3', 'a2']);
     });
 

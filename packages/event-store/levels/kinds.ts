@@ -22,6 +22,7 @@ export const LEVEL_KINDS = {
   // The id of a reaction's command names no tenant, but an event that has one.
   receipt: { name: 'receipt:', schema: 'Receipt', tenant: 'in-key', lives: 'with-command', needsSealing: true },
   failure: { name: 'failure:', schema: 'Failure', tenant: 'in-key', lives: 'with-command' },
+  lastSent: { name: 'last-sent:', schema: 'LastSent', tenant: 'in-key', lives: 'with-command' },
   archivedLetter: { name: 'archived-letter:', schema: 'ArchivedLetter', tenant: 'in-data', lives: 'for-good' },
   supersededLetter: { name: 'superseded-letter:', schema: 'ArchivedLetter', tenant: 'in-data', lives: 'with-command' },
   uniqueHolding: { name: 'unique:of:', schema: 'Holding', tenant: 'in-key', lives: 'with-stream' },

@@ -64,7 +64,10 @@ export function memoryBacklogs(all: Map<string, DurableBacklog>, clock: Clock): 
     },
     summarizeBacklogs: async (queues) => queues.map((queue) => summarize(find(queue), readClock(find(queue), clock))),
     sizeOfBacklogWith: async (queue, id) => (find(queue).rows.has(id) ? find(queue).rows.size : 0),
-    hasStreamInBacklog: async (queue, stream) => find(queue).rows.values().some((row) => row.stream === stream),
+    hasStreamInBacklog: async (queue, stream) =>
+      find(queue)
+        .rows.values()
+        .some((row) => row.stream === stream),
     async listBacklog(queue, after, limit) {
       const byAge = (a: { since: number; id: string }, b: typeof a) => a.since - b.since || compareNames(a.id, b.id);
       return [...find(queue).rows.values()]
@@ -137,7 +140,10 @@ function lineUpStreams({ rows }: DurableBacklog, now: number): void {
     for (const row of behind) row.isBehind = true;
     if (first.isBehind) first.dueAt = Math.max(first.dueAt, now);
     first.isBehind = false;
-    first.lane = hastenedLane(first.lane, behind.map(({ lane }) => lane));
+    first.lane = hastenedLane(
+      first.lane,
+      behind.map(({ lane }) => lane),
+    );
   }
 }
 
@@ -151,7 +157,8 @@ function isListed(row: Row): boolean {
 
 function holdsOthers({ rows }: DurableBacklog, row: Row): boolean {
   const waitsForRow = (other: Row) =>
-    (other.isBehind === true && other.stream === row.stream) || (row.inOrder && other.key === row.key && isListed(other));
+    (other.isBehind === true && other.stream === row.stream) ||
+    (row.inOrder && other.key === row.key && isListed(other));
   return row.notes.failedAt !== undefined && rows.values().some(waitsForRow);
 }
 
@@ -194,7 +201,17 @@ function claim(backlog: DurableBacklog, { claim: asked, holder }: BacklogStep, n
   return due.map((row) => {
     const { id, key, lane, waitsFor, notes, task, redelivered, inOrder } = Object.assign(row, { holder: holder?.id });
     backlog.claimedAt.set(key, now);
-    return { id, key, lane, waitsFor, notes, task: structuredClone(task), redelivered, inOrder, holdsOthers: holdsOthers(backlog, row) };
+    return {
+      id,
+      key,
+      lane,
+      waitsFor,
+      notes,
+      task: structuredClone(task),
+      redelivered,
+      inOrder,
+      holdsOthers: holdsOthers(backlog, row),
+    };
   });
 }
 
@@ -205,7 +222,12 @@ function merge(backlog: DurableBacklog, patch: object): void {
 }
 
 function forgetKeys({ rows, claimedAt, holds }: DurableBacklog, now: number): void {
-  const waiting = new Set(rows.values().filter(isListed).map(({ key }) => key));
+  const waiting = new Set(
+    rows
+      .values()
+      .filter(isListed)
+      .map(({ key }) => key),
+  );
   for (const key of claimedAt.keys()) if (!waiting.has(key)) claimedAt.delete(key);
   for (const [key, until] of holds) if (until <= now) holds.delete(key);
 }
@@ -228,7 +250,17 @@ function view(backlog: DurableBacklog, want = 0, now: number): Omit<BacklogView,
     ),
   );
   const nextAt = lines.reduce((first, { turn }) => (turn > now ? Math.min(first, turn) : first), Infinity);
-  return { now, aheadMs, revision, state, size: rows.size, holders, held, ready, nextAt: nextAt < Infinity ? nextAt : null };
+  return {
+    now,
+    aheadMs,
+    revision,
+    state,
+    size: rows.size,
+    holders,
+    held,
+    ready,
+    nextAt: nextAt < Infinity ? nextAt : null,
+  };
 }
 
 function listLines({ rows, claimedAt, holds }: DurableBacklog) {
@@ -241,7 +273,17 @@ function listLines({ rows, claimedAt, holds }: DurableBacklog) {
       const [{ inOrder, lane: firstLane }] = ofKey as [Row];
       if (inOrder && firstLane !== lane) return [];
       const turn = Math.max(dueAt, claimedAt.get(key) ?? 0, holds.get(key) ?? 0);
-      return { key, lane: inOrder ? hastenedLane(lane, ofKey.map((row) => row.lane)) : lane, waiting, turn };
+      return {
+        key,
+        lane: inOrder
+          ? hastenedLane(
+              lane,
+              ofKey.map((row) => row.lane),
+            )
+          : lane,
+        waiting,
+        turn,
+      };
     }),
   );
 }

@@ -1,5 +1,6 @@
 import { failureLevels } from '@tradewind/core/commands/dead-letters/failures.ts';
 import { receiptLevels } from '@tradewind/core/commands/runtime/receipt-store.ts';
+import { lastSentLevels } from '@tradewind/core/reactions/runtime/chains.ts';
 import { retentionProgress } from '@tradewind/core/retention/runtime/progress.ts';
 import { findCausesInUse, findSpentCommands, senderOf } from './causes.ts';
 import type { Keeper, Pass } from './job.ts';
@@ -8,6 +9,7 @@ import { removeReceipts } from './remove.ts';
 /** Deletes the copies of data to which no stored event leads. */
 export async function removeStrayCopies(pass: Pass, keeper: Keeper, whole = false): Promise<void> {
   await removeOldFailures(pass, keeper);
+  await removeOldLinks(pass, keeper);
   if (whole) await emptyDeliveryReceipts(pass, keeper);
   const { revision, data } = await retentionProgress.read(keeper.store);
   const { hasStrayReceipts, ...progress } = data;
@@ -43,6 +45,18 @@ async function removeOldFailures(pass: Pass, keeper: Keeper): Promise<void> {
     await removeReceipts(keeper, spent, ({ answer }) => !answer);
     const levels = old.flatMap(({ causationid: id }) => (inUse.has(id) ? [] : failureLevels.nameOf(id)));
     if (levels.length > 0) await store.remove({ streams: [], levels });
+    await pass.rest();
+  }
+}
+
+/** Forgets the last command that a reaction has sent for a stream, once no later one would wait for it. */
+async function removeOldLinks(pass: Pass, { store }: Keeper): Promise<void> {
+  for await (const page of lastSentLevels.pages(store)) {
+    const levels = page.flatMap(({ key, data }) =>
+      Date.parse(data.time) < pass.horizon ? lastSentLevels.nameOf(key) : [],
+    );
+    if (levels.length === 0) continue;
+    await store.remove({ streams: [], levels });
     await pass.rest();
   }
 }

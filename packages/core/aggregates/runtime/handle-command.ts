@@ -25,7 +25,8 @@ export function createExecutor(service: DispatchContext, decider: AggregateDecid
     handle(delivered) {
       const handle = () => takeTurn(service, decider, delivered);
       // An aggregate that throws has a bug and no outage. So a saga's command becomes a dead letter, and its saga sends it again.
-      return isSentOnce(delivered.copy.id) ? retryByAge(service.context.runtime, delivered.copy, handle) : handle();
+      const { copy, turn } = delivered;
+      return isSentOnce(copy.id) ? retryByAge(service.context.runtime, copy, handle, turn) : handle();
     },
     finish: async (begun) => (await decideAndCommit(service, decider, begun, false)).type === 'handled',
   };

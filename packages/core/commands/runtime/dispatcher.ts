@@ -6,6 +6,7 @@ import { hasExpired } from '../../retention/runtime/late-messages.ts';
 import { handlingsOf, replacesHandler } from '../handling.ts';
 import { startConsumers } from './consume.ts';
 import { toDelivered, type DispatchContext, type Executor, type Workers } from './delivered.ts';
+import { awaitPredecessor, hasPredecessor } from './predecessor.ts';
 import { ReceiptRecovery } from './receipt-recovery.ts';
 import { ReceiptStore } from './receipt-store.ts';
 import type { Receiver } from './shared-commits/shared-commits.ts';
@@ -50,6 +51,7 @@ export class CommandDispatcher<Pool extends Workers = Workers> {
         commands,
         async (command, { lineage, inbox, wasUnsettled = false }, envelope, turn) => {
           const copy = { id: envelope.id, time: envelope.time, queue: inbox.consumer, redelivered: wasUnsettled };
+          if (hasPredecessor(envelope)) await awaitPredecessor(context, copy.queue, envelope, turn);
           await withdrawals.recordCarriedBy(envelope);
           await executor.handle(toDelivered(service, { command, executor, lineage, copy, turn }, envelope));
         },

@@ -3,6 +3,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
 import { DEFAULT_RETRY } from '@tradewind/tasks/port.ts';
+import type { Turn } from './backlog/turn.ts';
 import { isSentOnce } from './senders.ts';
 
 /** A command that nothing sends again is tried for this long. */
@@ -10,8 +11,9 @@ const TRIED_FOR_MS = 86_400_000;
 
 const POLL = { leastMs: 500, usualMs: 15_000, longestMs: 300_000 };
 
-export function isWorthTrying(commandId: string, failingMs: number): boolean {
-  return !isSentOnce(commandId) || failingMs < TRIED_FOR_MS;
+/** A command that holds others back is never given up, or its stream would lose one command a day for as long as the failure lasts. */
+export function isWorthTrying(commandId: string, failingMs: number, holdsOthers = false): boolean {
+  return holdsOthers || !isSentOnce(commandId) || failingMs < TRIED_FOR_MS;
 }
 
 /** Returns the wait for something whose end is not known. It grows with the command's age, so a long backlog is seldom asked. */
@@ -33,10 +35,11 @@ export function retryByAge<Result>(
   { clock, random }: ServiceRuntime,
   { id, time }: Pick<Envelope, 'id' | 'time'>,
   handle: () => Promise<Result>,
+  turn?: Pick<Turn, 'holdsOthers'>,
 ): Promise<Result> {
   return handle().catch((cause: unknown) => {
     const [outcome, ageMs] = [outcomeOfError(cause), clock.now() - Date.parse(time)];
-    if (outcome.type !== 'retry' || outcome.postponed || !isWorthTrying(id, ageMs)) throw cause;
+    if (outcome.type !== 'retry' || outcome.postponed || !isWorthTrying(id, ageMs, turn?.holdsOthers)) throw cause;
     const { delayMs = waitByAge(ageMs, DEFAULT_RETRY.delayMs, random) } = outcome;
     const options = cause instanceof OutcomeError ? 'cause' in cause && { cause: cause.cause } : { cause };
     throw new OutcomeError({ ...outcome, delayMs, uncounted: true }, options || undefined);

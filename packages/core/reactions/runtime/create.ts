@@ -6,7 +6,10 @@ import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
-import type { PlacedTask } from '../../commands/runtime/backlog/turn.ts';
+import type { BacklogAttributes } from '../../commands/engine-events.ts';
+import type { Policy } from '../../commands/runtime/backlog/backlog.ts';
+import { streamOf, toStreamAttributes } from '../../commands/runtime/backlog/stream-place.ts';
+import { toUsualPlace, type Place, type PlacedTask } from '../../commands/runtime/backlog/turn.ts';
 import { commandTask } from '../../commands/runtime/command-task.ts';
 import { checkMadeData } from '../../parts/own-events.ts';
 import { storedNameOfEvent, type Reading } from '../../parts/part-added.ts';
@@ -16,11 +19,15 @@ import { findFirstStart, isSince, LATE_MS, readStarts } from '../../parts/runtim
 import { LeftOutEvents } from '../../parts/runtime/left-out.ts';
 import { isOld, hasExpired } from '../../retention/runtime/late-messages.ts';
 import type { ReactionDefinition } from '../reaction.ts';
+import { positionOf } from './chains.ts';
 import { findOverruled, sinceOf } from './changed-reading.ts';
 import { listChanges, toSending, type ReactionChange } from './changes.ts';
 import { checkPast } from './check-past.ts';
 import { checkRename } from './check-rename.ts';
 import { reportLostCauses } from './lost-causes.ts';
+import { CommandSender } from './sender.ts';
+
+type Order = ReactionDefinition['order'];
 
 /** A reaction, with what a recovery asks of it. */
 export interface CreatedReaction extends CreatedPart<undefined> {
@@ -46,23 +53,18 @@ export function createReaction(definition: ReactionDefinition, group: string, co
     return records.map((record, at) => ({ ...record, envelope: events?.[at] ?? record.envelope }));
   };
   let since = -Infinity;
-  // Consumers compete for a queue, which loses the order. So commands that need a row anyway get it here, a batch at a time.
-  const placed = new WeakMap<object, PlacedTask[]>();
+  const sender = new CommandSender(context, group, { name: command.queue, isShared: !definition.worker });
   const handle = async (envelope: Envelope, record: LogRecord, batch: object) => {
     const made = await toCommand(record);
     if (made === 'left-out') return leftOut.add(envelope);
     if (made === 'expired' || (leftOut.mayHave(envelope) && (await leftOut.has(envelope)))) return;
-    if (!made.place) return context.tasks.publish([made]);
-    placed
-      .set(batch, placed.get(batch) ?? [])
-      .get(batch)
-      ?.push(made);
+    await sender.send(record, made, batch);
   };
-  const finish = async (batch: object) =>
-    void (placed.has(batch) && (await context.tasks.publish(placed.get(batch) ?? [])));
+  const finish = (batch: object) => sender.finish(batch);
   const wants = (record: LogRecord) => isSince(record, since);
-  // A worker that keeps the order must not get a later event of an aggregate while an earlier one is parked, whatever has caused them.
-  const keepsOrder = () => context.backlogs?.of(command.queue)?.policy.limits?.each?.atOnce === 1;
+  // A later event of an aggregate must not be sent on while an earlier one is parked, whatever has caused them.
+  const keepsOrder = () =>
+    definition.order === 'stream' || context.backlogs?.of(command.queue)?.policy.limits?.each?.atOnce === 1;
   const keyOf = (record: LogRecord) => (keepsOrder() ? record.key : correlationKey(record));
   const consumer = createEventConsumer(context, { group, events: [event], keyOf, wants, handle, finish });
   return {
@@ -88,11 +90,11 @@ export function createReaction(definition: ReactionDefinition, group: string, co
         .map((record) => ({ record, hasCommand: due.get(record.envelope.id) === true }));
     },
     async resend(records) {
-      const made = await Promise.all((await open(records)).map(toCommand));
-      const commands = made.filter((each) => typeof each === 'object');
-      if (commands[0]?.place) await context.tasks.publish(commands);
-      else if (commands.length > 0) await context.store.append([], { tasks: commands });
-      return commands.length;
+      const opened = await open(records);
+      const made = await Promise.all(opened.map(async (record) => ({ record, task: await toCommand(record) })));
+      const lost = made.flatMap(({ record, task }) => (typeof task === 'object' ? { record, task } : []));
+      await sender.resend(lost);
+      return lost.length;
     },
     recovery: {
       async review(review) {
@@ -109,11 +111,12 @@ export function createReaction(definition: ReactionDefinition, group: string, co
 }
 
 /** Returns the function that makes the command for an event, or says why there is none. */
-function commandMaker({ event, commandIn, toData, worker }: ReactionDefinition, group: string, context: PartContext) {
+function commandMaker(definition: ReactionDefinition, group: string, context: PartContext) {
+  const { event, commandIn, toData, worker, order } = definition;
   const command = commandIn(context.contract.service);
   const decoder = new Decoder([event]);
-  const findPlace = () => context.backlogs?.of(command.queue)?.policy.place;
-  return async ({ envelope, at, offset }: LogRecord): Promise<PlacedTask | 'left-out' | 'expired'> => {
+  return async (record: LogRecord): Promise<PlacedTask | 'left-out' | 'expired'> => {
+    const { envelope } = record;
     const { time } = envelope;
     const made = toData(decoder.check(envelope).data, { time });
     // A recovery may publish an old event again. Each reaction had read it before the horizon passed it.
@@ -122,13 +125,38 @@ function commandMaker({ event, commandIn, toData, worker }: ReactionDefinition, 
     // The command of a reaction's own worker carries the event, whose newest version `writeOld` might not be able to.
     const isNewest = worker !== undefined && envelope.type === wireType(event.definition);
     const sent = isNewest ? { ...command, definition: { ...command.definition, writeOld: undefined } } : command;
-    const sequence = [Math.floor(at), offset].map((each) => String(each).padStart(15, '0')).join('-');
     const data = checkMadeData(command, made, [event]);
-    const attributes = { sequence, ...(context.retention && { causedat: time }) };
-    const task = commandTask(context, sent as CommandType, data, { ...addressOf(group, envelope), attributes });
-    const place = findPlace()?.(data, task.envelope);
+    const address = addressOf(group, envelope);
+    const place = findPlace(context.backlogs?.of(command.queue)?.policy, order, data, address);
+    const attributes = { ...orderOf(group, record, order, place), ...(context.retention && { causedat: time }) };
+    const task = commandTask(context, sent as CommandType, data, { ...address, attributes });
     return place ? { ...task, place } : task;
   };
+}
+
+/**
+ * Returns the place of a command that gets its row straight from the reaction.
+ * @param policy is that of the command's worker, if the reaction's own service has it
+ */
+function findPlace(
+  policy: Policy | undefined,
+  order: Order,
+  data: unknown,
+  address: { tenant?: string },
+): Place | undefined {
+  if (policy?.place) return policy.place(data, address);
+  return policy && order === 'stream' ? toUsualPlace(address) : undefined;
+}
+
+/** A key that keeps the order takes the place of the stream, so that the other keys of a stream do not wait for it. */
+function orderOf(group: string, record: LogRecord, order: Order, place: Place | undefined): BacklogAttributes {
+  const isSerial = order === 'stream' && !place?.inOrder;
+  return toStreamAttributes({
+    stream: streamOf(group, record.key),
+    position: positionOf(record),
+    at: record.at,
+    isSerial,
+  });
 }
 
 function addressOf(group: string, { id, correlationid, traceparent, tenant }: LogRecord['envelope']) {

@@ -32,7 +32,7 @@ export function consumeCommands<Command extends CommandType>(
       return Promise.reject(obeyProvider(error, now, { waitedMs }).error ?? withHold(error));
     };
     const call = async () => handle(command, facts, envelope);
-    return retryByAge(runtime, envelope, () => call().catch(obey));
+    return retryByAge(runtime, envelope, () => call().catch(obey), turn);
   };
   return startConsumers(context, commands, handleInTurn, withdrawals);
 }

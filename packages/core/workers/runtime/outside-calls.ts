@@ -126,6 +126,7 @@ async function recordFailure(service: WorkerContext, call: Call, before: Receipt
   const next = afterFailure(error, backoffFor(before.backoff, time) ?? {}, {
     policy,
     hasNoAttemptLimit,
+    holdsOthers: call.turn.holdsOthers,
     copy,
     now,
     random,

@@ -14,7 +14,8 @@ export async function setPause(store: Backlogs, worker: string, pause: Pause | u
 
 /** Ends the waits that a provider has asked for: those of the worker, of its keys and of its commands. */
 export async function liftHolds(store: Backlogs, worker: string): Promise<void> {
-  const { now } = await store.stepBacklog(worker, {});
-  const state: StateChange = { held: null, keyHeldUntil: null, liftedAt: now };
+  const { now, aheadMs } = await store.stepBacklog(worker, {});
+  // The waits in receipts are compared with this time, and they go by the clocks of the processes.
+  const state: StateChange = { held: null, keyHeldUntil: null, liftedAt: now - aheadMs };
   await store.stepBacklog(worker, { lift: 'provider' satisfies WaitsFor, state });
 }

@@ -1,7 +1,7 @@
 import type { CommandType, DataOf } from '@tradewind/messages/contract.ts';
 import { scopedText } from '@tradewind/messages/tenant.ts';
 import type { Policy } from '../../commands/runtime/backlog/backlog.ts';
-import { digest } from '../../commands/runtime/backlog/rows.ts';
+import { digest } from '../../commands/runtime/backlog/digest.ts';
 import { LAST_PRIORITY, toUsualPlace, USUAL_PRIORITY } from '../../commands/runtime/backlog/turn.ts';
 import type { PartContext } from '../../parts/part.ts';
 import type { Limits } from '../limits.ts';

@@ -43,6 +43,8 @@ interface Circumstances {
   policy: RetryPolicy | undefined;
   /** Whether the worker declares no attempts. */
   hasNoAttemptLimit: boolean | undefined;
+  /** Whether later commands wait for this one. */
+  holdsOthers?: boolean | undefined;
   copy: Copy;
   now: number;
   random: Random;
@@ -94,11 +96,11 @@ function afterAttempt(
     since,
     dead,
   }: { cause: unknown; reason: string; failed: number; since: number; dead?: string },
-  { policy, hasNoAttemptLimit, copy, now, random }: Circumstances,
+  { policy, hasNoAttemptLimit, holdsOthers, copy, now, random }: Circumstances,
   again: (waitMs: number, counts: Partial<Backoff>, uncounted: boolean) => Next,
 ): Next {
   const retry = policy ?? DEFAULT_RETRY;
-  if (hasNoAttemptLimit ? isWorthTrying(copy.id, now - since) : failed < retry.attempts)
+  if (hasNoAttemptLimit ? isWorthTrying(copy.id, now - since, holdsOthers) : failed < retry.attempts)
     return again(Math.ceil(retryDelay(retry, failed, random)), { failed, since }, Boolean(hasNoAttemptLimit || policy));
   const declared = policy ? `attempt ${failed} of ${policy.attempts} failed: ` : '';
   return {

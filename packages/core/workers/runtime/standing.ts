@@ -15,7 +15,13 @@ const MAY_START: Record<string, Wait> = {
   provider: 'provider',
   retry: 'retry',
 };
-const OTHERS: Record<string, Wait> = { call: 'call', command: 'call', suspects: 'suspects', server: 'server' };
+const OTHERS: Record<string, Wait> = {
+  call: 'call',
+  command: 'call',
+  earlier: 'earlier',
+  suspects: 'suspects',
+  server: 'server',
+};
 
 export interface WorkerPorts {
   store: Backlogs;
@@ -32,14 +38,14 @@ export async function readStandings({ store, backlogs }: WorkerPorts, queues: st
     const mayStart = summary.since !== null && !isClosed(summary.state, summary.now);
     const view = mayStart ? await store.stepBacklog(worker, { want: MOST_ASKED }) : undefined;
     const startable = view ? choose(view, backlogs?.of(worker)?.policy.limits ?? {}, Infinity).ids.length : 0;
-    return { report: toReport(worker, summary, startable), running: summary.held, now: summary.now };
+    return { report: toReport(worker, summary, startable), running: summary.held, now: summary.now - summary.aheadMs };
   };
   return Promise.all((await store.summarizeBacklogs(queues)).map(read));
 }
 
 /** @param startable how many of the rows would start if a process had slots for them */
 export function toReport(worker: string, summary: BacklogSummary, startable: number): WorkerReport {
-  const { now, counts, since, error } = summary;
+  const { now, aheadMs, counts, since, error } = summary;
   const [state, commands] = [summary.state as WorkerState, Object.values(counts).reduce((sum, each) => sum + each, 0)];
   const status = statusOf(state, now);
   const waits = isClosed(state, now)
@@ -48,16 +54,17 @@ export function toReport(worker: string, summary: BacklogSummary, startable: num
   return {
     worker,
     status,
-    ...describeStatus(state, status),
-    ...(since !== null && { waiting: { commands, since: toTime(since), for: waits } }),
+    ...describeStatus(state, status, aheadMs),
+    ...(since !== null && { waiting: { commands, since: toTime(since - aheadMs), for: waits } }),
     ...(error !== null && { lastError: error }),
   };
 }
 
-function describeStatus({ paused, held, probing }: WorkerState, status: WorkerReport['status']) {
-  if (paused) return { ...paused, since: toTime(paused.since) };
-  if (held && status === 'held') return { since: toTime(held.since), until: toTime(held.until) };
-  return probing && status === 'probing' ? { since: toTime(probing.since) } : {};
+function describeStatus({ paused, held, probing }: WorkerState, status: WorkerReport['status'], aheadMs: number) {
+  const show = (ms: number) => toTime(ms - aheadMs);
+  if (paused) return { ...paused, since: show(paused.since) };
+  if (held && status === 'held') return { since: show(held.since), until: show(held.until) };
+  return probing && status === 'probing' ? { since: show(probing.since) } : {};
 }
 
 function countWaits(counts: BacklogSummary['counts'], startable: number, isOutage: boolean) {

@@ -87,6 +87,7 @@ function levelRules(owns: Ownership, service: DeclaredService): Rule[] {
       ...ofKinds([receipt, failure], (key) => `${owns.commandId(key)} or ${key} !~ '/' and (${namesTenant})`),
     },
     { what: 'dead letters', ...ofKinds([archivedLetter, supersededLetter], () => owns.message('data', 'envelope')) },
+    { what: 'notes of consumers', ...ofKinds([LEVEL_KINDS.lastSent], (key) => owns.scopedId(key)) },
     { what: 'notes of erasures', ...ofKinds([LEVEL_KINDS.leftCopies], (key) => owns.scopedId(key)) },
     { what: 'unique values', ...ofKinds([uniqueHolding], (key) => owns.stream(key, service)) },
     {

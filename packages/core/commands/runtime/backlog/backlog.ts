@@ -26,13 +26,15 @@ import {
 } from './rows.ts';
 import { CallSlots } from './slots.ts';
 import { isClosed } from './state.ts';
+import { StreamEntrance } from './stream-entrance.ts';
+import { findStreamPlace } from './stream-place.ts';
 import type { Place, PlacedTask, Retry, Turn, TurnDelivery } from './turn.ts';
 
 // This file is the way of a command through its backlog, from top to bottom. The README beside it has the outline.
 
 /** A call that still runs at this age gets a row, since a broker takes back a delivery that seems to hang. */
 const LONG_CALL_MS = 60_000;
-/** Consumers compete for a queue, so a command waits this long for an earlier one that another process has taken. */
+/** Consumers compete for a queue, so a command that names no predecessor waits this long for one that another process has taken. */
 const OVERTAKES_BY_MS = 250;
 const POLL_MS = 1_000;
 /** A longer id would not fit into an index. */
@@ -111,7 +113,7 @@ export class Backlog {
   }
 
   async consume(options: { prefetch: number }, handle: Handle): Promise<Consumer> {
-    const [holder, { tasks, runtime }, name] = [this.#holder, this.#ports, this.#queue];
+    const [holder, { store, tasks, runtime }, name] = [this.#holder, this.#ports, this.#queue];
     const slots = (this.#slots = new CallSlots(options.prefetch, holder, runtime.clock));
     const stopping = new AbortController();
     holder.claimFor({
@@ -135,8 +137,12 @@ export class Backlog {
       await Promise.all(this.#running);
       await holder.leave();
     };
+    const isEmpty = () => holder.state !== undefined && holder.size === 0;
+    const entrance = new StreamEntrance({ queue: name, store, clock: runtime.clock, isEmpty });
+    const receive = (delivery: Delivery) =>
+      entrance.admit(delivery, (isClear) => this.#receive(delivery, isClear, slots, handle));
     const consumer = await tasks
-      .consume(name, options, (delivery) => this.#receive(delivery, slots, handle))
+      .consume(name, options, receive)
       .catch((error: unknown) => stop().then(() => Promise.reject(error)));
     return { stop: () => stop(consumer) };
   }
@@ -157,11 +163,10 @@ export class Backlog {
   }
 
   /** 1. A message comes. Its command is called at once if nothing holds it back, and no row is due before it. */
-  async #receive(delivery: Delivery, slots: CallSlots, handle: Handle): Promise<DeliveryOutcome> {
-    const { resent, series } = delivery.envelope as Envelope & BacklogAttributes;
+  async #receive(delivery: Delivery, isClear: boolean, slots: CallSlots, handle: Handle): Promise<DeliveryOutcome> {
     if (isNotice(delivery.envelope)) return handle(delivery);
     if (!this.#holder.state) await this.#holder.firstStep;
-    const mayPass = this.#takesDirect && !resent && series === undefined;
+    const mayPass = isClear && this.#takesDirect && !isKeptAnyway(delivery.envelope);
     if (mayPass && (slots.takeIfFree() || (await slots.wait()))) return this.#runDirect(delivery, slots, handle);
     const turn: Turn = { type: 'none', isFirst: false, hasLease: () => false, begin: () => undefined };
     return this.#keep(delivery, turn, await handle({ ...delivery, turn }).catch(retryAfterError));
@@ -239,10 +244,11 @@ export class Backlog {
       isFirst: notes.retries === 0 && !(task.envelope as Envelope & BacklogAttributes).resent,
     };
     slots.take();
-    const { dead } = notes;
-    const called = this.#calls.run(type, call, async (turn) =>
-      dead ? { type: 'dead', ...dead } : handle({ ...delivery, turn }),
-    );
+    const { dead, waitedForEarlierMs } = notes;
+    const called = this.#calls.run(type, call, async (turn) => {
+      Object.assign(turn, { holdsOthers: row.holdsOthers, waitedForEarlierMs });
+      return dead ? { type: 'dead', ...dead } : handle({ ...delivery, turn });
+    });
     const outcome = await called.outcome;
     slots.give();
     await this.#settle(delivery, outcome, notes, { turn: called.turn, row });
@@ -283,9 +289,10 @@ export class Backlog {
     inOrder = false,
   ): Promise<Wait | typeof DONE> {
     const late: BacklogAttributes = { late: true };
-    const told = inOrder
-      ? { envelope: { ...envelope, ...late }, reason: `${reason}\n(${RUNS_LATE})` }
-      : { envelope, reason };
+    const told =
+      inOrder || findStreamPlace(envelope)?.isSerial
+        ? { envelope: { ...envelope, ...late }, reason: `${reason}\n(${RUNS_LATE})` }
+        : { envelope, reason };
     try {
       await this.#ports.tasks.addDeadLetter(this.#queue, { exchange, routingKey, attempts, ...told });
       return DONE;
@@ -302,6 +309,11 @@ export class Backlog {
   }
 }
 
-function mayBeOvertaken({ id, inOrder, series }: NewRow): boolean {
-  return (inOrder || series !== undefined) && isSentOnce(id);
+function isKeptAnyway({ resent, series }: Envelope & BacklogAttributes): boolean {
+  return resent === true || series !== undefined;
+}
+
+function mayBeOvertaken({ id, inOrder, isSerial, series, task }: NewRow): boolean {
+  const isLinked = (task.envelope as BacklogAttributes).serial === true;
+  return (inOrder || isSerial === true || series !== undefined) && isSentOnce(id) && !isLinked;
 }

@@ -1,36 +1,62 @@
 import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Consumer, Tasks } from '@tradewind/tasks/port.ts';
 import { Backlog, type BacklogPorts } from './backlog.ts';
+import { findStreamPlace } from './stream-place.ts';
 
 const POLL_MS = 5_000;
 const NOTHING: Consumer = { stop: async () => undefined };
 
+type Handle = Parameters<Tasks['consume']>[2];
+
 /**
- * Consumes a queue whose commands never wait as rows, and also takes the rows that a worker of another release has left there.
- * That worker may add some for as long as it runs.
+ * Consumes the queue of an aggregate. Only a command that keeps the order of its stream can wait as a row there, so the backlog
+ * opens with the first of those. It also opens for rows that another process has left, such as a worker of another release.
  */
 export async function consumeWithLeftRows(
   ports: BacklogPorts,
   ...[queue, options, handle]: Parameters<Tasks['consume']>
 ): Promise<Consumer> {
   const { store, tasks, runtime } = ports;
-  const messages = await tasks.consume(queue, options, handle);
-  let rows: Consumer | undefined;
+  let opening: Promise<{ rows: Consumer; receive: Handle }> | undefined;
+  const open = () => (opening ??= openBacklog(ports, queue, options, handle));
+  const messages = await tasks.consume(queue, options, (delivery) =>
+    findStreamPlace(delivery.envelope)?.isSerial ? open().then(({ receive }) => receive(delivery)) : handle(delivery),
+  );
+  let hasLifted = false;
   async function run(): Promise<void> {
-    if (rows || (await store.stepBacklog(queue, {})).size === 0) return;
+    if (hasLifted || (await store.stepBacklog(queue, {})).size === 0) return;
     await store.stepBacklog(queue, { lift: 'provider' });
-    rows = await new Backlog(queue, {}, onlyForRows(ports)).consume(options, handle);
+    hasLifted = true;
+    await open();
   }
   const timing = { kind: 'backlog', name: queue, everyMs: POLL_MS } as const;
   const job = startJob(runtime.clock, { ...timing, run, onError: () => undefined });
-  return { stop: async () => void (await Promise.all([messages.stop(), job.stop().then(() => rows?.stop())])) };
+  return {
+    async stop() {
+      await Promise.all([messages.stop(), job.stop()]);
+      await (await opening)?.rows.stop();
+    },
+  };
 }
 
-/** A pause is meant for the worker's provider. It keeps no row back here, and stays stored for a rollback. */
-function onlyForRows({ store, tasks, ...others }: BacklogPorts): BacklogPorts {
-  return {
+/**
+ * Opens a backlog that gets its messages through `receive`. A pause is meant for a worker's provider. It keeps no row back here, and
+ * stays stored for a rollback.
+ */
+async function openBacklog(
+  { store, tasks, ...others }: BacklogPorts,
+  ...[queue, options, handle]: Parameters<Tasks['consume']>
+): Promise<{ rows: Consumer; receive: Handle }> {
+  let receive = handle;
+  const consume: Tasks['consume'] = async (_queue, _options, ofBacklog) => {
+    receive = ofBacklog;
+    return NOTHING;
+  };
+  const ports: BacklogPorts = {
     ...others,
     store: { ...store, stepBacklog: async (...given) => ({ ...(await store.stepBacklog(...given)), state: {} }) },
-    tasks: { ...tasks, consume: async () => NOTHING },
+    tasks: { ...tasks, consume },
   };
+  const rows = await new Backlog(queue, {}, ports).consume(options, handle);
+  return { rows, receive };
 }

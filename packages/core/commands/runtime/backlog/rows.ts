@@ -1,10 +1,11 @@
-import { createHash } from 'node:crypto';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { FREE_LANE, type ClaimedRow, type NewRow, type Waiting } from '@tradewind/event-store/backlog.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { DEFAULT_RETRY, type Delivery, type DeliveryOutcome } from '@tradewind/tasks/port.ts';
 import { decideSettlement, type AttemptCounts } from '@tradewind/tasks/settlement.ts';
 import { toDetail, type BacklogAttributes } from '../../engine-events.ts';
+import { digest } from './digest.ts';
+import { findStreamPlace } from './stream-place.ts';
 import { toUsualPlace, USUAL_PRIORITY, type Place, type Retry, type WaitsFor } from './turn.ts';
 
 // This file decides what a command's row says.
@@ -19,6 +20,8 @@ export interface Notes extends AttemptCounts {
   priority: number;
   error?: string | undefined;
   failedAt?: number | undefined;
+  /** How long the row has waited for a predecessor that has no row. */
+  waitedForEarlierMs?: number;
   /** Set for a command that has failed for good, and whose dead letter the broker has not taken yet. */
   dead?: { reason: string; attempts: number };
 }
@@ -71,11 +74,19 @@ export function decideFate(
   const { delayMs: waitMs, attempt, retries, reason } = settlement;
   const [{ postponed }, waitsFor] = [outcome as Retry, waitsForOf(outcome as Retry)];
   const failure = { attempt, retries, error: toDetail(reason), failedAt: clock.now() };
-  const notes = postponed ? before : { priority: before.priority, ...failure };
+  const notes = postponed ? addWait(before, waitsFor, waitMs) : { ...withoutAttempts(before), ...failure };
   // Nothing was learned about a row that was sent ahead, so it is sent ahead again.
   if (row?.lane === FREE_LANE && !postponed)
     return { type: 'wait', lane: FREE_LANE, waitMs, waitsFor: row.waitsFor, notes };
   return { type: 'wait', lane: laneOf(notes.priority, waitsFor), waitMs, waitsFor, notes };
+}
+
+function addWait(notes: Notes, waitsFor: WaitsFor, waitMs: number): Notes {
+  return waitsFor === 'earlier' ? { ...notes, waitedForEarlierMs: (notes.waitedForEarlierMs ?? 0) + waitMs } : notes;
+}
+
+function withoutAttempts({ priority, waitedForEarlierMs }: Notes): Pick<Notes, 'priority' | 'waitedForEarlierMs'> {
+  return { priority, ...(waitedForEarlierMs && { waitedForEarlierMs }) };
 }
 
 export function keyOf(envelope: Envelope, place: Place | undefined): string {
@@ -87,18 +98,17 @@ export function toNewRow(
   place: Place | undefined,
   { lane, waitMs, waitsFor, notes }: Wait,
 ): NewRow {
-  const { id, time, series, sequence } = envelope;
-  const [key, sentAt] = [keyOf(envelope, place), Date.parse(time) || 0];
-  const [, rank = sentAt, tie] = (/^(\d{1,16})-(\d{1,16})$/.exec(String(sequence)) ?? []).map(Number);
+  const { id, series } = envelope;
+  const key = keyOf(envelope, place);
+  const inOrder = place?.inOrder === true;
   const inSeries = place?.yields ? key : series && digest(String(series));
-  const message = { task: { exchange, routingKey, envelope }, sentAt, redelivered };
+  const message = { task: { exchange, routingKey, envelope }, sentAt: sentAtOf(envelope), redelivered };
   return {
     id,
     ...message,
     key,
-    inOrder: place?.inOrder === true,
-    rank,
-    tie,
+    inOrder,
+    ...orderOf(envelope, inOrder),
     series: inSeries,
     lane,
     waitMs,
@@ -107,8 +117,20 @@ export function toNewRow(
   };
 }
 
-type Sent = { envelope: Envelope & BacklogAttributes; redelivered?: boolean };
-
-export function digest(text: string): string {
-  return text && createHash('sha256').update(text).digest('base64url').slice(0, 16);
+/** A row keeps the message that was sent first. A copy that follows its original is the later one, whatever the clocks say. */
+function sentAtOf({ id, time, follows }: Sent['envelope']): number {
+  return follows === id ? Number.MAX_SAFE_INTEGER : Date.parse(time) || 0;
 }
+
+/**
+ * The command of a saga or a schedule has no position. Where a key keeps the order, a row waits for the rest of its stream only if
+ * its predecessor may still be on its way.
+ */
+function orderOf(envelope: Sent['envelope'], inOrder: boolean): Pick<NewRow, 'rank' | 'tie' | 'stream' | 'isSerial'> {
+  const place = findStreamPlace(envelope);
+  if (!place) return { rank: Date.parse(envelope.time) || 0 };
+  const { at, position, stream, isSerial } = place;
+  return { rank: at, tie: position, stream, isSerial: isSerial && (!inOrder || envelope.follows !== undefined) };
+}
+
+type Sent = { envelope: Envelope & BacklogAttributes; redelivered?: boolean };

@@ -5,9 +5,10 @@ import type { Delivery, DeliveryOutcome, Task } from '@tradewind/tasks/port.ts';
 
 /**
  * What a command can wait for: its `turn` under the limits, a `retry` after a failed call, the time that its `provider` has
- * asked for, a `server` of its own service, another `call` for it, the `command` that it undoes, or the trials of `suspects`.
+ * asked for, a `server` of its own service, another `call` for it, the `command` that it undoes, an `earlier` command of
+ * its stream, or the trials of `suspects`.
  */
-export type WaitsFor = 'turn' | 'retry' | 'provider' | 'server' | 'call' | 'command' | 'suspects';
+export type WaitsFor = 'turn' | 'retry' | 'provider' | 'server' | 'call' | 'command' | 'earlier' | 'suspects';
 
 /** Where a command stands among those of its worker. Only its data can tell, which a backlog sees sealed. */
 export interface Place {
@@ -40,6 +41,10 @@ export interface Turn {
   readonly isFirst: boolean;
   /** The waits that began before this time are over. */
   readonly liftedAt?: number | undefined;
+  /** Set if the command has failed, and later ones wait for it. Its age then makes no dead letter of it. */
+  holdsOthers?: boolean;
+  /** How long the command has waited for a predecessor that has no row. */
+  waitedForEarlierMs?: number | undefined;
   /** The handler sets this once it has read the command. */
   place?: Place | undefined;
   /** A number that is higher than that of each earlier claim of the worker, if each of its calls has a row. */
