@@ -10,13 +10,8 @@ interface KnownFault {
   given?(trial: Trial, finding: Finding): boolean;
 }
 
-const ORDER = 'effects-keep-the-order-of-their-stream';
 const LEDGER_VIEWS = 'views-equal-their-fold';
 const RELEASE = 'a-release-serves-what-its-code-computes';
-
-function hasFault(kind: string) {
-  return ({ plan }: Trial) => plan?.faults.some((fault) => fault.kind === kind) === true;
-}
 
 function needsRows({ design }: Trial): boolean {
   return partsOf(design, 'view').some(({ sources }) => sources.some(({ needsRow }) => needsRow));
@@ -47,10 +42,6 @@ export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'view-loses-later-event', oracle: 'a-view-loses-no-event', traits: ['needs-a-row'] },
   { name: 'view-loses-later-event', oracle: LEDGER_VIEWS, given: says(/was read before the older/) },
   { name: 'view-needs-rows-in-any-order', oracle: 'views-ignore-the-order-of-keys', given: needsRows },
-  { name: 'reaction-keeps-older-value', oracle: ORDER, traits: ['by-default'] },
-  { name: 'clock-set-back-reorders', oracle: ORDER, given: hasFault('database-clock-jump') },
-  { name: 'clock-set-back-reorders', oracle: 'keys-keep-their-order', given: hasFault('database-clock-jump') },
-  { name: 'urgent-waits-behind-its-key', oracle: 'urgent-commands-go-first', traits: ['behind-its-key'] },
   {
     name: 'undo-differs-from-its-step',
     oracle: 'an-undo-matches-its-step',
