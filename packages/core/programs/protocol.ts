@@ -40,6 +40,12 @@ export const commandAttributes = z.object({
   datacontenttype: z.literal('application/json'),
   undoes: z.string().optional().describe('For a compensation, the key of the command that it undoes.'),
   tenant,
+  fencingtoken: z
+    .string()
+    .optional()
+    .describe(
+      'With limits: a decimal number that is higher than that of each earlier call for the same key of the limits.',
+    ),
   traceparent: z.string().optional().describe('W3C trace context. It differs between repeats.'),
 });
 
@@ -62,11 +68,13 @@ export interface CommandCall {
   correlationid: string;
   undoes?: string | undefined;
   tenant?: string | undefined;
+  fencingToken?: number | undefined;
   traceparent?: string | undefined;
 }
 
 /** Returns the CloudEvent in which a program gets a command. */
-export function toCommandEvent({ command, data, key, correlationid, undoes, tenant, traceparent }: CommandCall) {
+export function toCommandEvent(call: CommandCall) {
+  const { command, data, key, correlationid, undoes, tenant, fencingToken, traceparent } = call;
   const attributes: z.infer<typeof commandAttributes> = {
     specversion: '1.0',
     id: key,
@@ -75,6 +83,8 @@ export function toCommandEvent({ command, data, key, correlationid, undoes, tena
     datacontenttype: 'application/json',
     undoes,
     tenant,
+    // A number of CloudEvents has only 32 bits.
+    ...(fencingToken !== undefined && { fencingtoken: String(fencingToken) }),
     traceparent,
   };
   return { ...attributes, ...toWritten(command.definition, data) };

@@ -67,8 +67,11 @@ export function remote(contract: Contract, options: RemoteOptions = {}): Declare
         ...calls,
         limits: limits && limitsFor(command, limits),
         uses: [client],
-        run: (data: unknown, { use, key, undoes, tenant, signal, lineage }) =>
-          use(client).perform({ correlationid: key, ...lineage, command, data, key, undoes, tenant }, signal),
+        run: (data: unknown, { use, key, undoes, tenant, signal, fencingToken, lineage }) =>
+          use(client).perform(
+            { correlationid: key, ...lineage, command, data, key, undoes, tenant, fencingToken },
+            signal,
+          ),
       }),
       handling,
     })),

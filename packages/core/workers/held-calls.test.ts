@@ -162,6 +162,17 @@ describe('a process that is cut off from its database', () => {
   });
 });
 
+test("commands in which no key is found are all run in spite of keep: 'latest', and are reported", async () => {
+  const by = (data: Price) => (data as Price & { sku: string }).sku;
+  const replica = await bed.start(shop({ each: { by, atOnce: 1, keep: 'latest' } }));
+  for (const productId of 'abcd') await setPrice(replica, productId, 1);
+  await pass(5_000);
+  expect([ended.toSorted(), bed.warnings]).toEqual([
+    ['a 1', 'b 1', 'c 1', 'd 1'],
+    [expect.stringMatching('gives undefined')],
+  ]);
+});
+
 test("each call of a key gets a higher fencing token, in any process, and after a restore of the worker's state", async () => {
   const declared = shop(IN_ORDER);
   const replica = await bed.start(declared);

@@ -22,6 +22,7 @@ const TOLD_AS_LOGGED = [
 const TOLD_FOR_EACH = new Map([
   ['worker-overdue', 'worker'],
   ['worker-lease-lost', 'worker'],
+  ['worker-key-missing', 'worker'],
   ['step-timed-out', 'step'],
 ]);
 

@@ -18,6 +18,7 @@ import type { WorkContext, Worked, WorkerDefinition, DeclaredWorker } from '../w
 import type { RunningWorker } from './call.ts';
 import { Confinement } from './confinement.ts';
 import { toUnusableAnswer } from './errors.ts';
+import { guardMissingKeys } from './missing-keys.ts';
 import { keyingOf, placeOf } from './place.ts';
 import type { WorkerPool } from './pool.ts';
 import { registerWorker } from './register.ts';
@@ -32,7 +33,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
   const commands = use(dispatcher) as CommandDispatcher<WorkerPool>;
   const { calls } = commands.service.workers;
   const { limits } = definition;
-  const place = placeOf({ definition, keyIn }, context);
+  const place = guardMissingKeys(placeOf({ definition, keyIn }, context), { name, definition, keyIn }, runtime.logger);
   context.backlogs?.open(command.queue, { limits, place, keying: keyingOf(limits) });
   const confinement = new Confinement(name, definition, context);
   const toExecution = (
