@@ -107,12 +107,12 @@ describe('a call that hangs', () => {
     return { replica, reasons };
   }
 
-  test('has its process replaced a minute after its deadline, and its key then goes on', async () => {
+  test('has its process replaced three minutes after its deadline, and its key then goes on', async () => {
     const declared = shop(IN_ORDER);
     const { replica, reasons } = await supervise(declared);
     takesMs = onlyFirstTakes(86_400_000);
     for (const cents of [1, 2]) await setPrice(replica, 'tea', cents);
-    await pass(61_000);
+    await pass(181_000);
     expect(reasons).toEqual([]);
     await pass(40_000);
     expect([reasons, ended]).toEqual([[expect.stringMatching(`${QUEUE} still runs`)], ['tea 1', 'tea 2']]);
@@ -123,7 +123,7 @@ describe('a call that hangs', () => {
     const { replica, reasons } = await supervise(shop(IN_ORDER));
     takesMs = (name) => (name === 'tea 1' ? 86_400_000 : 50);
     for (const cents of [1, 2]) await setPrice(replica, 'tea', cents);
-    await pass(900_000);
+    await pass(1_200_000);
     expect([reasons.length, ended, bed.warnings.at(-1)]).toEqual([
       5,
       ['tea 2'],

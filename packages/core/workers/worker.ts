@@ -33,7 +33,7 @@ export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http
   fencingToken?: number;
   /**
    * Aborts at the call's deadline, and when the process stops or has lost its lease. The call holds its key and its place until it
-   * has returned. If it still runs a minute after its deadline, its process is replaced.
+   * has returned. If it still runs 3 minutes after its deadline, its process is replaced.
    */
   signal: AbortSignal;
   /** The command's correlation id and trace context, to pass on to the external system. */

@@ -1720,6 +1720,14 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/turn.ts' {
     readonly liftedAt?: number | undefined;
     /** The handler sets this once it has read the command. */
     place?: Place | undefined;
+    /** A number that is higher than that of each earlier claim of the worker, if each of its calls has a row. */
+    readonly fencingToken?: number | undefined;
+    /** The handler sets this while its call runs. It is called if the command's row is lost with this process's lease. */
+    onLost?: (() => void) | undefined;
+    /** The handler sets this if it ends before its call, as at a stop. It resolves when that call has returned. */
+    runsOn?: Promise<void> | undefined;
+    /** Whether the command's row is certainly still this process's. */
+    hasLease(): boolean;
     /** Says that the call begins now. */
     begin(): void;
   }
@@ -2788,8 +2796,18 @@ declare module 'tradewind/internal/core/parts/runtime/shared-process.ts' {
   import { CacheBudget } from 'tradewind/internal/chassis/bytes/cache.ts';
   import type { Withdrawal } from 'tradewind/internal/core/commands/withdrawal.ts';
   import { CallGate } from 'tradewind/internal/core/parts/runtime/call-gate.ts';
+  /**
+   * Stops the process in order, so that a new one takes its place. Each topology has its own way.
+   * @param reason one line for a user
+   */
+  export type ReplaceProcess = (reason: string) => void;
+  interface Options {
+    isDebugged?: boolean | undefined;
+    replaceProcess?: ReplaceProcess | undefined;
+  }
   /** What the services that run in one process share. */
   export class SharedProcess {
+    #private;
     /** A call that ends the process ends those of all its services, so they have one gate. */
     readonly calls: CallGate;
     /** The memory for the cached states of all aggregates, sagas and schedules. */
@@ -2798,10 +2816,11 @@ declare module 'tradewind/internal/core/parts/runtime/shared-process.ts' {
     readonly noticeTakers: Map<string, (withdrawal: Withdrawal) => Promise<void>>;
     /** Whether a debugger may pause the process. A call that never ends then says nothing about its command. */
     readonly isDebugged: boolean;
-    constructor({ isDebugged }?: {
-      isDebugged?: boolean | undefined;
-    });
+    constructor({ isDebugged, replaceProcess }?: Options);
+    /** Has the process replaced, since code that nothing else can end hangs in it. Only the first call counts. */
+    replace(reason: string): void;
   }
+  export {};
 }
 
 declare module 'tradewind/internal/core/parts/settings.ts' {
@@ -6450,7 +6469,15 @@ declare module 'tradewind/internal/core/workers/worker.ts' {
     undoes: string | undefined;
     /** Set if the command was a dead letter, and later commands of its key may have run since. */
     isLate?: boolean;
-    /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
+    /**
+     * In a worker with `limits`, a number that is higher than that of each earlier call for the same key. The external system can
+     * keep the highest that it has seen, and refuse a call with a lower one.
+     */
+    fencingToken?: number;
+    /**
+     * Aborts at the call's deadline, and when the process stops or has lost its lease. The call holds its key and its place until it
+     * has returned. If it still runs 3 minutes after its deadline, its process is replaced.
+     */
     signal: AbortSignal;
     /** The command's correlation id and trace context, to pass on to the external system. */
     lineage?: Pick<Lineage, 'correlationid' | 'traceparent'>;
@@ -6461,7 +6488,7 @@ declare module 'tradewind/internal/core/workers/worker.ts' {
     uses?: readonly Part[];
     /** For a command with an `exchange` of its own: the worker's durable queue, and the patterns that bind it there. */
     queue?: WorkerQueue;
-    /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. Default 5 minutes. */
+    /** How long a call may take. Then its signal aborts, and it is tried again once it has returned. Default 5 minutes. */
     deadline?: Duration;
     /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
     limits?: Limits<DataOf<Command>>;
@@ -8278,6 +8305,11 @@ declare module 'tradewind/internal/platform/run/embed/types.ts' {
      * reload in development needs. `reuse` returns it. Default: another instance starts.
      */
     again?: 'replace' | 'reuse' | undefined;
+    /**
+     * Is called once if a call of a worker still runs 3 minutes after its deadline. It must end the process, since nothing else frees
+     * that call's key and place. Default: the process gets SIGTERM, and ends with exit code 1.
+     */
+    replaceProcess?: ((reason: string) => void) | undefined;
   }
   /** A system that runs in this process. */
   export interface Embedded {

@@ -30,7 +30,7 @@ export interface EmbedOptions<Adapters extends unknown[] = unknown[]> {
    */
   again?: 'replace' | 'reuse' | undefined;
   /**
-   * Is called once if a call of a worker still runs a minute after its deadline. It must end the process, since nothing else frees
+   * Is called once if a call of a worker still runs 3 minutes after its deadline. It must end the process, since nothing else frees
    * that call's key and place. Default: the process gets SIGTERM, and ends with exit code 1.
    */
   replaceProcess?: ((reason: string) => void) | undefined;

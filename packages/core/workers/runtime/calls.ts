@@ -22,8 +22,11 @@ const OVERDUE_AFTER_MS = 30_000;
 const STOP_AT_AGE_MS = 10_000;
 /** A stop waits this long for a call that it has aborted. */
 const RETURNS_WITHIN_MS = 250;
-/** A call that still runs this long after its deadline hangs. Only the end of its process can free its key and its place. */
-const HUNG_AFTER_MS = 60_000;
+/**
+ * A call that still runs this long after its deadline hangs. Only the end of its process can free its key and its place.
+ * The alert TradewindWorkerHangs fires before that.
+ */
+const HUNG_AFTER_MS = 180_000;
 
 export interface CallRequest {
   /** The worker's queue. */
