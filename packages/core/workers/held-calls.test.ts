@@ -107,12 +107,12 @@ describe('a call that hangs', () => {
     return { replica, reasons };
   }
 
-  test('has its process replaced a minute after its deadline, and its key then goes on', async () => {
+  test('has its process replaced three minutes after its deadline, and its key then goes on', async () => {
     const declared = shop(IN_ORDER);
     const { replica, reasons } = await supervise(declared);
     takesMs = onlyFirstTakes(86_400_000);
     for (const cents of [1, 2]) await setPrice(replica, 'tea', cents);
-    await pass(61_000);
+    await pass(181_000);
     expect(reasons).toEqual([]);
     await pass(40_000);
     expect([reasons, ended]).toEqual([[expect.stringMatching(`${QUEUE} still runs`)], ['tea 1', 'tea 2']]);
@@ -123,7 +123,7 @@ describe('a call that hangs', () => {
     const { replica, reasons } = await supervise(shop(IN_ORDER));
     takesMs = (name) => (name === 'tea 1' ? 86_400_000 : 50);
     for (const cents of [1, 2]) await setPrice(replica, 'tea', cents);
-    await pass(900_000);
+    await pass(1_200_000);
     expect([reasons.length, ended, bed.warnings.at(-1)]).toEqual([
       5,
       ['tea 2'],
@@ -160,6 +160,17 @@ describe('a process that is cut off from its database', () => {
     await pass(120_000);
     await expectLedgerToHold(bed, declared);
   });
+});
+
+test("commands in which no key is found are all run in spite of keep: 'latest', and are reported", async () => {
+  const by = (data: Price) => (data as Price & { sku: string }).sku;
+  const replica = await bed.start(shop({ each: { by, atOnce: 1, keep: 'latest' } }));
+  for (const productId of 'abcd') await setPrice(replica, productId, 1);
+  await pass(5_000);
+  expect([ended.toSorted(), bed.warnings]).toEqual([
+    ['a 1', 'b 1', 'c 1', 'd 1'],
+    [expect.stringMatching('gives undefined')],
+  ]);
 });
 
 test("each call of a key gets a higher fencing token, in any process, and after a restore of the worker's state", async () => {
