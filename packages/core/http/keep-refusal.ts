@@ -1,29 +1,23 @@
-import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
-import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
-import type { EventStore, StoredResponse } from '@tradewind/event-store/port.ts';
-import { Refusal } from '@tradewind/messages/decider.ts';
-
-interface Keeping {
-  store: EventStore;
-  keep(response: RouteResponse): StoredResponse;
-  problems: ProblemKinds;
-  requestId: string;
-  /** The codes of refusals that depend on the state, so that a later attempt could succeed. */
-  codes: readonly string[];
-}
+import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import type { PartContext } from '../parts/part.ts';
 
 /**
- * Stores a refusal as the response for the request's idempotency key. Otherwise an earlier attempt with that key, still
- * waiting in a stalled replica, could succeed after the client was told that nothing was done.
- * @throws any other error as it is.
+ * Stores the problem of a refusal as the response for the request's idempotency key. Otherwise an earlier attempt with that key,
+ * still waiting in a stalled replica, could succeed after the client was told that nothing was done.
+ * @throws CodedError `key-used` if that attempt has come first
  */
 export async function keepRefusal(
-  error: unknown,
-  { store, keep, problems, requestId, codes }: Keeping,
+  { store, personal }: Pick<PartContext, 'store' | 'personal'>,
+  problem: RouteResponse,
+  keep: (response: RouteResponse) => StoredResponse,
 ): Promise<RouteResponse> {
-  if (!(error instanceof Refusal && codes.includes(error.code))) throw error;
-  const { response } = mapErrorToProblem(error, problems, requestId);
-  await store.append([], { response: keep(response) });
-  return response;
+  await store.append([], { response: keep(personal ? withoutDetail(problem) : problem) });
+  return problem;
+}
+
+/** A refusal's text may quote a personal value. No event names its person, so no key could seal it, and no erasure would find it. */
+function withoutDetail(problem: RouteResponse): RouteResponse {
+  const fields = JSON.parse(String(problem.body)) as object;
+  return { ...problem, body: JSON.stringify({ ...fields, detail: undefined }) };
 }

@@ -194,10 +194,13 @@ export async function answerRefusals(request: RouteRequest, work: Promise<RouteR
     return await work;
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
-    const errors =
-      error instanceof ValueTaken ? [{ pointer: `/body/${error.field}`, detail: error.message }] : undefined;
-    const problem = new Problem(error.code, error.message, { errors });
-    return mapErrorToProblem(problem, error.code === 'id-expired' ? {} : { [error.code]: REFUSED }, request.requestId)
-      .response;
+    return toRefusalResponse(request, error);
   }
+}
+
+export function toRefusalResponse({ requestId }: RouteRequest, refusal: Refusal): RouteResponse {
+  const { code, message } = refusal;
+  const errors = refusal instanceof ValueTaken ? [{ pointer: `/body/${refusal.field}`, detail: message }] : undefined;
+  const problem = new Problem(code, message, { errors });
+  return mapErrorToProblem(problem, code === 'id-expired' ? {} : { [code]: REFUSED }, requestId).response;
 }

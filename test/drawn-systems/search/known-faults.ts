@@ -75,7 +75,6 @@ export const KNOWN_FAULTS: KnownFault[] = [
   })),
   { name: 'changed-helper-keeps-old-rows', oracle: RELEASE, traits: ['changed-helper'] },
   { name: 'changed-helper-keeps-old-rows', oracle: LEDGER_VIEWS, given: reweighsHelper },
-  { name: 'refused-request-takes-effect-later', oracle: 'a-refused-request-has-no-effect', traits: ['stalled'] },
   { name: 'harmless-edit-stops-start', oracle: 'a-harmless-release-starts', traits: ['linted'] },
 ];
 

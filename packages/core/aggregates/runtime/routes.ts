@@ -7,10 +7,12 @@ import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType, type Named } from '@tradewind/messages/contract.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { describeRoute } from '../../http/describe-route.ts';
+import { keepRefusal } from '../../http/keep-refusal.ts';
 import { checkOwner, type RouteSpec } from '../../http/route.ts';
 import { dependOn, toLiveRoute } from '../../http/runtime/live/live-route.ts';
 import { STREAMS } from '../../http/runtime/live/protocol.ts';
@@ -22,6 +24,7 @@ import {
   isAllowed,
   isOwnedBy,
   toLineage,
+  toRefusalResponse,
   WriteRequest,
   writtenSchema,
   type idParam,
@@ -91,13 +94,13 @@ export function createCommandRoute(
   const handle = (request: RouteRequest) => {
     const key = requireIdempotencyKey(request);
     const { id, data } = reader.read(request, context.runtime.random);
-    const answered = responses.respondOnce(
-      key,
-      context.runtime.clock.now(),
-      (keep) => decideAndAppend(context, { aggregate, route, request, id, command: command(data) }, keep),
-      remake,
-    );
-    return answerRefusals(request, answered);
+    const asked = { aggregate, route, request, id, command: command(data) };
+    const work = (keep: (response: RouteResponse) => StoredResponse) =>
+      decideAndAppend(context, asked, keep).catch((error: unknown) => {
+        if (!(error instanceof Refusal)) throw error;
+        return keepRefusal(context, toRefusalResponse(request, error), keep);
+      });
+    return answerRefusals(request, responses.respondOnce(key, context.runtime.clock.now(), work, remake));
   };
   const post = defineRoute({
     ...describeRoute(context, route, command.definition.summary || command.type),

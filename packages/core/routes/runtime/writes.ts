@@ -1,3 +1,4 @@
+import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import type { RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { refuseExpired } from '@tradewind/event-store/horizon.ts';
@@ -7,6 +8,7 @@ import { eventsOf } from '@tradewind/event-store/stream-pages.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { isAggregate, type Aggregate } from '../../aggregates/aggregate.ts';
 import { commitCommand, checkOwned, exists } from '../../aggregates/runtime/commit-command.ts';
@@ -86,9 +88,11 @@ export class RouteWrites {
       key,
       this.#context.runtime.clock.now(),
       (keep) =>
-        this.#write({ ...call, keep: (made) => keep(toStorable(made)) }, before).catch((error: unknown) =>
-          keepRefusal(error, { ...this.#kept, store: this.#context.store, keep, requestId: request.requestId }),
-        ),
+        this.#write({ ...call, keep: (made) => keep(toStorable(made)) }, before).catch((error: unknown) => {
+          const { codes, problems } = this.#kept;
+          if (!(error instanceof Refusal && codes.includes(error.code))) throw error;
+          return keepRefusal(this.#context, mapErrorToProblem(error, problems, request.requestId).response, keep);
+        }),
       (recovered) => this.#remake(recovered, call),
     );
     return response.headers?.['idempotent-replay']
