@@ -19,7 +19,7 @@ export const limitBugs: Mutant[] = [
     'retry-loses-its-place',
     'a command of a key with `atOnce: 1` waits for its retry behind the later ones',
     'rows.ts',
-    ['inOrder: place?.inOrder === true', 'inOrder: false'],
+    ['const inOrder = place?.inOrder === true', 'const inOrder = false'],
   ),
   inMailer(
     'oldest-row-first',

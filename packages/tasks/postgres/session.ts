@@ -9,17 +9,24 @@ const BEGIN = { name: 'tasks-begin', text: 'insert into tasks.sessions default v
 /** The longest delay of a retry, unless its queue's policy has a higher `maxDelayMs`. */
 const MAX_RETRY_WAIT_MS = 600_000;
 /**
- * The heartbeat statement. It also repairs times written by a clock that ran ahead: a heartbeat in the future, and a
- * retry that is due beyond the longest possible delay, are reset to now. And it deletes the claims that are done.
+ * The heartbeat statement. It also repairs times written by a clock that ran ahead. A heartbeat in the future shows how far
+ * the clock has gone back, and the retries move by as much. A retry that is due beyond the longest possible delay is reset
+ * to now. And it deletes the claims that are done.
  */
 export const BEAT = {
   name: 'tasks-beat',
   text: `
-    with before as (select beat_at from tasks.sessions where id = $1),
+    with before as (
+      select max(beat_at) filter (where id = $1) as beat_at, max(beat_at) - clock_timestamp() as set_back from tasks.sessions),
     beat as (update tasks.sessions set beat_at = clock_timestamp() where id = $1 or beat_at > clock_timestamp() returning id),
+    moved as (
+      update tasks.waiting set ready_at = greatest(now(), ready_at - (select set_back from before))
+      where ready_at > now() and (select set_back from before) > interval '0'
+    ),
     early as (
       update tasks.waiting w set ready_at = now() from tasks.queues q
-      where w.queue = q.id and w.ready_at > now() + greatest((q.retry->>'maxDelayMs')::float8, ${MAX_RETRY_WAIT_MS}) * interval '1 ms'
+      where (select set_back > interval '0' from before) is not true
+        and w.queue = q.id and w.ready_at > now() + greatest((q.retry->>'maxDelayMs')::float8, ${MAX_RETRY_WAIT_MS}) * interval '1 ms'
     ),
     done as (
       delete from tasks.messages m where m.session = $1 and ${isOneOfMessages('$3', '$4')}

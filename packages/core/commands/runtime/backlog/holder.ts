@@ -8,14 +8,13 @@ import {
 } from '@tradewind/event-store/backlog.ts';
 import type { AllBounds } from '../../../workers/limits.ts';
 import { choose, countRecentKeys, hasRate, WINDOW_MS, type Backlog, type Choice, type Share } from './choose.ts';
+import { ClockSteps } from './clock-steps.ts';
 import { lastTokenOf, tokenOf } from './fencing.ts';
 import { GRACE_MS, Lease, LEASE_MS, type Moment } from './lease.ts';
 import { isClosed, isRekeying, type StateChange, type WorkerState } from './state.ts';
 import { Steps, type Changes } from './steps.ts';
 
 const RENEW_AFTER_MS = 4_000;
-/** The store's clock may gain this much on the process's between two steps, without having been set. */
-const CLOCK_DRIFT_MS = 50;
 const AFTER_FAILURE_MS = 500;
 /** While over half of the slots are in use, a step waits this long for more calls to end, so that they share its statement. */
 const GATHER_MS = 10;
@@ -59,8 +58,9 @@ export class Holder {
   /** The slots that the step in flight may fill. */
   claiming = 0;
   readonly #options: Options;
+  readonly #clockSteps: ClockSteps;
   readonly #firstStep = Promise.withResolvers<void>();
-  /** When this process first saw that another's lease had ended, on its monotonic clock. */
+  /** From when on this process counts another's lease as ended, on its monotonic clock. */
   readonly #expiredSince = new Map<string, number>();
   #taker: Taker | undefined;
   #hasLeft = false;
@@ -68,14 +68,13 @@ export class Holder {
   #last: { view: BacklogView; askedAt: number; answeredAt: number; isSure: boolean } | undefined;
   #id: string | undefined;
   #renewAt = Infinity;
-  /** Until when no row is claimed since the store's clock has stepped forward, on the monotonic clock. */
-  #restsUntil = -Infinity;
   #cancelTimer: (() => void) | undefined;
   #cancelGathering: (() => void) | undefined;
 
   constructor(options: Options) {
     this.#options = options;
     this.lease = new Lease(options.runtime.clock);
+    this.#clockSteps = new ClockSteps(options.runtime.clock);
   }
 
   /** Undefined until the first step has succeeded. */
@@ -178,7 +177,7 @@ export class Holder {
     if (step.holder) this.#renewAt = askedAt + RENEW_AFTER_MS;
     try {
       const view = await store.stepBacklog(queue, step);
-      this.#noteClockStep(view);
+      this.#clockSteps.note(view, askedAt);
       this.#last = { view: { ...view, claimed: [] }, askedAt, answeredAt: runtime.clock.elapsed(), isSure: true };
       this.#takeRows(step, view, asked);
     } catch (err) {
@@ -193,14 +192,6 @@ export class Holder {
       this.#taker?.stepped();
       this.#sleep();
     }
-  }
-
-  /** After a step forward, the calls of the last second seem older than they are. So a worker with a rate waits for that second. */
-  #noteClockStep({ now }: BacklogView): void {
-    const { limits, runtime } = this.#options;
-    if (!this.#last || !hasRate(limits)) return;
-    const latest = this.#last.view.now + runtime.clock.elapsed() - this.#last.askedAt;
-    if (now > latest + CLOCK_DRIFT_MS) this.#restsUntil = runtime.clock.elapsed() + WINDOW_MS;
   }
 
   /** Notes which rows a step has left to this process, and starts those that it has claimed. */
@@ -249,7 +240,7 @@ export class Holder {
 
   #choose(slots: number, removed: string[] = []): Choice {
     const { limits, keying, runtime } = this.#options;
-    const restMs = this.#restsUntil - runtime.clock.elapsed();
+    const restMs = hasRate(limits) ? this.#clockSteps.ratesHoldFrom - runtime.clock.elapsed() : 0;
     if (restMs > 0) return { ids: [], isProbe: false, againAt: this.now + restMs };
     const known = this.#known(removed);
     // The processes of the release before would give the rows their old keys.
@@ -325,8 +316,8 @@ export class Holder {
       if (!others.has(holder) || untilOf(holder) > now) this.#expiredSince.delete(holder);
     const waits = [...others].map((holder) => {
       if (untilOf(holder) > now) return untilOf(holder) - this.now;
-      this.#expiredSince.set(holder, this.#expiredSince.get(holder) ?? at);
-      return (this.#expiredSince.get(holder) ?? at) + GRACE_MS - at;
+      const since = this.#expiredSince.getOrInsert(holder, Math.max(at, this.#clockSteps.leasesHoldFrom));
+      return since + GRACE_MS - at;
     });
     return Math.min(...waits);
   }
