@@ -47,7 +47,7 @@ export function partsIn(routes: readonly RouteName[]) {
   const personal = find('POST', /^\/personal-data\/([^/{]+)\/erasures$/);
   const searchable = find('GET', /^\/personal-data\/([^/{]+)\/events$/);
   const archives = find('POST', /^\/dead-letters\/([^/{]+)\/archive$/);
-  const withWorkers = find('POST', /^\/worker-states\/([^/{]+)\/pause$/);
+  const withWorkers = find('GET', /^\/worker-states\/([^/{]+)$/);
   const aggregates = find('GET', /^\/aggregates\/([^/{]+\.[^/{]+)\/\{id\}$/);
   const sources = groups.some((name) => name.includes('.source.'))
     ? find('POST', /^\/sources\/([^/{]+)\/records$/)

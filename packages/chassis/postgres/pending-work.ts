@@ -24,6 +24,8 @@ export interface WorkClause {
    * each row with the JSON of `detail`.
    */
   inPlaceOf?: { kind: JobKind; detail: string; tell(name: string, detail: unknown): void };
+  /** For an adapter that learns from each scan. A row means work only if `isWork` says so of the JSON of its `detail`. */
+  judged?: { detail: string; isWork(detail: unknown): boolean };
 }
 
 /** How an adapter on PostgreSQL tells which of its polls would find something. */
@@ -57,7 +59,9 @@ export function scanDatabase(sources: WorkSource[], findWork: FindWork): WorkSca
     async find(soon) {
       const { clauses, ...question } = toQuestion(sources, soon);
       const found = await findWork(question);
-      const news = found.filter(([at, name, stamp]) => stamp === null || stamp !== stamps.get(`${at} ${name}`));
+      const news = found
+        .filter(([at, , , detail]) => clauses[at]?.judged?.isWork(detail) ?? true)
+        .filter(([at, name, stamp]) => stamp === null || stamp !== stamps.get(`${at} ${name}`));
       return news.map(([at, name, stamp, detail]) => {
         const { kinds = [], service = '', inPlaceOf } = clauses[at] ?? {};
         if (stamp !== null) stamps.set(`${at} ${name}`, stamp);
@@ -75,8 +79,8 @@ function toQuestion(sources: WorkSource[], soon: number) {
   const context = { soon: '$1::float8', bind: (value: unknown) => `$${values.push(value)}` };
   const clauses = sources.flatMap(({ service, work }) => work.toClauses(context).map((each) => ({ ...each, service })));
   const selects = clauses.map(
-    ({ name = 'null', stamp, inPlaceOf, source }, at) =>
-      `select json_build_array(${at}, ${name}, ${stamp ? `md5(coalesce(${stamp}, ''))` : 'null'}, ${inPlaceOf?.detail ?? 'null'}) ${source}`,
+    ({ name = 'null', stamp, inPlaceOf, judged, source }, at) =>
+      `select json_build_array(${at}, ${name}, ${stamp ? `md5(coalesce(${stamp}, ''))` : 'null'}, ${(inPlaceOf ?? judged)?.detail ?? 'null'}) ${source}`,
   );
   // The server refuses a parameter that a statement does not mention.
   const all = ['select null::json where $1::float8 is null', ...selects].join('\n union all ');

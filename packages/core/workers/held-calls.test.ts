@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import { memoryBacklogs } from '@tradewind/event-store/memory/backlog.ts';
 import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
 import { aggregate, contract, id, on, post, service, z } from 'tradewind';
 import { expectLedgerToHold } from '../../../test/harness/endings.ts';
@@ -134,10 +136,10 @@ describe('a call that hangs', () => {
 
 describe('a process that is cut off from its database', () => {
   /** Starts a process whose steps in the backlog fail while `isCut` says so. */
-  function startCuttable(declared: DeclaredService, isCut: () => boolean) {
+  function startCuttable(declared: DeclaredService, isCut: () => boolean, stepBacklog?: EventStore['stepBacklog']) {
     const cut = (store: EventStore): EventStore['stepBacklog'] => {
       return (...step) =>
-        isCut() ? Promise.reject(storeErrors.error('store-unavailable')) : store.stepBacklog(...step);
+        isCut() ? Promise.reject(storeErrors.error('store-unavailable')) : (stepBacklog ?? store.stepBacklog)(...step);
     };
     return bed.start(declared, { ports: ({ store }) => ({ store: { ...store!, stepBacklog: cut(store!) } }) });
   }
@@ -160,6 +162,31 @@ describe('a process that is cut off from its database', () => {
     await pass(120_000);
     await expectLedgerToHold(bed, declared);
   });
+
+  test.each(['before', 'after'])(
+    "keeps its key from a process that starts %s a step forward of the database's clock",
+    async (when) => {
+      let isCut = false;
+      let stepMs = 0;
+      const clock = Object.create(bed.clock, { now: { value: () => bed.clock.now() + stepMs } }) as Clock;
+      const { stepBacklog } = memoryBacklogs(bed.memory.of('catalog').store.backlogs, clock);
+      const declared = shop(IN_ORDER, '1h');
+      const start = (cut: () => boolean) => startCuttable(declared, cut, stepBacklog);
+      const first = await start(() => isCut);
+      takesMs = onlyFirstTakes(20_000);
+      await setPrice(first, 'tea', 1);
+      await bed.clock.until(() => calls.length > 0);
+      isCut = true;
+      if (when === 'before') await start(() => false);
+      await pass(1_000);
+      stepMs = 50_000;
+      if (when === 'after') await start(() => false);
+      await pass(8_000);
+      isCut = false;
+      await pass(30_000);
+      expect(begun()).toEqual(['tea 1']);
+    },
+  );
 });
 
 test("commands in which no key is found are all run in spite of keep: 'latest', and are reported", async () => {

@@ -2,7 +2,6 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
-import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
 import type { FindWork, FoundWork, PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
@@ -13,7 +12,7 @@ import type { QueuesInCommit } from '@tradewind/tasks/postgres/claims.ts';
 import { createCommitHints } from '../commit-hints.ts';
 import type { Continuity } from '../continuity/port.ts';
 import { outboxChannel, type Outbox, type OutboxLane } from '../outbox.ts';
-import type { EventStore, Timer, TimerCount } from '../port.ts';
+import type { EventStore } from '../port.ts';
 import { RelayNotices } from '../relay/notices.ts';
 import { Appender } from './append.ts';
 import { postgresBacklogs } from './backlog.ts';
@@ -29,8 +28,10 @@ import { pruneTable } from './prune.ts';
 import { findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { postgresRemoval } from './removal.ts';
 import { PostgresResponses } from './responses.ts';
+import { ScanFloor } from './scan-floor.ts';
 import { shareReads } from './shared-reads.ts';
 import { takeBack } from './take-back.ts';
+import { postgresTimers } from './timers.ts';
 import { traceAppend } from './trace-append.ts';
 import { WriteHealth } from './write-health.ts';
 
@@ -63,30 +64,6 @@ export interface PostgresEventStoreOptions {
 
 const CHANNEL = 'tradewind_outbox';
 
-const DUE_TIMERS = {
-  name: 'due-timers',
-  text: 'select id, due_at::float8 as "dueAt", data from timers where due_at <= $1 and due_at > $3 order by due_at, id limit $2',
-};
-const MEASURED_TIMERS = {
-  name: 'measured-timers',
-  text: `
-    with due as (select *, row_number() over () as place from (${DUE_TIMERS.text}) as ordered)
-    select id, "dueAt", data from due
-    where (place > ${pageEnd({ rows: 'table due', key: 'place', size: 'length(data::text)', bytes: '$4' })}) is not true order by place`,
-};
-const LIST_TIMERS = {
-  name: 'list-timers',
-  text: 'select id, due_at::float8 as "dueAt", data from timers where id > $1 order by id limit $2',
-};
-const COUNT_TIMERS = {
-  name: 'count-timers',
-  text: `
-    select text collate "C" as text, count(*)::int as timers, min(coalesce(since::float8, due_at)) as since
-    from (select data #>> $1 as text, data #>> $2 as since, due_at from timers offset 0) as each_parsed_once
-    where text is not null group by 1 order by 1`,
-};
-const HASTEN_TIMERS = { name: 'hasten-timers', text: 'update timers set due_at = $2 where due_at > $1' };
-
 /**
  * Opens the store of one service in its own database, and migrates its tables first.
  * @throws CodedError `store-unavailable`
@@ -110,15 +87,16 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
   if (notify)
     broadcast = await openBroadcast({ url, channel: CHANNEL, clock, onWakeup: (name) => relay.receive(name) });
   const notices = { relay, close: async () => (relay.stop(), broadcast?.close()) };
-  const bind = (run: string) => createStore(database.bind(run), notices, options);
+  const timersFloor = new ScanFloor(clock);
+  const bind = (run: string) => createStore(database.bind(run), notices, timersFloor, options);
   const { identify, advancePositions } = database;
-  const store = createStore(database, notices, options);
+  const store = createStore(database, notices, timersFloor, options);
   return {
     ...store,
     continuity: { identify, advancePositions, bind },
     holder: postgresLogHolder(url, database, store),
     pendingWork: {
-      ...pendingWorkOfStore(url, clock.scheduling?.keepsLeases),
+      ...pendingWorkOfStore(url, clock, timersFloor),
       findWork: async ({ found, values }) =>
         (
           await database.query<{ found: FoundWork[] }>({ name: 'find-work', text: `select ${found} as found` }, values)
@@ -127,10 +105,11 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
   };
 }
 
-/** Creates a store on open connections. It shares no cached state with other stores on the same connections. */
+/** Creates a store on open connections. It shares only the floor of the timers with other stores on the same connections. */
 function createStore(
   database: Database,
   notices: { relay: RelayNotices; close(): Promise<void> },
+  timersFloor: ScanFloor,
   {
     url,
     topic,
@@ -157,7 +136,10 @@ function createStore(
     size: groupSize,
     committed,
     placed: (records, hasClaimed) => (hints.wakeService(), onPlaced?.(records, hasClaimed)),
-    timed: hints.wakeTimers,
+    timed(firstDueAt) {
+      if (firstDueAt <= clock.now()) timersFloor.lowerTo(firstDueAt);
+      hints.wakeTimers(firstDueAt);
+    },
     queues,
   });
   const responses = new PostgresResponses(database, clock);
@@ -167,21 +149,13 @@ function createStore(
     append: tracer ? traceAppend(append, tracer, databaseOf(url)) : append,
     ...shareReads(database),
     findResponse: (scope, key) => responses.find(scope, key),
-    takeBack: (batch) => takeBack(database, batch, clock.now()),
+    takeBack: (batch) => takeBack(database, batch, clock.now()).finally(() => timersFloor.lowerTo(-Infinity)),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),
     listLevels: (prefix, after, limit, options) => listLevels(database, { prefix, after, limit, ...options }),
     readAll: readerOf(database, clock),
     findMentions: (values, after, limit) => findMentions(database, values, after, limit),
-    dueTimers: (now, limit, after = Number.MIN_SAFE_INTEGER, maxLength) =>
-      maxLength
-        ? database.query<Timer>(MEASURED_TIMERS, [now, limit, after, maxLength])
-        : database.query<Timer>(DUE_TIMERS, [now, limit, after]),
-    listTimers: (after, limit) => database.query<Timer>(LIST_TIMERS, [after, limit]),
-    countTimers: ({ text, since }) => database.query<TimerCount>(COUNT_TIMERS, [text, since]),
-    async rescheduleTimersAfter(latest, dueAt) {
-      await database.query(HASTEN_TIMERS, [latest, dueAt]);
-    },
+    ...postgresTimers(database, clock, timersFloor),
     ...leadership.outbox,
     async scan(lane, floor, limit) {
       const rows = await leadership.outbox.scan(lane, floor, limit);

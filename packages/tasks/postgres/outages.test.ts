@@ -372,4 +372,12 @@ test('a clock that is set back, or was hours ahead, holds no message up', async 
     [name, JSON.stringify(task('e', 'key', 3))],
   );
   await until('what the dead one held came, and what waited', have(4));
+
+  await sql.query(
+    `with beat as (update tasks.sessions set beat_at = beat_at + interval '5 minutes')
+    insert into tasks.waiting (queue, ready_at, id, attempt, retries, redelivered, task)
+    select id, now() + interval '5 minutes 1 second', 1000001, 1, 1, false, $2 from tasks.queues where name = $1`,
+    [name, JSON.stringify(task('e', 'key', 4))],
+  );
+  await until('a retry that was due in a second came after a step back of five minutes', have(5));
 });

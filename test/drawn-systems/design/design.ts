@@ -209,6 +209,7 @@ export interface Reaction extends Placed, Calling {
   sends?: { to: string; maps?: { skips?: number } };
   isNamed?: true;
   from?: Beginning;
+  order?: 'stream' | 'any';
   change?: 'added';
 }
 

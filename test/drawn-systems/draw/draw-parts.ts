@@ -160,6 +160,7 @@ export function drawReaction(draft: Draft): Reaction {
       : drawCalling(draft)),
     isNamed: others.length > 0 || dice.flag('names'),
     from: dice.oneOf('from', ['now', 'beginning']),
+    order: dice.oneOf('order', ['stream', 'any']),
   };
 }
 

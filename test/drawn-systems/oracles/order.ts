@@ -8,7 +8,10 @@ import { causesOf, pathOf } from './reactions.ts';
 
 const ORACLE = 'effects-keep-the-order-of-their-stream';
 
-/** The effects of a reaction to the events of one aggregate come in their order, unless its options ask for another. */
+/**
+ * The effects of a reaction to the events of one aggregate come in their order, unless its options ask for another. A key with
+ * `atOnce: 1` takes the place of the stream.
+ */
 export function* judgeOrder(observed: Observed): Iterable<Finding> {
   const { design } = observed;
   for (const reaction of partsOf(design, 'reaction').filter(({ on }) => partNamed(design, on).kind === 'aggregate')) {
@@ -18,8 +21,9 @@ export function* judgeOrder(observed: Observed): Iterable<Finding> {
       const distinct = causes.filter((cause) =>
         causes.every((other) => other === cause || !isAlike(cause.data, other.data)),
       );
-      if (target.kind === 'aggregate') yield* judgeEvents(observed, reaction, distinct);
-      else yield* judgeCalls(observed, reaction, target as Calling & { name: string }, distinct);
+      if (target.kind !== 'aggregate')
+        yield* judgeCalls(observed, reaction, target as Calling & { name: string }, distinct);
+      else if (reaction.order !== 'any') yield* judgeEvents(observed, reaction, distinct);
     }
   }
 }
@@ -51,9 +55,8 @@ function* judgeCalls(
   worker: Calling & { name: string },
   causes: Fact[],
 ): Iterable<Finding> {
-  const each = worker.limits?.each;
-  const isDeclared = each?.atOnce === 1;
-  if (!isDeclared && (worker.priority ?? each)) return;
+  const isDeclared = worker.limits?.each?.atOnce === 1;
+  if (reaction.order === 'any' && (!isDeclared || reaction.sends)) return;
   const applied = callsOf(observed, worker.name).filter(isApplied);
   const calls = causes.flatMap((cause, position) => {
     const data = { ...cause.data, path: pathOf(reaction, cause) };
@@ -63,7 +66,7 @@ function* judgeCalls(
     const newer = calls.find(
       (call) =>
         call.position > older.position &&
-        keyOf(worker, call) === keyOf(worker, older) &&
+        (!isDeclared || keyOf(worker, call) === keyOf(worker, older)) &&
         overtakes(observed, call, older),
     );
     if (!newer) continue;

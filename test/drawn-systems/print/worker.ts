@@ -74,7 +74,7 @@ function printQuestion(printer: Printer, { name, asks }: Worker): { declaration:
 
 export function printReaction(printer: Printer, part: Reaction): Printed {
   const { name, sends } = part;
-  const options = printer.options('on', { name: part.isNamed && name, from: part.from });
+  const options = printer.options('on', { name: part.isNamed && name, from: part.from, order: part.order });
   const reaction = `on(${printer.message('Did', part.on)}, ${toSource(options)})`;
   printer.used.add(sends ? 'on.send' : 'on.run');
   const effect = sends

@@ -14,12 +14,14 @@ import type { DeclaredService } from '../../services/service.ts';
 import { registerWorkerMetrics } from './metrics.ts';
 import { liftHolds, setPause, type Pause } from './pause.ts';
 import { workerListSchema, workerReportSchema, type WorkerReport } from './schemas.ts';
-import { readStandings, type WorkerPorts } from './standing.ts';
+import { readStandings, type Standing, type WorkerPorts } from './standing.ts';
 
 /** A service's workers and hand-written handlers, by their queues. */
 interface Workers extends WorkerPorts {
   service: string;
   queues: string[];
+  /** The queues of aggregates, where only the commands of reactions can wait as rows. */
+  ofAggregates: string[];
   runtime: ServiceRuntime;
 }
 
@@ -37,19 +39,38 @@ export function createWorkerStates(
   { store, backlogs }: { store: EventStore | undefined; backlogs: ServiceBacklogs | undefined },
   runtime: ServiceRuntime,
 ): CreatedPart {
-  const [{ name: service, needs }, queues] = [declared, workerQueuesOf(declared)];
-  if (!needs.store || !store || queues.length === 0) return {};
-  const workers = { service, queues, store, backlogs, runtime };
-  registerWorkerMetrics(() => readStandings(workers, queues), runtime);
+  const { name: service, needs } = declared;
+  const queues = workerQueuesOf(declared);
+  const ofAggregates = queuesOfKinds(declared, ['aggregate']);
+  if (!needs.store || !store || queues.length + ofAggregates.length === 0) return {};
+  const workers = { service, queues, ofAggregates, store, backlogs, runtime };
+  registerWorkerMetrics(() => readAll(workers), runtime);
+  if (queues.length === 0) return { routes: [listRoute(workers)] };
   return { routes: [listRoute(workers), pauseRoute(workers), resumeRoute(workers)], problems };
 }
 
 /** Lists the queues of a service's workers and hand-written handlers, which can be paused. */
-export function workerQueuesOf({ contract, parts }: DeclaredService): string[] {
+export function workerQueuesOf(declared: DeclaredService): string[] {
+  return queuesOfKinds(declared, ['worker', 'handler']);
+}
+
+function queuesOfKinds({ contract, parts }: DeclaredService, kinds: string[]): string[] {
   return parts
-    .filter(({ kind }) => kind === 'worker' || kind === 'handler')
+    .filter(({ kind }) => kinds.includes(kind))
     .flatMap((part) => queuesOf({ handles: [], queues: [], ...part.needs?.(contract) }))
     .map(({ name }) => name);
+}
+
+/** Reads how the workers stand, and each queue of an aggregate in which commands wait. */
+async function readAll(workers: Workers): Promise<Standing[]> {
+  const { queues, ofAggregates } = workers;
+  const standings = await readStandings(workers, [...queues, ...ofAggregates]);
+  const waiting = standings.slice(queues.length).filter(({ report, running }) => report.waiting || running > 0);
+  return [...standings.slice(0, queues.length), ...waiting.map(toStandingOfAggregate)];
+}
+
+function toStandingOfAggregate(standing: Standing): Standing {
+  return { ...standing, report: { ...standing.report, isAggregate: true } };
 }
 
 /** A worker serves all tenants, so its routes are for operators of the platform. */
@@ -65,14 +86,19 @@ function describe({ service }: Workers, verb: 'list' | 'pause' | 'resume', summa
 }
 
 function listRoute(workers: Workers): Route {
-  const { service, queues } = workers;
+  const { service } = workers;
   return defineRoute({
     ...describe(workers, 'list', `The state of each worker of ${service}, and the commands that wait for it.`),
     method: 'GET',
-    responses: { 200: { description: 'Hand-written handlers are listed too.', schema: workerListSchema } },
+    responses: {
+      200: {
+        description: 'Hand-written handlers are listed too, and the queue of an aggregate while commands wait for it.',
+        schema: workerListSchema,
+      },
+    },
     problems: [],
     async handle() {
-      const standings = await readStandings(workers, queues);
+      const standings = await readAll(workers);
       return { status: 200, body: { workers: standings.map(({ report }) => report) } };
     },
   });

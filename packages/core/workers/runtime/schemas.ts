@@ -11,6 +11,10 @@ const waiting = z.strictObject({
 export const workerReportSchema = z
   .strictObject({
     worker: z.string().meta({ description: "The worker's queue, such as `billing.charge`." }),
+    isAggregate: z
+      .literal(true)
+      .optional()
+      .meta({ description: 'Set for the queue of an aggregate, which cannot be paused.' }),
     status: z.enum(STATUSES).meta({
       description:
         'A worker is `probing` while its provider seems to be down, and `held` while that has asked it to wait.',

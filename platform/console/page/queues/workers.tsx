@@ -12,11 +12,11 @@ import { Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 
-const PAUSE_PATH = /^(\/worker-states\/[^/]+)\/pause$/;
+const LIST_PATH = /^\/worker-states\/[^/{]+$/;
 const TONES = { running: 'good', probing: 'bad', held: 'busy', paused: 'busy' } as const;
 
 function pathsOf(system: Outline | undefined): string[] {
-  return system?.routes.flatMap(({ path }) => PAUSE_PATH.exec(path)?.[1] ?? []) ?? [];
+  return system?.routes.flatMap(({ path }) => (LIST_PATH.test(path) ? path : [])) ?? [];
 }
 
 /** Polls the workers of all services of a system. Those of a service that does not answer are left out. */
@@ -48,27 +48,29 @@ export function HeldWorkers({ held }: { held: (WorkerReport | undefined)[] }) {
 export function Workers() {
   const { system } = usePlatform();
   const { workers, failure, refresh } = useWorkers(system);
-  if (pathsOf(system).length === 0) return null;
+  if (!failure && !workers?.length) return null;
   return (
     <Panel title="Workers" aside="A command that cannot run now leaves its queue, and waits here">
       <Failure error={failure && messageOf(failure.reason)} />
       <Table
         label="Workers"
         columns={['worker', 'state', 'action', 'since', 'commands wait', 'longest', 'why']}
-        rows={workers?.map(({ path, worker, status, since, by, reason, waiting, lastError }) => {
+        rows={workers?.map(({ path, worker, isAggregate, status, since, by, reason, waiting, lastError }) => {
           const verb = status === 'paused' ? 'resume' : 'pause';
           return {
             key: worker,
             cells: [
               worker,
               <Badge tone={TONES[status]}>{status}</Badge>,
-              <Action
-                label={`${verb} ${worker}`}
-                confirm={verb === 'pause' ? `Pause ${worker} in all processes, until it is resumed?` : undefined}
-                run={() => call('POST', `${path}/${verb}`, { body: { worker } }).then(refresh)}
-              >
-                {verb === 'pause' ? 'Pause' : 'Resume'}
-              </Action>,
+              !isAggregate && (
+                <Action
+                  label={`${verb} ${worker}`}
+                  confirm={verb === 'pause' ? `Pause ${worker} in all processes, until it is resumed?` : undefined}
+                  run={() => call('POST', `${path}/${verb}`, { body: { worker } }).then(refresh)}
+                >
+                  {verb === 'pause' ? 'Pause' : 'Resume'}
+                </Action>
+              ),
               since && <time dateTime={since}>{formatTime(since)}</time>,
               waiting && describeWaits(waiting.for, formatCount),
               waiting && formatDuration(Math.max(0, Date.now() - Date.parse(waiting.since))),
