@@ -36,7 +36,7 @@ async function checkRow(site: Site, load: Load, key: RowKey): Promise<void> {
   const before = table.get(nameOf(key)) ?? toRow(key, {});
   const isEnough = (round: Measured) => !isWriting && findDeviations(before, round, isFull).length === 0;
   const measured = await measure(site, load, isEnough);
-  load.close?.();
+  await load.close?.();
   const row = isWriting ? updateRow(before, measured, why, isFull) : before;
   table.set(nameOf(key), row);
   const failures = describeDeviations(key, findDeviations(row, measured, isFull), measured.call);

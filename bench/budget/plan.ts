@@ -26,13 +26,17 @@ export function choosePlan({ only, topology, isFull }: Choice): Visit[][] {
   const stageOf = (suite: Suite, setups: Setup[], sizes: Size[]): Visit[] =>
     setups
       .filter((setup) => topology === 'both' || topology === (setup === 'serve' ? 'serve' : 'compose'))
-      .map((setup) => ({ suite, setup, sizes, features: Object.entries(suite.features).filter(isChosen) }))
+      .map((setup) => ({ suite, setup, sizes, features: featuresOf(suite, setup).filter(isChosen) }))
       .filter(({ features }) => features.length > 0);
   const suites = [toolkit, shop];
   return [
     ...suites.map((suite) => stageOf(suite, ['serve', 'services'], [1, 10])),
     ...(isFull ? suites.map((suite) => stageOf(suite, ['services, 48 partitions'], [1])) : []),
   ].filter((stage) => stage.length > 0);
+}
+
+function featuresOf({ features, onlyServed = [] }: Suite, setup: Setup): Visit['features'] {
+  return Object.entries(features).filter(([name]) => setup === 'serve' || !onlyServed.includes(name));
 }
 
 export function rowsOf(plan: Visit[][]): RowKey[] {

@@ -24,6 +24,8 @@ export interface Site {
   sample(services?: string[]): Promise<Sample>;
   /** Does the work of autovacuum, so that no load pays for the dead rows of another. */
   vacuum(): Promise<void>;
+  /** Opens a snapshot in each database, as a dump does. @returns the function that ends them */
+  holdSnapshots(): Promise<() => Promise<void>>;
 }
 
 interface Started {
@@ -60,9 +62,18 @@ export async function openSite(installed: Project, setup: Setup): Promise<Site> 
       const { rows } = await connection.query<{ name: string }>(DATABASES);
       await Promise.all(rows.map(({ name }) => vacuum(urlOf(name))));
     },
+    async holdSnapshots() {
+      const { rows } = await connection.query<{ name: string }>(DATABASES);
+      const dumps = await Promise.all(rows.map(({ name }) => connectTo(urlOf(name))));
+      const end = async () => void (await Promise.all(dumps.splice(0).map((dump) => dump.end())));
+      project.bed.defer(end);
+      await Promise.all(dumps.map((dump) => dump.query(OPEN_SNAPSHOT)));
+      return end;
+    },
   };
 }
 
+const OPEN_SNAPSHOT = 'begin isolation level repeatable read read only; select count(*) from pg_class';
 const DATABASES = `select datname as name from pg_database where not datistemplate and datname <> 'postgres'`;
 /** Like autovacuum, the budget leaves a table alone that has never had a row. */
 const USED_TABLES = `

@@ -59,7 +59,6 @@ const addedRoutes: PublicRoute[] = [
     { method: 'POST', path: `/worker-states/${service}/pause`, service },
     { method: 'POST', path: `/worker-states/${service}/resume`, service },
   ]),
-  //AGG
   { method: 'GET', path: '/payments/{orderId}', service: 'payments' },
   {
     method: 'POST',

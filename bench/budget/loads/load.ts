@@ -22,7 +22,7 @@ export interface Load {
   /** Resolves once the work that follows from these calls is done, if their answers do not show that. */
   verify?(ids: string[]): Promise<unknown>;
   /** Ends what the load has opened for all its calls. */
-  close?(): void;
+  close?(): void | Promise<void>;
 }
 
 /** A system, and the features that are counted on it. */
@@ -32,6 +32,8 @@ export interface Suite {
   /** Stores the past of a size, beside that of the smaller one. */
   fill(site: Site, size: Size): Promise<void>;
   features: Record<string, (site: Site, size: Size) => Load | Promise<Load>>;
+  /** The features that are counted only under `serve`. */
+  onlyServed?: string[];
 }
 
 export const idsOf = (prefix: string, length: number) => Array.from({ length }, (_, at) => `${prefix}-${at}`);

@@ -20,6 +20,7 @@ const USUAL = {
   sagas: 20,
   waiting: 100,
   streams: 5,
+  sinceSnapshot: 200,
 };
 const READ_NOTES = 10;
 const SHELF = 200;
@@ -28,6 +29,7 @@ const AT_ONCE = 16;
 const OUTCOME = { headers: { prefer: 'wait=30' } };
 
 export const IDLE = 'an idle minute';
+const BESIDE_DUMP = 'waiting beside a dump';
 
 const linesOf = (length: number) =>
   Array.from({ length }, (_, at) => ({ productId: `product-${at}`, quantity: 1 + at, cents: 1_000 + at }));
@@ -136,6 +138,17 @@ function waitingCommand({ client }: Site): Load {
     call: (readerId) => client.call('/notices', { readerId, count: 2 }),
     verify: (ids) => untilSent(client, ids, 2),
   };
+}
+
+/** An old snapshot keeps the dead rows of all commands that have waited since. */
+async function waitingBesideDump(site: Site, size: Size): Promise<Load> {
+  const close = await site.holdSnapshots();
+  const count = 10;
+  await forEachConcurrently(idsOf(`dumped${size}`, (USUAL.sinceSnapshot * size) / count), AT_ONCE, async (readerId) => {
+    await site.client.call('/notices', { readerId, count });
+    await untilSent(site.client, [readerId], count);
+  });
+  return { ...waitingCommand(site), close };
 }
 
 /** Several clients watch one row, and each call changes it. */
@@ -257,5 +270,7 @@ export const toolkit: Suite = {
     }),
     'a waiting command': waitingCommand,
     [IDLE]: () => ({ slotMs: 60_000, counted: 1, warmUps: 0, call: async () => undefined }),
+    [BESIDE_DUMP]: waitingBesideDump,
   },
+  onlyServed: [BESIDE_DUMP],
 };

@@ -48,7 +48,7 @@ function rowOf(position: number): NewRow {
 }
 
 test('beside an old snapshot, the last commands of a backlog cost no more than the first', async () => {
-  const holder = { id: 'me', leaseMs: 10_000 };
+  const holder = { id: 'me', leaseMs: 10_000, share: undefined };
   async function passCommands(store: Store, from: number): Promise<void> {
     for (let position = from; position < from + 100; position += 1) {
       const row = rowOf(position);

@@ -42,7 +42,7 @@ function judgeSent({ design }: Observed, effects: Effects, reaction: Reaction, c
 
 function judgeRun(observed: Observed, reaction: Reaction, cause: Fact): string | undefined {
   const identify = ({ tenant, data }: Pick<Fact, 'data'> & { tenant?: string }) =>
-    [tenant, data.mark, data.path, data.slot, data.seen, data.key].join(' ');
+    [tenant, data.caseId, data.mark, data.path, data.slot, data.seen, data.key].join(' ');
   const calls = observed.calls.filter((call) => call.worker === reaction.name && identify(call) === identify(cause));
   if (new Set(calls.map(({ key }) => key)).size > 1) return 'has calls with several keys';
   return calls.some(isApplied) || mayBeReplaced(observed, reaction, cause) ? undefined : NO_EFFECT;
