@@ -1718,6 +1718,10 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/turn.ts' {
     readonly isFirst: boolean;
     /** The waits that began before this time are over. */
     readonly liftedAt?: number | undefined;
+    /** Set if the command has failed, and later ones wait for it. Its age then makes no dead letter of it. */
+    holdsOthers?: boolean;
+    /** How long the command has waited for a predecessor that has no row. */
+    waitedForEarlierMs?: number | undefined;
     /** The handler sets this once it has read the command. */
     place?: Place | undefined;
     /** A number that is higher than that of each earlier claim of the worker, if each of its calls has a row. */
@@ -2920,6 +2924,8 @@ declare module 'tradewind/internal/core/privacy/personal-data.ts' {
     checkNotErased(message: Described<never>, data: unknown): Promise<void>;
     /** Decrypts the sealed values of messages that are in their wire format. */
     openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
+    /** Seals the personal values of messages that are in their wire format. */
+    sealAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
     /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
     asDelivered<Message extends WireMessage>(message: Message): Promise<Message>;
     /**
@@ -3148,6 +3154,11 @@ declare module 'tradewind/internal/core/reactions/on.ts' {
      * event, followed by that of the command for `send`.
      */
     name?: string;
+    /**
+     * With `'stream'`, the default, the effect of an event waits for those of the earlier events of its aggregate or saga. With
+     * `'any'`, they may run side by side, and pass one that fails.
+     */
+    order?: 'stream' | 'any';
   }
   type ToCommand<Data, Command extends CommandType> = (event: Data, facts: {
     time: string;
@@ -3768,6 +3779,10 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
     items: z.ZodOptional<z.ZodArray<z.ZodString>>;
     children: z.ZodOptional<z.ZodArray<z.ZodString>>;
     dueAt: z.ZodOptional<z.ZodNumber>;
+    ignores: z.ZodOptional<z.ZodObject<{
+      steps: z.ZodArray<z.ZodString>;
+      before: z.ZodNumber;
+    }, z.core.$strip>>;
   }, z.core.$strip>;
   /** What the functions of a declaration have said about a step, when the saga reached it. */
   export type Decision = z.infer<typeof decisionSchema>;
@@ -3781,8 +3796,32 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
   }, z.core.$strip>;
   /** Who has ended a step by hand, and why. */
   export type ByHand = z.infer<typeof byHandSchema>;
+  const placeSchema: z.ZodObject<{
+    stream: z.ZodString;
+    version: z.ZodInt;
+  }, z.core.$strip>;
+  /** Where an event stands in its stream. */
+  export type Place = z.infer<typeof placeSchema>;
+  const sentSchema: z.ZodObject<{
+    step: z.ZodString;
+    known: z.ZodInt;
+    command: z.ZodOptional<z.ZodObject<{
+      type: z.ZodString;
+      data: z.ZodUnknown;
+    }, z.core.$strip>>;
+    undo: z.ZodOptional<z.ZodObject<{
+      type: z.ZodString;
+      data: z.ZodUnknown;
+    }, z.core.$strip>>;
+  }, z.core.$strip>;
+  /** What the `data` functions of a step and of its undo gave when the step was first sent. */
+  export type Sent = z.infer<typeof sentSchema>;
   const earlySchema: z.ZodObject<{
     until: z.ZodNumber;
+    place: z.ZodOptional<z.ZodObject<{
+      stream: z.ZodString;
+      version: z.ZodInt;
+    }, z.core.$strip>>;
     cancels: z.ZodOptional<z.ZodObject<{
       reason: z.ZodString;
       detail: z.ZodOptional<z.ZodString>;
@@ -3858,6 +3897,19 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
           step: z.ZodString;
           holds: z.ZodBoolean;
         }, z.core.$strip>>;
+        since: z.ZodOptional<z.ZodNumber>;
+        sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
+          step: z.ZodString;
+          known: z.ZodInt;
+          command: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+          undo: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -3867,7 +3919,23 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
         items: z.ZodOptional<z.ZodArray<z.ZodString>>;
         children: z.ZodOptional<z.ZodArray<z.ZodString>>;
         dueAt: z.ZodOptional<z.ZodNumber>;
+        ignores: z.ZodOptional<z.ZodObject<{
+          steps: z.ZodArray<z.ZodString>;
+          before: z.ZodNumber;
+        }, z.core.$strip>>;
         step: z.ZodString;
+        sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
+          step: z.ZodString;
+          known: z.ZodInt;
+          command: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+          undo: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -3886,6 +3954,18 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
           by: z.ZodString;
           reason: z.ZodString;
         }, z.core.$strip>>;
+        sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
+          step: z.ZodString;
+          known: z.ZodInt;
+          command: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+          undo: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -3905,6 +3985,18 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
           by: z.ZodString;
           reason: z.ZodString;
         }, z.core.$strip>>;
+        sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
+          step: z.ZodString;
+          known: z.ZodInt;
+          command: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+          undo: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -3917,6 +4009,10 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
         }, z.core.$strip>;
         beforeStart: z.ZodOptional<z.ZodObject<{
           until: z.ZodNumber;
+          place: z.ZodOptional<z.ZodObject<{
+            stream: z.ZodString;
+            version: z.ZodInt;
+          }, z.core.$strip>>;
           cancels: z.ZodOptional<z.ZodObject<{
             reason: z.ZodString;
             detail: z.ZodOptional<z.ZodString>;
@@ -3951,6 +4047,18 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
       schema: z.ZodObject<{
         step: z.ZodString;
         by: z.ZodString;
+        sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
+          step: z.ZodString;
+          known: z.ZodInt;
+          command: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+          undo: z.ZodOptional<z.ZodObject<{
+            type: z.ZodString;
+            data: z.ZodUnknown;
+          }, z.core.$strip>>;
+        }, z.core.$strip>>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -3976,7 +4084,7 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { ByHand, Decision, EarlyEvent, Parent, Place, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
   import type { Cancellation, DoneStep, PendingStep, Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
   export type SagaInput = 
@@ -4050,6 +4158,7 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
   } | {
     kind: 'event';
     timeoutMs?: number;
+    early?: boolean;
   } | {
     kind: 'time';
     timeoutMs?: number;
@@ -4059,6 +4168,12 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
   } | {
     kind: 'decision' | 'parent';
   };
+  /** What has caused an input that a saga gets with a delay: an event, a due timer, a parent, or a caller's transaction. */
+  export interface Origin {
+    /** The earliest time of that cause, in epoch milliseconds. */
+    time: number;
+    place?: Place;
+  }
   export interface SagaRules {
     /**
      * Returns a step's rule.
@@ -4067,6 +4182,8 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
     ruleOf(step: string): StepRule;
     /** The time in epoch milliseconds, by which the events that wait for a start expire. */
     now?: number;
+    /** Absent for a request, which takes effect at once. */
+    origin?: Origin | undefined;
     /** The steps after which only their own rejection cancels the saga. */
     pivots?: readonly string[];
     /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
@@ -4082,7 +4199,7 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, EarlyEvent, Parent, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { ByHand, Decision, EarlyEvent, Parent, Plan, Sent } from 'tradewind/internal/core/sagas/domain/events.ts';
   /**
    * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
    * name in `runtime/sagas.ts`.
@@ -4118,6 +4235,14 @@ declare module 'tradewind/internal/core/sagas/domain/state.ts' {
       steps: string[];
       answer: WireMessage;
     }[];
+    /** For each wait of a repeat, the time before which an event belongs to an earlier round. */
+    notBefore?: Record<string, number>;
+    /** The computed data of the steps that were sent. */
+    sent?: Record<string, Sent>;
+    /** Set if each sent step that `sent` lacks had its data straight from the input. */
+    notesAllSent?: true;
+    /** When the start was caused, in a saga with children. Their events count from then on. */
+    since?: number;
     parent?: Parent;
     cancellation?: Cancellation;
   }
@@ -4232,6 +4357,33 @@ declare module 'tradewind/internal/core/sagas/mending/to-input.ts' {
   }
 }
 
+declare module 'tradewind/internal/core/sagas/runtime/arguments.ts' {
+  import { type KnownMessage, type WireMessage } from 'tradewind/messages/codec.ts';
+  import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import { type DoneStep, type Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
+  /** What a function of the declaration gets. */
+  export interface Arguments {
+    input: unknown;
+    answers: Record<string, unknown>;
+    /** The messages that the function has read. Their conversions have run. */
+    sources: KnownMessage[];
+    /** Whether an event is among the answers. Its name does not tell, since two services may use the same. */
+    has(event: KnownMessage): boolean;
+  }
+  /** Makes the arguments of a saga's functions from its state. They are copies, since a change would stay in the cache. */
+  export class SagaArguments {
+    #private;
+    constructor(definition: SagaDefinition);
+    copyOf({ type, data }: WireMessage): unknown;
+    /** Returns the input, and the answers of these steps. A step that has run in several rounds gives its last answer. */
+    of(saga: Underway, done?: DoneStep[]): Arguments;
+    /** Returns the arguments of an instance's `data`, with its round and its item. */
+    forData(saga: Underway, instance: string): Arguments & {
+      occasion: object;
+    };
+  }
+}
+
 declare module 'tradewind/internal/core/sagas/runtime/beginnings.ts' {
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
@@ -4260,6 +4412,7 @@ declare module 'tradewind/internal/core/sagas/runtime/changes.ts' {
   import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
   import type { SagaDefinition, SagaSubject } from 'tradewind/internal/core/sagas/definition.ts';
   import type { EngineEvent } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { Origin } from 'tradewind/internal/core/sagas/domain/inputs.ts';
   import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
   import { type SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
   import type { Journal, JournalEntry } from 'tradewind/internal/core/sagas/journal.ts';
@@ -4297,6 +4450,7 @@ declare module 'tradewind/internal/core/sagas/runtime/changes.ts' {
   interface Occasion {
     id: string;
     cause: Cause;
+    origin?: Origin | undefined;
     /** Data of the timer that is due, if that is the input. */
     timer?: TimerData | undefined;
     /** Whether to load the saga's aggregate (`SagaSubject`) from the store instead of the cache. */
@@ -4320,9 +4474,11 @@ declare module 'tradewind/internal/core/sagas/runtime/commands.ts' {
   import { type EngineEvent } from 'tradewind/internal/core/sagas/domain/events.ts';
   import { type PendingStep, type SagaState, type Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
   import type { SagaRules } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  import { SentData } from 'tradewind/internal/core/sagas/runtime/sent-data.ts';
   /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
   export class SagaCommands {
     #private;
+    readonly sentData: SentData;
     constructor(definition: SagaDefinition);
     /**
      * Looks up the definition of a step, by its name or that of an instance.
@@ -4373,10 +4529,12 @@ declare module 'tradewind/internal/core/sagas/runtime/commands.ts' {
 
 declare module 'tradewind/internal/core/sagas/runtime/committer.ts' {
   import type { StoredResponse } from 'tradewind/event-store/port.ts';
+  import type { Origin } from 'tradewind/internal/core/sagas/domain/inputs.ts';
   import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
   import { type Cause } from 'tradewind/internal/core/sagas/runtime/changes.ts';
   export interface InputOptions {
     cause: Cause;
+    origin?: Origin | undefined;
     /** Called with the saga as the store holds it now. It throws to refuse the input. */
     check?(saga: SagaState): void;
     /** Makes the response to store with the transition, from the version that the saga's stream gets. */
@@ -4407,6 +4565,7 @@ declare module 'tradewind/internal/core/sagas/runtime/course.ts' {
 declare module 'tradewind/internal/core/sagas/runtime/family.ts' {
   import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
   import type { Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { Origin } from 'tradewind/internal/core/sagas/domain/inputs.ts';
   import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
   import type { SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
   import type { Cause } from 'tradewind/internal/core/sagas/runtime/changes.ts';
@@ -4415,7 +4574,7 @@ declare module 'tradewind/internal/core/sagas/runtime/family.ts' {
     definition: SagaDefinition;
     choosePlan(): Plan;
     load(id: string): Promise<SagaState>;
-    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
+    apply(id: string, input: SagaInput, cause: Cause, origin?: Origin): Promise<void>;
   }
 }
 
@@ -4496,7 +4655,7 @@ declare module 'tradewind/internal/core/sagas/runtime/saga-timers.ts' {
     toInput(id: string, saga: SagaState, data: TimerData, outage?: OwnOutage): SagaInput;
     /** Whether a timer is that of a saga in this state, and not one that the saga has replaced since. */
     awaitsAll(id: string, saga: SagaState, data: TimerData): boolean;
-    /** Returns the steps that would give up at a due timer, if there are any. */
+    /** Returns the steps that would give up at a due timer, or pass a cancellation, if there are any. */
     deadlineOf({ id: timerId, dueAt, data }: Timer, outage?: OwnOutage): Deadline | undefined;
     /** Returns the timers to commit with a transition. */
     effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'];
@@ -4517,7 +4676,8 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { type OwnOutage } from 'tradewind/internal/core/sagas/deadlines/limits.ts';
   import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
   import type { Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
-  import type { SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import type { Origin } from 'tradewind/internal/core/sagas/domain/inputs.ts';
+  import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
   import type { SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
   import { type Mending } from 'tradewind/internal/core/sagas/mending/to-input.ts';
   import { Beginnings } from 'tradewind/internal/core/sagas/runtime/beginnings.ts';
@@ -4581,7 +4741,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
      */
     kinOf(saga: string): Kin;
     /** Gives a saga an input from its parent or its child. */
-    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
+    apply(id: string, input: SagaInput, cause: Cause, origin?: Origin): Promise<void>;
     /** Loads a saga's current state from the store. */
     load(id: string): Promise<SagaState>;
     loadVersioned(id: string): Promise<VersionedState<SagaState>>;
@@ -4606,6 +4766,28 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
     owns({ data }: Timer): boolean;
     /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
     handleTimer(due: Timer, outage?: OwnOutage): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/core/sagas/runtime/sent-data.ts' {
+  import type { CommandStep, SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
+  import { type PendingStep, type SagaState, type Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import { type Transition } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  import type { SagaArguments } from 'tradewind/internal/core/sagas/runtime/arguments.ts';
+  /**
+   * Makes the data of a saga's commands. What a `data` function gives when a step is first sent is stored, for the step and for its
+   * undo. So a later release changes neither a repeat nor the undo. Data that comes straight from the input needs no copy.
+   */
+  export class SentData {
+    #private;
+    constructor(definition: SagaDefinition, found: SagaArguments);
+    /**
+     * Notes in a transition the data of the steps that it sends for the first time.
+     * @throws CodedError `message-invalid` if the data of a step does not fit its command
+     */
+    note(before: SagaState, result: Transition): Transition;
+    /** Returns the data of a pending step's command. @throws CodedError `message-invalid` if it does not fit the command */
+    of(step: CommandStep, saga: Underway, pending: PendingStep): unknown;
   }
 }
 
@@ -4857,7 +5039,7 @@ declare module 'tradewind/internal/core/sagas/step-options.ts' {
     timeout?: Duration;
     /** Computes the deadline, in place of `timeout`. */
     until?: Decide<Input, Answers, PointInTime>;
-    /** Keeps an event that comes up to 7 days before the saga starts. The event of a webhook is always kept. */
+    /** Lets an event count that came up to 7 days before the saga's start, or in an earlier round of a `repeat`. */
     early?: boolean;
     /** Lets the saga go on at the deadline, without an answer. */
     tolerated?: boolean;
@@ -6180,6 +6362,8 @@ declare module 'tradewind/internal/core/views/fold/step.ts' {
     readonly personal: readonly PersonalField[];
     /** Returns a row with each personal value, encrypted or not, replaced by the placeholder. */
     blank(row: string): string;
+    /** Returns an event with each personal value replaced by the placeholder. */
+    blankEvent: (envelope: Envelope) => Envelope;
     /**
      * The same fold with placeholders for all personal values. It takes events as stored, and needs no decryption key.
      */
@@ -6532,7 +6716,7 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
   export interface Backlogs {
     /**
      * Makes a step's changes in the order of its fields, all or none, and reads the backlog as it is then. A step without changes
-     * writes nothing.
+     * writes nothing, unless the store's clock has gone back.
      * @throws CodedError `store-unavailable`
      */
     stepBacklog(queue: string, step: BacklogStep): Promise<BacklogView>;
@@ -6540,6 +6724,8 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
     summarizeBacklogs(queues: string[]): Promise<BacklogSummary[]>;
     /** Returns the number of a backlog's rows if this command has one, and otherwise 0. Concurrent calls share a statement. */
     sizeOfBacklogWith(queue: string, commandId: string): Promise<number>;
+    /** Whether a backlog has a row of this stream. Concurrent calls share a statement. */
+    hasStreamInBacklog(queue: string, stream: string): Promise<boolean>;
     /** Reads a page of a backlog's commands, oldest first. Large commands may end before `limit`: see `isFullPage`. */
     listBacklog(queue: string, after: ListedCommand | undefined, limit: number): Promise<ListedCommand[]>;
   }
@@ -6604,17 +6790,29 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
     sentAt: number;
     redelivered: boolean;
     key: string;
-    /** Whether the rows of the key start by rank, so that one which is not due holds back the others. Otherwise they start by due time. */
+    /**
+     * Whether the rows of the key start by rank, so that one which is not due holds back the others. The key then has the priority
+     * of its most urgent row. Otherwise they start by due time.
+     */
     inOrder: boolean;
+    /** A rank that contradicts the positions in a stream is moved between those of the row's neighbours there. */
     rank: number;
-    /** Decides between equal ranks. Default: the order of adding. */
+    /** Decides between equal ranks, and is the position of a row that has a stream. Default: the order of adding. */
     tie?: number | undefined;
+    stream?: string | undefined;
+    /**
+     * Whether the row stays out of its key's lines while its stream has an earlier row, unless it is in the free lane. The first row
+     * of the stream takes the priority of the most urgent one that waits so.
+     */
+    isSerial?: boolean | undefined;
     series?: string | undefined;
     /** Set if the holder has begun with the command. It gets the row, unless another holder has it. */
     isHeld?: boolean;
   }
   export interface BacklogView {
     now: number;
+    /** How far the backlog's clock is ahead of the store's. */
+    aheadMs: number;
     revision: number;
     state: object;
     /** The number of all rows. */
@@ -6648,9 +6846,10 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
   }
   export interface ClaimedRow extends Pick<NewRow, 'id' | 'key' | 'lane' | 'waitsFor' | 'notes' | 'task' | 'redelivered'> {
     inOrder: boolean;
+    /** Whether the row has failed, and later rows of its stream or its key wait for it. */
+    holdsOthers: boolean;
   }
-  export interface BacklogSummary {
-    now: number;
+  export interface BacklogSummary extends Pick<BacklogView, 'now' | 'aheadMs'> {
     state: object;
     /** The number of rows that processes hold. */
     held: number;
@@ -6748,6 +6947,8 @@ declare module 'tradewind/internal/event-store/memory/backlog.ts' {
     holder?: string | undefined;
     /** Set if the command was asked for again while the row was held. */
     isRepeated: boolean;
+    /** Set if the row is serial, and its stream has an earlier one. */
+    isBehind?: boolean;
   }
   /** The backlog of one queue in memory. */
   export class DurableBacklog {
@@ -6761,6 +6962,9 @@ declare module 'tradewind/internal/event-store/memory/backlog.ts' {
     /** Counts the steps that have changed something. */
     changes: number;
     added: number;
+    /** How far the backlog's clock is ahead of the store's, and its time at the last change. */
+    aheadMs: number;
+    changedAt: number;
   }
   export {};
 }
