@@ -15,7 +15,11 @@ import { isBefore } from '../releases.ts';
 
 const DEPOT = path.join(import.meta.dirname, 'depot');
 const TARIFFS = [500, 300, 700, 100, 400];
-const WAITING = { 'depot.on-announce': { pause: TARIFFS.length }, 'depot.ship': { provider: 1 } };
+const WAITING = {
+  'depot.on-announce': { pause: TARIFFS.length },
+  'depot.on-archive': { pause: TARIFFS.length },
+  'depot.ship': { provider: 1 },
+};
 const PATIENCE = { withinMs: 120_000, everyMs: 250 };
 
 test.each(startedReleases.filter(({ version }) => !isBefore(version, '0.9.0')))(
@@ -41,13 +45,15 @@ test.each(startedReleases.filter(({ version }) => !isBefore(version, '0.9.0')))(
         prepaid: 'delivered',
       });
       expect(await current.checkLedger(['held', 'prepaid'])).toMatchObject({ holds: true, inFlight: 0 });
-      expect(current.read(env.TARIFFS_FILE).trimEnd().split('\n').map(Number)).toEqual(TARIFFS);
+      for (const file of [env.TARIFFS_FILE, `${env.TARIFFS_FILE}.archive`])
+        expect(current.read(file).trimEnd().split('\n').map(Number)).toEqual(TARIFFS);
     }),
 );
 
 /** Leaves commands in order behind a pause, one that its provider has put off, and a payment whose saga has not started. */
 async function leaveWork(system: ServedSystem, client: Client): Promise<void> {
-  await system.project.tradewind('workers', 'pause', 'depot.on-announce');
+  for (const worker of ['depot.on-announce', 'depot.on-archive'])
+    await system.project.tradewind('workers', 'pause', worker);
   for (const cents of TARIFFS) await client.call('/tariffs', { zoneId: 'north', cents });
   await client.call('/parcels', { parcelId: 'held' });
   for (const parcelId of ['held', 'prepaid']) await client.call('/payments', { parcelId });

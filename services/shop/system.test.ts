@@ -54,6 +54,7 @@ const addedRoutes: PublicRoute[] = [
     path: `/aggregates/${name}/{id}`,
     service: name.split('.')[0]!,
   })),
+  { method: 'GET', path: '/worker-states/customers', service: 'customers' },
   ...['inventory', 'notifications', 'payments'].flatMap((service): PublicRoute[] => [
     { method: 'GET', path: `/worker-states/${service}`, service },
     { method: 'POST', path: `/worker-states/${service}/pause`, service },

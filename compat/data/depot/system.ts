@@ -40,6 +40,15 @@ const announce = on(depot.TariffSet, { name: 'announce' }).run(
   { uses: [carrier], limits: { each: { by: 'zoneId', atOnce: 1 } } },
 );
 
+/** It declares no order. A higher tariff takes longer. */
+const archive = on(depot.TariffSet, { name: 'archive' }).run(
+  async ({ cents }, { use, clock }) => {
+    await clock.sleep(cents);
+    appendFileSync(`${use(carrier).TARIFFS_FILE}.archive`, `${cents}\n`);
+  },
+  { uses: [carrier] },
+);
+
 const ship = worker(depot.Ship, {
   uses: [carrier],
   run(data, { use }) {
@@ -74,4 +83,4 @@ const routes = [
   get('/parcels', parcels),
 ];
 
-export default system('depot', { services: [service(depot, [zone, payment, announce, ship, ...routes])] });
+export default system('depot', { services: [service(depot, [zone, payment, announce, archive, ship, ...routes])] });

@@ -13,8 +13,6 @@ interface KnownFault {
 const LEDGER_VIEWS = 'views-equal-their-fold';
 const RELEASE = 'a-release-serves-what-its-code-computes';
 
-}
-
 function renamesField({ design }: Trial): boolean {
   return design.release !== undefined && design.discount?.change === 'renamed';
 }
@@ -40,11 +38,13 @@ export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },
   { name: 'renamed-field-loses-values', oracle: RELEASE, traits: ['renamed-field'] },
   // A release that renames a field starts, and then cannot read the commands that were on their way.
-  ...[LEDGER_VIEWS, 'each-cause-has-its-effect', 'no-dead-letters', 'only-poison-is-parked', 'comes-to-rest'].map((oracle) => ({
-    name: 'renamed-field-loses-values',
-    oracle,
-    given: renamesField,
-  })),
+  ...[LEDGER_VIEWS, 'each-cause-has-its-effect', 'no-dead-letters', 'only-poison-is-parked', 'comes-to-rest'].map(
+    (oracle) => ({
+      name: 'renamed-field-loses-values',
+      oracle,
+      given: renamesField,
+    }),
+  ),
   { name: 'changed-helper-keeps-old-rows', oracle: RELEASE, traits: ['changed-helper'] },
   { name: 'changed-helper-keeps-old-rows', oracle: LEDGER_VIEWS, given: reweighsHelper },
   { name: 'harmless-edit-stops-start', oracle: 'a-harmless-release-starts', traits: ['linted'] },
