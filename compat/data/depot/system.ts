@@ -1,4 +1,5 @@
 import { appendFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   aggregate,
   contract,
@@ -42,8 +43,8 @@ const announce = on(depot.TariffSet, { name: 'announce' }).run(
 
 /** It declares no order. A higher tariff takes longer. */
 const archive = on(depot.TariffSet, { name: 'archive' }).run(
-  async ({ cents }, { use, clock }) => {
-    await clock.sleep(cents);
+  async ({ cents }, { use }) => {
+    await sleep(cents);
     appendFileSync(`${use(carrier).TARIFFS_FILE}.archive`, `${cents}\n`);
   },
   { uses: [carrier] },
