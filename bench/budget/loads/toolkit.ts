@@ -148,7 +148,8 @@ async function waitingBesideDump(site: Site, size: Size): Promise<Load> {
     await site.client.call('/notices', { readerId, count });
     await untilSent(site.client, [readerId], count);
   });
-  return { ...waitingCommand(site), close };
+  // The cost rises until the backlog moves to its next generation, so a round must span several of those.
+  return { ...waitingCommand(site), counted: 64, warmUps: 4, close };
 }
 
 /** Several clients watch one row, and each call changes it. */

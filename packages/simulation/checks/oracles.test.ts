@@ -197,12 +197,9 @@ describe('a worker with limits', () => {
     expect(namesOf(await play(withDeadline('20s'), [hang]))).toEqual([]);
   });
 
-  test.each([
-    [-10_000, ['keys-keep-their-order'], [100, 300, 200]],
-    [10_000, [], [100, 200, 300]],
-  ])(
-    "is judged by the positions of its events if the database's clock steps by %i ms",
-    async (byMs, broken, offered) => {
+  test.each([-10_000, 10_000])(
+    "follows the positions of its events if the database's clock steps by %i ms",
+    async (byMs) => {
       const visit = setPrices(
         [
           ['tea', 100],
@@ -213,7 +210,7 @@ describe('a worker with limits', () => {
       );
       const { simulated, offers } = market(visit, { limits: inOrder, takesMs: 4_000 });
       const outcome = await play(simulated, [{ kind: 'database-clock-jump', at: 1_500, byMs }], { oneDatabase: true });
-      expect([namesOf(outcome), offers.map(({ cents }) => cents)]).toEqual([broken, offered]);
+      expect([namesOf(outcome), offers.map(({ cents }) => cents)]).toEqual([[], [100, 200, 300]]);
     },
   );
 

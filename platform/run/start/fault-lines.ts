@@ -17,6 +17,7 @@ const TOLD_AS_LOGGED = [
   'source-unavailable',
   'worker-probing',
   'command-set-aside',
+  'command-missing',
 ];
 /** Entries with these codes are told as logged too, and count as repeats if they agree in this field. */
 const TOLD_FOR_EACH = new Map([

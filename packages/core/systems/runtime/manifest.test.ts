@@ -49,6 +49,7 @@ test('topics, queues, databases, rights, routes and the order of the start deriv
       { method: 'GET', path: '/dead-letters/lamps/command', service: 'lamps' },
       { method: 'GET', path: '/dead-letters/lamps/archive', service: 'lamps' },
       { method: 'POST', path: '/dead-letters/lamps/archive', service: 'lamps' },
+      { method: 'GET', path: '/worker-states/lamps', service: 'lamps' },
       { method: 'GET', path: '/log/rooms', service: 'rooms' },
     ],
   });
