@@ -30,9 +30,8 @@ export async function awaitPredecessor(
   envelope: Linked,
   turn: Turn | undefined,
 ): Promise<void> {
-  const { id, follows, followsat } = envelope;
-  // Retention may have deleted the receipt of an old command.
-  if (followsat !== undefined && context.retention && isOld(context, followsat)) return;
+  const { id, follows } = envelope;
+  if (followsOldCommand(context, envelope)) return;
   // A replaced command gets no call, and the row of its predecessor holds the later ones back.
   if (turn?.type === 'replaced' && (await context.store.sizeOfBacklogWith(queue, follows)) > 0) return;
   if (await hasEnded(context, follows)) return;
@@ -42,6 +41,11 @@ export async function awaitPredecessor(
   if (follows === id) return;
   const text = `the command ${id} goes on without the one before it, which has not come: ${follows}`;
   context.runtime.logger.warn({ code: 'command-missing', queue, ...messageFields(envelope) }, text);
+}
+
+/** Retention may have deleted the receipt of an old command. */
+function followsOldCommand(context: PartContext, { followsat }: Linked): boolean {
+  return followsat !== undefined && Boolean(context.retention) && isOld(context, followsat);
 }
 
 /** A command ends with its answer, or as a dead letter. */
