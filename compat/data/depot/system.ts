@@ -1,4 +1,5 @@
 import { appendFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   aggregate,
   contract,
@@ -40,6 +41,15 @@ const announce = on(depot.TariffSet, { name: 'announce' }).run(
   { uses: [carrier], limits: { each: { by: 'zoneId', atOnce: 1 } } },
 );
 
+/** It declares no order. A higher tariff takes longer. */
+const archive = on(depot.TariffSet, { name: 'archive' }).run(
+  async ({ cents }, { use }) => {
+    await sleep(cents);
+    appendFileSync(`${use(carrier).TARIFFS_FILE}.archive`, `${cents}\n`);
+  },
+  { uses: [carrier] },
+);
+
 const ship = worker(depot.Ship, {
   uses: [carrier],
   run(data, { use }) {
@@ -74,4 +84,4 @@ const routes = [
   get('/parcels', parcels),
 ];
 
-export default system('depot', { services: [service(depot, [zone, payment, announce, ship, ...routes])] });
+export default system('depot', { services: [service(depot, [zone, payment, announce, archive, ship, ...routes])] });

@@ -176,23 +176,20 @@ test('an undo may differ from its step in what its schema fills in or changes', 
 describe('a worker with limits', () => {
   const inOrder = { each: { by: 'productId', atOnce: 1 } } as const;
 
-  test('has one call too many if an overdue call goes on', async () => {
+  test('keeps them if an overdue call goes on', async () => {
     const visit = setPrices([
       ['tea', 100],
       ['rye', 100],
     ]);
     const hang: Fault = { kind: 'hung-call', at: 0, target: 'port:market', nth: 1, ms: 10_000 };
     const withDeadline = (deadline: Duration) => market(visit, { limits: { atOnce: 1 }, deadline }).simulated;
-    expect(namesOf(await play(withDeadline('2s'), [hang]))).toEqual(['overdue-calls-keep-their-place']);
+    expect(namesOf(await play(withDeadline('2s'), [hang]))).toEqual([]);
     expect(namesOf(await play(withDeadline('20s'), [hang]))).toEqual([]);
   });
 
-  test.each([
-    [-10_000, ['keys-keep-their-order'], [100, 300, 200]],
-    [10_000, [], [100, 200, 300]],
-  ])(
-    "is judged by the positions of its events if the database's clock steps by %i ms",
-    async (byMs, broken, offered) => {
+  test.each([-10_000, 10_000])(
+    "follows the positions of its events if the database's clock steps by %i ms",
+    async (byMs) => {
       const visit = setPrices(
         [
           ['tea', 100],
@@ -203,14 +200,11 @@ describe('a worker with limits', () => {
       );
       const { simulated, offers } = market(visit, { limits: inOrder, takesMs: 4_000 });
       const outcome = await play(simulated, [{ kind: 'database-clock-jump', at: 1_500, byMs }], { oneDatabase: true });
-      expect([namesOf(outcome), offers.map(({ cents }) => cents)]).toEqual([broken, offered]);
+      expect([namesOf(outcome), offers.map(({ cents }) => cents)]).toEqual([[], [100, 200, 300]]);
     },
   );
 
-  test.each([
-    [20_000, ['calls-need-their-lease']],
-    [5_000, []],
-  ])('must begin no call for what it has lost in a freeze of %i ms', async (ms, broken) => {
+  test.each([20_000, 5_000])('begins no call for what it has lost in a freeze of %i ms', async (ms) => {
     const found = new Set<string>();
     for (const index of [0, 1]) {
       const { simulated } = market(
@@ -224,6 +218,6 @@ describe('a worker with limits', () => {
       const freeze: Fault = { kind: 'freeze', at: 0, ...aim, moment: 'after', ms };
       for (const name of namesOf(await play(simulated, [freeze], { replicas: { feed: 2 } }))) found.add(name);
     }
-    expect([...found]).toEqual(broken);
+    expect([...found]).toEqual([]);
   });
 });

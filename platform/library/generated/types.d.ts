@@ -1718,8 +1718,20 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/turn.ts' {
     readonly isFirst: boolean;
     /** The waits that began before this time are over. */
     readonly liftedAt?: number | undefined;
+    /** Set if the command has failed, and later ones wait for it. Its age then makes no dead letter of it. */
+    holdsOthers?: boolean;
+    /** How long the command has waited for a predecessor that has no row. */
+    waitedForEarlierMs?: number | undefined;
     /** The handler sets this once it has read the command. */
     place?: Place | undefined;
+    /** A number that is higher than that of each earlier claim of the worker, if each of its calls has a row. */
+    readonly fencingToken?: number | undefined;
+    /** The handler sets this while its call runs. It is called if the command's row is lost with this process's lease. */
+    onLost?: (() => void) | undefined;
+    /** The handler sets this if it ends before its call, as at a stop. It resolves when that call has returned. */
+    runsOn?: Promise<void> | undefined;
+    /** Whether the command's row is certainly still this process's. */
+    hasLease(): boolean;
     /** Says that the call begins now. */
     begin(): void;
   }
@@ -2788,8 +2800,18 @@ declare module 'tradewind/internal/core/parts/runtime/shared-process.ts' {
   import { CacheBudget } from 'tradewind/internal/chassis/bytes/cache.ts';
   import type { Withdrawal } from 'tradewind/internal/core/commands/withdrawal.ts';
   import { CallGate } from 'tradewind/internal/core/parts/runtime/call-gate.ts';
+  /**
+   * Stops the process in order, so that a new one takes its place. Each topology has its own way.
+   * @param reason one line for a user
+   */
+  export type ReplaceProcess = (reason: string) => void;
+  interface Options {
+    isDebugged?: boolean | undefined;
+    replaceProcess?: ReplaceProcess | undefined;
+  }
   /** What the services that run in one process share. */
   export class SharedProcess {
+    #private;
     /** A call that ends the process ends those of all its services, so they have one gate. */
     readonly calls: CallGate;
     /** The memory for the cached states of all aggregates, sagas and schedules. */
@@ -2798,10 +2820,11 @@ declare module 'tradewind/internal/core/parts/runtime/shared-process.ts' {
     readonly noticeTakers: Map<string, (withdrawal: Withdrawal) => Promise<void>>;
     /** Whether a debugger may pause the process. A call that never ends then says nothing about its command. */
     readonly isDebugged: boolean;
-    constructor({ isDebugged }?: {
-      isDebugged?: boolean | undefined;
-    });
+    constructor({ isDebugged, replaceProcess }?: Options);
+    /** Has the process replaced, since code that nothing else can end hangs in it. Only the first call counts. */
+    replace(reason: string): void;
   }
+  export {};
 }
 
 declare module 'tradewind/internal/core/parts/settings.ts' {
@@ -3131,6 +3154,11 @@ declare module 'tradewind/internal/core/reactions/on.ts' {
      * event, followed by that of the command for `send`.
      */
     name?: string;
+    /**
+     * With `'stream'`, the default, the effect of an event waits for those of the earlier events of its aggregate or saga. With
+     * `'any'`, they may run side by side, and pass one that fails.
+     */
+    order?: 'stream' | 'any';
   }
   type ToCommand<Data, Command extends CommandType> = (event: Data, facts: {
     time: string;
@@ -6625,7 +6653,15 @@ declare module 'tradewind/internal/core/workers/worker.ts' {
     undoes: string | undefined;
     /** Set if the command was a dead letter, and later commands of its key may have run since. */
     isLate?: boolean;
-    /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
+    /**
+     * In a worker with `limits`, a number that is higher than that of each earlier call for the same key. The external system can
+     * keep the highest that it has seen, and refuse a call with a lower one.
+     */
+    fencingToken?: number;
+    /**
+     * Aborts at the call's deadline, and when the process stops or has lost its lease. The call holds its key and its place until it
+     * has returned. If it still runs 3 minutes after its deadline, its process is replaced.
+     */
     signal: AbortSignal;
     /** The command's correlation id and trace context, to pass on to the external system. */
     lineage?: Pick<Lineage, 'correlationid' | 'traceparent'>;
@@ -6636,7 +6672,7 @@ declare module 'tradewind/internal/core/workers/worker.ts' {
     uses?: readonly Part[];
     /** For a command with an `exchange` of its own: the worker's durable queue, and the patterns that bind it there. */
     queue?: WorkerQueue;
-    /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. Default 5 minutes. */
+    /** How long a call may take. Then its signal aborts, and it is tried again once it has returned. Default 5 minutes. */
     deadline?: Duration;
     /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
     limits?: Limits<DataOf<Command>>;
@@ -6680,7 +6716,7 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
   export interface Backlogs {
     /**
      * Makes a step's changes in the order of its fields, all or none, and reads the backlog as it is then. A step without changes
-     * writes nothing.
+     * writes nothing, unless the store's clock has gone back.
      * @throws CodedError `store-unavailable`
      */
     stepBacklog(queue: string, step: BacklogStep): Promise<BacklogView>;
@@ -6688,6 +6724,8 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
     summarizeBacklogs(queues: string[]): Promise<BacklogSummary[]>;
     /** Returns the number of a backlog's rows if this command has one, and otherwise 0. Concurrent calls share a statement. */
     sizeOfBacklogWith(queue: string, commandId: string): Promise<number>;
+    /** Whether a backlog has a row of this stream. Concurrent calls share a statement. */
+    hasStreamInBacklog(queue: string, stream: string): Promise<boolean>;
     /** Reads a page of a backlog's commands, oldest first. Large commands may end before `limit`: see `isFullPage`. */
     listBacklog(queue: string, after: ListedCommand | undefined, limit: number): Promise<ListedCommand[]>;
   }
@@ -6752,17 +6790,29 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
     sentAt: number;
     redelivered: boolean;
     key: string;
-    /** Whether the rows of the key start by rank, so that one which is not due holds back the others. Otherwise they start by due time. */
+    /**
+     * Whether the rows of the key start by rank, so that one which is not due holds back the others. The key then has the priority
+     * of its most urgent row. Otherwise they start by due time.
+     */
     inOrder: boolean;
+    /** A rank that contradicts the positions in a stream is moved between those of the row's neighbours there. */
     rank: number;
-    /** Decides between equal ranks. Default: the order of adding. */
+    /** Decides between equal ranks, and is the position of a row that has a stream. Default: the order of adding. */
     tie?: number | undefined;
+    stream?: string | undefined;
+    /**
+     * Whether the row stays out of its key's lines while its stream has an earlier row, unless it is in the free lane. The first row
+     * of the stream takes the priority of the most urgent one that waits so.
+     */
+    isSerial?: boolean | undefined;
     series?: string | undefined;
     /** Set if the holder has begun with the command. It gets the row, unless another holder has it. */
     isHeld?: boolean;
   }
   export interface BacklogView {
     now: number;
+    /** How far the backlog's clock is ahead of the store's. */
+    aheadMs: number;
     revision: number;
     state: object;
     /** The number of all rows. */
@@ -6796,9 +6846,10 @@ declare module 'tradewind/internal/event-store/backlog.ts' {
   }
   export interface ClaimedRow extends Pick<NewRow, 'id' | 'key' | 'lane' | 'waitsFor' | 'notes' | 'task' | 'redelivered'> {
     inOrder: boolean;
+    /** Whether the row has failed, and later rows of its stream or its key wait for it. */
+    holdsOthers: boolean;
   }
-  export interface BacklogSummary {
-    now: number;
+  export interface BacklogSummary extends Pick<BacklogView, 'now' | 'aheadMs'> {
     state: object;
     /** The number of rows that processes hold. */
     held: number;
@@ -6896,6 +6947,8 @@ declare module 'tradewind/internal/event-store/memory/backlog.ts' {
     holder?: string | undefined;
     /** Set if the command was asked for again while the row was held. */
     isRepeated: boolean;
+    /** Set if the row is serial, and its stream has an earlier one. */
+    isBehind?: boolean;
   }
   /** The backlog of one queue in memory. */
   export class DurableBacklog {
@@ -6909,6 +6962,9 @@ declare module 'tradewind/internal/event-store/memory/backlog.ts' {
     /** Counts the steps that have changed something. */
     changes: number;
     added: number;
+    /** How far the backlog's clock is ahead of the store's, and its time at the last change. */
+    aheadMs: number;
+    changedAt: number;
   }
   export {};
 }
@@ -8453,6 +8509,11 @@ declare module 'tradewind/internal/platform/run/embed/types.ts' {
      * reload in development needs. `reuse` returns it. Default: another instance starts.
      */
     again?: 'replace' | 'reuse' | undefined;
+    /**
+     * Is called once if a call of a worker still runs 3 minutes after its deadline. It must end the process, since nothing else frees
+     * that call's key and place. Default: the process gets SIGTERM, and ends with exit code 1.
+     */
+    replaceProcess?: ((reason: string) => void) | undefined;
   }
   /** A system that runs in this process. */
   export interface Embedded {

@@ -5,9 +5,10 @@ import type { Delivery, DeliveryOutcome, Task } from '@tradewind/tasks/port.ts';
 
 /**
  * What a command can wait for: its `turn` under the limits, a `retry` after a failed call, the time that its `provider` has
- * asked for, a `server` of its own service, another `call` for it, the `command` that it undoes, or the trials of `suspects`.
+ * asked for, a `server` of its own service, another `call` for it, the `command` that it undoes, an `earlier` command of
+ * its stream, or the trials of `suspects`.
  */
-export type WaitsFor = 'turn' | 'retry' | 'provider' | 'server' | 'call' | 'command' | 'suspects';
+export type WaitsFor = 'turn' | 'retry' | 'provider' | 'server' | 'call' | 'command' | 'earlier' | 'suspects';
 
 /** Where a command stands among those of its worker. Only its data can tell, which a backlog sees sealed. */
 export interface Place {
@@ -40,14 +41,27 @@ export interface Turn {
   readonly isFirst: boolean;
   /** The waits that began before this time are over. */
   readonly liftedAt?: number | undefined;
+  /** Set if the command has failed, and later ones wait for it. Its age then makes no dead letter of it. */
+  holdsOthers?: boolean;
+  /** How long the command has waited for a predecessor that has no row. */
+  waitedForEarlierMs?: number | undefined;
   /** The handler sets this once it has read the command. */
   place?: Place | undefined;
+  /** A number that is higher than that of each earlier claim of the worker, if each of its calls has a row. */
+  readonly fencingToken?: number | undefined;
+  /** The handler sets this while its call runs. It is called if the command's row is lost with this process's lease. */
+  onLost?: (() => void) | undefined;
+  /** The handler sets this if it ends before its call, as at a stop. It resolves when that call has returned. */
+  runsOn?: Promise<void> | undefined;
+  /** Whether the command's row is certainly still this process's. */
+  hasLease(): boolean;
   /** Says that the call begins now. */
   begin(): void;
 }
 
-export function mayCall({ type }: Turn): boolean {
-  return type === 'direct' || type === 'claimed';
+/** Whether a call may begin now. A lease can end at any `await`, so this is asked again just before the call. */
+export function mayCall(turn: Turn): boolean {
+  return turn.type === 'direct' || (turn.type === 'claimed' && turn.hasLease());
 }
 
 /** A delivery has a turn if its queue has a backlog. */
@@ -58,8 +72,10 @@ export type PlacedTask = Task & { place?: Place };
 
 export type Retry = Extract<DeliveryOutcome, { type: 'retry' }> & {
   waitsFor?: WaitsFor;
-  /** Who waits for `delayMs` besides the command. */
+  /** Who waits besides the command. */
   holds?: 'key' | 'worker' | undefined;
+  /** How long those wait. Default: `delayMs`. */
+  holdsMs?: number;
 };
 
 /** Returns the error by which a command that was not tried waits. */
