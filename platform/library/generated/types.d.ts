@@ -1628,6 +1628,14 @@ declare module 'tradewind/internal/core/commands/handling.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/core/commands/owner.ts' {
+  /** The customer for whom a saga acts, and the field in which an aggregate names its owner. */
+  export interface Owner {
+    field: string;
+    id: string;
+  }
+}
+
 declare module 'tradewind/internal/core/commands/runtime/backlog/backlog.ts' {
   import type { ServiceRuntime } from 'tradewind/internal/chassis/service.ts';
   import { type Backlogs } from 'tradewind/internal/event-store/backlog.ts';
@@ -2926,6 +2934,8 @@ declare module 'tradewind/internal/core/privacy/personal-data.ts' {
     openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
     /** Seals the personal values of messages that are in their wire format. */
     sealAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
+    /** Takes out of a text the personal values of a message, and all others that this process has had in clear. */
+    hideIn(text: string, message: WireMessage): string;
     /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
     asDelivered<Message extends WireMessage>(message: Message): Promise<Message>;
     /**
@@ -3625,6 +3635,8 @@ declare module 'tradewind/internal/core/sagas/definition.ts' {
     attempts: number;
     pivot?: boolean;
     mayStay?: boolean;
+    owner?: string;
+    shared?: boolean;
     /** Set if the step declares neither `attempts` nor `timeout`. */
     declaresNoLimit?: boolean;
     /** Its stack has the user's line, for the faults that are found when none of their code runs. */
@@ -3897,6 +3909,10 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
           step: z.ZodString;
           holds: z.ZodBoolean;
         }, z.core.$strip>>;
+        owner: z.ZodOptional<z.ZodObject<{
+          field: z.ZodString;
+          id: z.ZodString;
+        }, z.core.$strip>>;
         since: z.ZodOptional<z.ZodNumber>;
         sent: z.ZodOptional<z.ZodArray<z.ZodObject<{
           step: z.ZodString;
@@ -4084,6 +4100,7 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import type { Owner } from 'tradewind/internal/core/commands/owner.ts';
   import type { ByHand, Decision, EarlyEvent, Parent, Place, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
   import type { Cancellation, DoneStep, PendingStep, Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
@@ -4094,6 +4111,7 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
     input: WireMessage;
     plan: Plan;
     parent?: Parent;
+    owner?: Owner | undefined;
     cancelled?: Cancellation;
   }
   /** An event has come for a saga that has not started. */
@@ -4199,6 +4217,7 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import type { Owner } from 'tradewind/internal/core/commands/owner.ts';
   import type { ByHand, Decision, EarlyEvent, Parent, Plan, Sent } from 'tradewind/internal/core/sagas/domain/events.ts';
   /**
    * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
@@ -4243,6 +4262,8 @@ declare module 'tradewind/internal/core/sagas/domain/state.ts' {
     notesAllSent?: true;
     /** When the start was caused, in a saga with children. Their events count from then on. */
     since?: number;
+    /** The customer whose aggregates the steps may reach. */
+    owner?: Owner;
     parent?: Parent;
     cancellation?: Cancellation;
   }
@@ -4670,6 +4691,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { type Timer } from 'tradewind/event-store/port.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { TakenAttribute } from 'tradewind/internal/core/commands/engine-events.ts';
+  import type { Owner } from 'tradewind/internal/core/commands/owner.ts';
   import type { Sender } from 'tradewind/internal/core/commands/runtime/shared-commits/shared-commits.ts';
   import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
   import { LeftOutEvents } from 'tradewind/internal/core/parts/runtime/left-out.ts';
@@ -4724,7 +4746,9 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
      */
     start(input: unknown, options: InputOptions): Promise<void>;
     /** Like `start`, for an input that the saga's schema has already parsed. */
-    startParsed(input: unknown, options: InputOptions): Promise<void>;
+    startParsed(input: unknown, { owner, ...options }: InputOptions & {
+      owner?: Owner | undefined;
+    }): Promise<void>;
     /** Cancels a saga, unless it is confirmed or cancelled already. */
     cancel(id: string, reason: string, options: InputOptions): Promise<void>;
     /** Tries the failed compensation of a saga again, if it has one. */
@@ -4976,6 +5000,10 @@ declare module 'tradewind/internal/core/sagas/step-options.ts' {
     pivot?: boolean;
     /** In the place of an undo: the step has no effect, or one that may stay if the saga is cancelled. */
     mayStay?: boolean;
+    /** The field of the aggregate that must have the id of the customer who has started the saga. Default: the route's `owner`, if the command has it. */
+    owner?: string;
+    /** Says that the step may reach another customer's aggregate, as a transfer does. */
+    shared?: boolean;
     /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
     reason?: string;
   }
@@ -6032,7 +6060,7 @@ declare module 'tradewind/internal/core/unique/rule.ts' {
   /** An entry of `unique` with options. */
   interface UniqueEntry<State> {
     value: Compute<State>;
-    /** Raise it when a helper or an upcaster changes the values: the next start computes them all again. Default 1. */
+    /** Raise it when an upcaster or a library changes the values: the next start computes them all again. Default 1. */
     version?: number;
     /** Whether only one aggregate of all tenants may have the value. A refusal does not say whose it is. */
     acrossTenants?: boolean;
@@ -7833,6 +7861,18 @@ declare module 'tradewind/internal/messages/question.ts' {
   };
 }
 
+declare module 'tradewind/internal/messages/renamed.ts' {
+  import { z } from 'zod';
+  import { type Versioned } from 'tradewind/internal/messages/versions.ts';
+  /**
+   * Gives fields of a message new names in the code, while the stored and the sent messages keep the former ones.
+   * @param formerly has the former name under the new one, as in `{ discountCents: 'discount' }`.
+   */
+  export function renamed<Schema extends import('tradewind/internal/schema.ts').ObjectSchema>(schema: Schema, formerly: {
+    [Field in keyof Schema['shape']]?: string;
+  }): Versioned<Schema>;
+}
+
 declare module 'tradewind/internal/messages/versions.ts' {
   import type { z } from 'zod';
   /** The current schema of a message, and the versions before it. */
@@ -8417,6 +8457,7 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
 declare module 'tradewind/internal/platform/library/declare/index.ts' {
   export { z } from 'zod';
   export { contract, withLocalCommands, type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/internal/messages/contract.ts';
+  export { renamed } from 'tradewind/internal/messages/renamed.ts';
   export { versions } from 'tradewind/internal/messages/versions.ts';
   export { personal } from 'tradewind/internal/messages/personal.ts';
   export { id, int64 } from 'tradewind/internal/messages/id.ts';
