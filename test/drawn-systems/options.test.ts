@@ -63,6 +63,7 @@ const NOT_DRAWN = {
   'only a tool or a dashboard reads it': 'system.counts system.console system.objectives counter.by',
   'it leaves dead letters or unsealed values, which every run reports': 'CallFailure.permanent personal.setting',
   'only the example of a failure has it': 'workload system.workload',
+  'it stands for two `versions` with `writeOld`': 'renamed',
   '`versions` sets it': 'message.earlier message.next',
 };
 

@@ -126,7 +126,7 @@ describe('the detail of a cancellation', () => {
   ])('has no personal value %s', async (...[, Assess, claiming, detail]) => {
     const assessment = aggregate(claims, 'assessment', { id: 'claimId', initial: {}, decide: { Assess }, evolve: {} });
     const routes = [post('/claims', claiming as typeof begin), get('/claims/{id}', claiming as typeof begin)];
-    const declared = service(claims, [assessment, ...routes]);
+    const declared = service(claims, [assessment, ...routes] as never);
     const pod = await bed.start(declared);
     await bed.request(pod, 'POST /claims', { body: { claimId: 'c1', name: 'Ada Lovelace' } });
     expect(await ending(bed, pod, '/claims/c1')).toMatchObject({ detail: expect.stringMatching(detail) });

@@ -53,7 +53,7 @@ export const EXTRAS: Record<string, Value> = {
   'saga.operatorRoutes': true,
   'step.name': undefined,
   'step.reason': undefined,
-  'step.detail': undefined,
+  'step.detail step.shared': undefined,
   'undo.name': undefined,
   'undo.timeout': '3s',
   'undo.rejected': undefined,

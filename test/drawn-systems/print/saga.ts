@@ -118,6 +118,7 @@ class FlowPrinter {
       attempts: step.attempts,
       pivot: effect === 'pivot' || undefined,
       mayStay: effect === 'mayStay' || undefined,
+      ...this.#ownership(step),
       ...this.#placement(step),
     });
     const hasUndo = effect === 'undo' || (effect === 'mayStay' && printer.extra('undo.retired', true));
@@ -136,6 +137,14 @@ class FlowPrinter {
       key: step.isKeyed && 'caseId',
       retired: step.effect === 'mayStay' || undefined,
     });
+  }
+
+  /** A step must name the owner of an aggregate that only a rule guards. */
+  #ownership({ to }: Send): Options {
+    const target = partNamed(this.#printer.design, to);
+    const who = target.kind === 'aggregate' ? target.access?.who : undefined;
+    if (who === 'rule') return { owner: 'customerId' };
+    return who === 'owner' ? {} : { shared: this.#printer.extra('step.shared', true) };
   }
 
   #denialOf({ to }: Send): Code | undefined {

@@ -35,12 +35,12 @@ interface Happening {
   orderId: string;
 }
 
-/** Returns the records of events that happen 10 s apart. Each lane has its own partition, and each event its place as its mark. */
-function recordsOf(events: Happening[], tenant?: string): LogRecord[] {
+/** Returns the records of events that happen one after another. Each lane has its own partition, and each event its place as its mark. */
+function recordsOf(events: Happening[], tenant?: string, apartMs = 10_000): LogRecord[] {
   const bed = new ViewTestBed(new VirtualClock());
   const offsets = LANES.map(() => 0);
   return events.map(({ lane, type, orderId }, mark) => {
-    const at = 10_000 * (mark + 1);
+    const at = apartMs * (mark + 1);
     const more = { time: new Date(at).toISOString(), ...(tenant && { tenant }) };
     const { topic, envelope } = bed.write(LANES[lane]!, orders[type], { orderId, mark }, more);
     return { topic, envelope, key: envelope.partitionkey, at, partition: lane, offset: offsets[lane]!++ };
@@ -90,6 +90,16 @@ describe.each(['memory', 'PostgreSQL'])('on %s', (adapter) => {
     ['is forgotten when a row is deleted', [[1, 'Noted'], [0, 'Opened'], [0, 'Closed']], [0, 1, 2], undefined, false],
   ])('an event that has found no row %s', async (...[, events, order, expected, keeps]) => {
     expect(await fold(events, order)).toEqual({ marks: expected, keeps });
+  });
+
+  test('of two streams that each make the row after an event that needs it, the older one makes it', async () => {
+    const types = ['Noted', 'Opened', 'Noted', 'Opened'] as const;
+    const events = types.map((type, at) => ({ lane: Math.floor(at / 2), type, orderId: 'o' }));
+    for (const order of [[0, 1, 2, 3], [2, 3, 0, 1]]) {
+      const [records, { write, marksOf }] = [recordsOf(events, undefined, 10), await open()];
+      for (const at of order) await write([records[at]!]);
+      expect(await marksOf('o')).toEqual([1, 2, 3]);
+    }
   });
 
   test('no event is lost or out of its order, however the processes race', async () => {

@@ -58,7 +58,10 @@ export function findOvertaken(events: readonly StepOfEvent[], kept: ReadonlyMap<
 }
 
 function mayBeOvertaken({ event, step }: StepOfEvent, head: KeptHead | undefined): boolean {
-  if (!head || head.until < earliestTimeOf(event)) return false;
+  return head !== undefined && head.until >= earliestTimeOf(event) && makesRow(step);
+}
+
+function makesRow(step: Step | undefined): boolean {
   try {
     return step?.apply(undefined) !== undefined;
   } catch {
@@ -109,7 +112,9 @@ export class KeptEvents {
     if (!first?.waits) return undefined;
     const at = this.#entries.indexOf(first);
     const isFollower = new Set(followers);
-    const order = [...this.#entries.slice(at).filter((each) => !isFollower.has(each)), maker, ...followers];
+    const preceding = this.#entries.slice(at).filter((each) => !isFollower.has(each));
+    if (this.#wouldLose(preceding, maker)) return undefined;
+    const order = [...preceding, maker, ...followers];
     const rows: (string | undefined)[] = [undefined];
     for (const { step } of order) rows.push(step ? step.apply(rows.at(-1)) : rows.at(-1));
     this.#dropFrom = Math.min(first.number, this.#dropFrom ?? Infinity);
@@ -119,6 +124,13 @@ export class KeptEvents {
       this.note(each, { hadRow: rows[place] !== undefined, hasRow: rows[place + 1] !== undefined }),
     );
     return { row: rows.at(-1) };
+  }
+
+  /** Whether an event that has followed an older maker would come before this one, and so lose its row. */
+  #wouldLose(preceding: (KeptEntry & StepOfEvent)[], maker: StepOfEvent): boolean {
+    const firstApplied = preceding.find(({ waits }) => !waits);
+    const madeAt = this.#entries.find(({ waits }) => !waits)?.event.envelope.time ?? '';
+    return firstApplied !== undefined && !makesRow(firstApplied.step) && madeAt <= maker.event.envelope.time;
   }
 
   /** Forgets the kept events, since their row is deleted. */
