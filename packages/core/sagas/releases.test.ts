@@ -60,6 +60,7 @@ function fleetOf(form: Form, { command = 'first' as Form, failsOn = 0, cuts = fa
   const items = view('items', {
     from: [fleet],
     row: z.object({ itemId: z.string(), prices: z.array(z.int()) }),
+    revision: failsOn,
     key: 'itemId',
     on: { Priced: add, ...((cuts && { WasCut: add }) as { WasCut: typeof add }) },
   });

@@ -83,11 +83,11 @@ test.each([
   },
 );
 
-test('a hung call takes effect after its retry, although its signal was aborted', async () => {
+test('a hung call takes effect although its signal was aborted, and its retry waits for it', async () => {
   const { simulated, offers } = market(onePrice, { deadline: '2s' });
   const { breaches, story } = await play(simulated, [{ kind: 'hung-call', at: 0, target, nth: 1, ms: 20_000 }]);
   expect(breaches).toEqual([]);
-  expect(offers.map(({ atMs }) => Math.floor(atMs / 10_000) * 10)).toEqual([0, 20]);
+  expect(offers.map(({ atMs }) => Math.floor(atMs / 10_000) * 10)).toEqual([20, 20]);
   expect(story).toContainEqual(expect.stringMatching(/^a call of market for .* hangs for 20 s, ignores its signal/));
 });
 
