@@ -1,4 +1,3 @@
-import { partsOf } from '../design/lookups.ts';
 import type { Finding } from '../oracles/observed.ts';
 import type { Trial } from '../play/trial.ts';
 
@@ -21,10 +20,6 @@ function says(words: RegExp) {
   return (_: Trial, { detail }: Finding) => words.test(detail);
 }
 
-function reweighsHelper({ design }: Trial): boolean {
-  return partsOf(design, 'view').some(({ weighs, change }) => design.release && weighs && change === 'reweighed');
-}
-
 /** The faults of the runtime that are known and not cured yet. A search counts them, and fails only for others. */
 export const KNOWN_FAULTS: KnownFault[] = [
   { name: 'saga-reaches-anothers-account', oracle: 'no-request-changes-anothers-data', traits: ['through-a-saga'] },
@@ -45,9 +40,6 @@ export const KNOWN_FAULTS: KnownFault[] = [
       given: renamesField,
     }),
   ),
-  { name: 'changed-helper-keeps-old-rows', oracle: RELEASE, traits: ['changed-helper'] },
-  { name: 'changed-helper-keeps-old-rows', oracle: LEDGER_VIEWS, given: reweighsHelper },
-  { name: 'harmless-edit-stops-start', oracle: 'a-harmless-release-starts', traits: ['linted'] },
 ];
 
 /** Returns the name of the known fault that a finding is of, or else the name of its oracle. */

@@ -30,12 +30,18 @@ export async function awaitPredecessor(
   envelope: Linked,
   turn: Turn | undefined,
 ): Promise<void> {
-  const { id, follows } = envelope;
+  const { follows } = envelope;
   if (followsOldCommand(context, envelope)) return;
+  const { type, waitedForEarlierMs: waitedMs = 0 }: Partial<Turn> = turn ?? {};
   // A replaced command gets no call, and the row of its predecessor holds the later ones back.
-  if (turn?.type === 'replaced' && (await context.store.sizeOfBacklogWith(queue, follows)) > 0) return;
+  if (type === 'replaced' && (await context.store.sizeOfBacklogWith(queue, follows)) > 0) return;
   if (await hasEnded(context, follows)) return;
-  const waitedMs = turn?.waitedForEarlierMs ?? 0;
+  goOnOrWait(context, queue, envelope, waitedMs);
+}
+
+/** @throws OutcomeError that lets a command wait, unless it has waited for so long that its predecessor counts as lost */
+function goOnOrWait(context: PartContext, queue: string, envelope: Linked, waitedMs: number): void {
+  const { id, follows } = envelope;
   if (waitedMs < LOST_AFTER_MS[follows === id ? 'original' : 'predecessor'])
     throw waitFor('earlier', Math.min(Math.max(Math.ceil(waitedMs / 2), POLL_MS.least), POLL_MS.most));
   if (follows === id) return;

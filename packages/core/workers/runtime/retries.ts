@@ -77,7 +77,7 @@ export function afterFailure(cause: unknown, before: Partial<Backoff>, given: Ci
       error: obeying.error,
       backoff: {
         ...again(obeying.waitMs, { waitedMs: waitedMs + obeying.waitMs }).backoff,
-        ...(obeying.isPermanent && { dead: before.dead ?? copy.time, isPermanent: true }),
+        ...(obeying.isPermanent && markPermanent(before, copy)),
       },
     };
   const { failed = 0, outages = 0, since = at } = before;
@@ -86,6 +86,10 @@ export function afterFailure(cause: unknown, before: Partial<Backoff>, given: Ci
       outages: outages + 1,
     });
   return afterAttempt({ cause, reason: outcome.reason, failed: failed + 1, since, dead: before.dead }, given, again);
+}
+
+function markPermanent({ dead }: Partial<Backoff>, copy: Copy): Partial<Backoff> {
+  return { dead: dead ?? copy.time, isPermanent: true };
 }
 
 function afterAttempt(
