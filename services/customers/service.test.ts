@@ -262,11 +262,11 @@ test.each([
   expect(await platform.ports.store.listStreams('', '', 10)).toEqual([]);
 });
 
-test('a key or a precondition that the first releases ignored is still ignored', async () => {
+test('a key that the first releases ignored is still ignored', async () => {
   const body = { customerId: 'ada', name: 'Ada', creditLimit: eur(100) };
   const set = (amount: number) =>
     platform.request('PUT', '/customers/ada/credit-limit', { key: 'same', body: { creditLimit: eur(amount) } });
-  const created = await platform.request('POST', '/customers', { key: 'k', body, headers: { 'if-match': '*' } });
+  const created = await platform.request('POST', '/customers', { key: 'k', body });
   expect([created, await set(200), await set(300)].map(({ status }) => status)).toEqual([201, 200, 200]);
   expect(await ada()).toMatchObject({ creditLimit: eur(300) });
 });

@@ -151,9 +151,14 @@ test.each([
   expect(await send('PUT', '/page', headers)).toMatchObject({ status: 412, body: expect.stringContaining(cause) });
 });
 
-test('a write that cannot check If-Match refuses it rather than ignore it', async () => {
-  expect(await send('POST', '/page/print', { 'if-match': '"3"' })).toMatchObject({ status: 412 });
-  expect(await send('POST', '/page/print', { 'if-match': '*' })).toMatchObject({ status: 204 });
+test.each([
+  ['If-Match', '"3"'],
+  ['If-Match', '*'],
+  ['If-None-Match', '"3"'],
+  ['If-None-Match', '*'],
+])('a write that cannot check %s: %s refuses it rather than ignore it', async (name, tag) => {
+  const answer = await send('POST', '/page/print', { [name.toLowerCase()]: tag });
+  expect(answer).toMatchObject({ status: 412, body: expect.stringContaining(`does not support ${name}`) });
 });
 
 test('a missing resource is 404, whatever the conditions', async () => {

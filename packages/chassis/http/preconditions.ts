@@ -58,36 +58,56 @@ function answerRead(conditions: Record<string, string>, { headers, ...rest }: Ra
   return { status: 304, headers: { ...Object.fromEntries(kept), etag: `${weakness}"${matched}"` }, body: '' };
 }
 
+/** The options of a route that say which conditions it evaluates. */
+interface ConditionalRoute {
+  method: string;
+  conditional?: boolean;
+  headers?: readonly string[];
+  optionalHeaders?: readonly string[];
+}
+
 /**
  * Reads the preconditions of a write. They are not applied to a missing resource (version 0), for which the route
  * returns its own error, usually a 404.
- * @throws Problem `precondition-failed` if `If-Match` has entity tags, and the route cannot check them
+ * @throws Problem `precondition-failed` for a condition that the route cannot check
  */
 export function readVersionCheck(
-  route: { method: string; conditional?: boolean; optionalHeaders?: readonly string[] },
+  route: ConditionalRoute,
   headers: Record<string, string>,
 ): { checkVersion?: VersionCheck } {
-  const [wanted, unwanted] = [parseCondition(headers['if-match']), parseCondition(headers['if-none-match'])];
   if (route.method === 'GET') return {};
-  if (!wanted) refuseDate(headers['if-unmodified-since'], route.optionalHeaders);
+  const wanted = parseCondition(headers['if-match']);
+  const unwanted = parseCondition(headers['if-none-match']);
+  // No commit knows the date that a route has sent as `Last-Modified`.
+  if (!wanted && isDate(headers['if-unmodified-since'])) requireNamed(route, 'If-Unmodified-Since');
   if (!wanted && !unwanted) return {};
-  if (!route.conditional && Array.isArray(wanted))
-    throw new Problem('precondition-failed', 'This operation does not support If-Match with an entity tag.');
-  return {
-    checkVersion(version) {
-      if (version === 0) return;
-      if (Array.isArray(wanted)) requireVersion(wanted, version);
-      if (unwanted === '*' || (unwanted && versionsOf(unwanted).includes(version)))
-        throw new Problem('precondition-failed', 'The resource exists in a version that If-None-Match rules out.');
-    },
-  };
+  if (route.conditional) return { checkVersion: createVersionCheck(wanted, unwanted) };
+  if (wanted) requireNamed(route, 'If-Match');
+  if (unwanted) requireNamed(route, 'If-None-Match');
+  return {};
 }
 
-/** No commit knows the date that a route has sent as `Last-Modified`, so only a route that names the header can obey it. */
-function refuseDate(date: string | undefined, named: readonly string[] = []): void {
-  if (date === undefined || Number.isNaN(Date.parse(date))) return;
-  if (!named.some((name) => name.toLowerCase() === 'if-unmodified-since'))
-    throw new Problem('precondition-failed', 'This operation does not support If-Unmodified-Since. Send If-Match.');
+function isDate(header: string | undefined): boolean {
+  return header !== undefined && !Number.isNaN(Date.parse(header));
+}
+
+/** A route that names the header of a condition evaluates that condition itself. */
+function requireNamed({ headers = [], optionalHeaders = [] }: ConditionalRoute, header: string): void {
+  const isNamed = [...headers, ...optionalHeaders].some((name) => name.toLowerCase() === header.toLowerCase());
+  if (!isNamed) throw conditionUnsupported(header);
+}
+
+export function conditionUnsupported(header: string): Problem {
+  return new Problem('precondition-failed', `This operation does not support ${header}, so nothing was done.`);
+}
+
+function createVersionCheck(wanted: TagCondition, unwanted: TagCondition): VersionCheck {
+  return (version) => {
+    if (version === 0) return;
+    if (Array.isArray(wanted)) requireVersion(wanted, version);
+    if (unwanted === '*' || (unwanted && versionsOf(unwanted).includes(version)))
+      throw new Problem('precondition-failed', 'The resource exists in a version that If-None-Match rules out.');
+  };
 }
 
 function requireVersion(tags: string[], version: number): void {
@@ -121,6 +141,11 @@ function parseCondition(header: string | undefined): TagCondition {
   if (header === undefined) return undefined;
   if (/^\s*\*[\s,*]*$/.test(header)) return '*';
   return [...header.matchAll(/"([^"]*)"/g)].map(([, tag = '']) => tag);
+}
+
+/** Creates the problem for `If-Match` on a resource that does not exist, or that has no versions. */
+export function hasNoVersion(): Problem {
+  return new Problem('precondition-failed', 'There is no version of this resource that If-Match could name.');
 }
 
 function noEntityTag(): Problem {

@@ -44,8 +44,8 @@ export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown>
   /** Set on routes that take an `Idempotency-Key`, if the request has one: key, scope and fingerprint of the request. */
   idempotency?: IdempotencyKey;
   /**
-   * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version of
-   * the state that it has loaded, and must then append with that expected version.
+   * Set on a route with `conditional: true`, if the request has `If-Match` or `If-None-Match`. The route calls it with the
+   * version of the state that it has loaded, and must then append with that expected version.
    */
   checkVersion?: VersionCheck;
   /**
@@ -131,7 +131,8 @@ export interface Route<
   /** Whether `handle` also gets a request with a key whose body does not fit, and refuses it itself. The runtime sets this. */
   takesUnfit?: boolean;
   /**
-   * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
+   * Whether the route supports `If-Match` and `If-None-Match` by calling `checkVersion`. Other writes refuse these
+   * headers, unless they name them.
    */
   conditional?: boolean;
   /** Whether the route reads the request's bytes itself, and handles entity tags and preconditions itself. */

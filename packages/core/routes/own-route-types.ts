@@ -188,7 +188,7 @@ export interface OwnRouteOptions extends Omit<RouteOptions, 'shared'> {
   headers?: readonly string[];
   /** Whether a write needs the header `Idempotency-Key`. With `none`, the header is ignored. Default: `optional`. */
   key?: 'optional' | 'required' | 'none';
-  /** `false` says that the route's resource is not its aggregate, so `If-Match` is not compared with that one's version. A `PartWrite` needs `true`. */
+  /** `false` says that the route's resource is not its aggregate, so a request with `If-Match` or `If-None-Match` is refused. A `PartWrite` needs `true`. */
   conditional?: boolean;
   /** The status for the code of each `Refusal`, and for general problems such as `request-invalid`. Default: 409 for a `Refusal`. */
   refusals?: Record<string, RefusalSpec>;

@@ -13,7 +13,7 @@ const turnstile = part({
       async commit({ lineage, checkVersion, respond }) {
         if (id === 'silent') return;
         const [{ version = 0 } = {}] = await store.load([{ stream: id }]);
-        checkVersion(version);
+        if (id !== 'careless') checkVersion(version);
         const data = { count: version + 1 };
         const attributes = { ...lineage, id: random.id(), source: '/gate', partitionkey: id, now: clock.now() };
         const events = [encode(gate.Passed.definition, data, attributes)];
@@ -48,13 +48,23 @@ test("a part's write takes effect once for its key, and a repeat gets the first 
   expect(bed.stored('gate')).toMatchObject([{ correlationid: 'north', authid: 'olga' }, {}]);
 });
 
+async function passIf(id: string, condition: Record<string, string>): Promise<number> {
+  const headers = { 'x-caller': 'operator:olga', ...condition };
+  return (await replica.handler({ method: 'POST', path: `/gates/${id}`, headers, body: Buffer.alloc(0) })).status;
+}
+
 test('If-Match is compared with the version that the part names', async () => {
   await pass('north');
-  const passIf = async (tag: string) => {
-    const headers = { 'x-caller': 'operator:olga', 'if-match': tag };
-    return (await replica.handler({ method: 'POST', path: '/gates/north', headers, body: Buffer.alloc(0) })).status;
-  };
-  expect([await passIf('"7"'), await passIf('"1"')]).toEqual([412, 200]);
+  expect(await passIf('north', { 'if-match': '"7"' })).toBe(412);
+  expect(await passIf('north', { 'if-match': '"1"' })).toBe(200);
+});
+
+test('If-Match creates nothing, and a part that names no version takes no condition', async () => {
+  await pass('careless');
+  expect(await passIf('north', { 'if-match': '*' })).toBe(412);
+  expect(await passIf('careless', { 'if-match': '"7"' })).toBe(412);
+  expect(await passIf('careless', { 'if-none-match': '*' })).toBe(412);
+  expect(bed.happened('gate')).toHaveLength(1);
 });
 
 test('an answer that a restore has lost is made again if the write can recover its result', async () => {

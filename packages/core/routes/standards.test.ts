@@ -166,6 +166,49 @@ describe('a request', () => {
   });
 });
 
+describe('a condition', () => {
+  const review = t.saga(pages, 'review', { input: key, id: 'id' }).wait('1h');
+  const entry = (path: string, headers: string[]) =>
+    t.route('PUT', path, {
+      uses: [one],
+      conditional: false,
+      headers,
+      answers: { 204: null },
+      write: () => pages.Save({ id: 'a', text: 'entry' }),
+      answer: () => ({ status: 204 }),
+    });
+  const reviewing = t.route('PUT', '/reviews/{id}', {
+    uses: [review],
+    answers: { 202: null },
+    write: ({ params }) => ({ start: review, input: params }),
+    answer: () => ({ status: 202 }),
+  });
+  const own = [one, review, reviewing, entry('/entry', []), entry('/checked', ['If-Match', 'If-None-Match'])];
+  const CONDITIONS: Record<string, string>[] = [
+    { 'if-match': '*' },
+    { 'if-none-match': '*' },
+    { 'if-none-match': '"1"' },
+  ];
+
+  test.each(CONDITIONS)('%j is refused by a write that has no version to compare', async (condition) => {
+    const at = await open([...own, t.post('/removals', pages.Remove)]);
+    const headers = { ...condition, ...keyed('k') };
+    expect((await at.send('PUT /entry', { headers })).status).toBe(412);
+    expect((await at.send('POST /removals', { headers, body: { id: 'a' } })).status).toBe(412);
+    expect(at.stored('pages')).toEqual([]);
+  });
+
+  test.each(CONDITIONS)('%j is left to a route that names its header', async (headers) => {
+    expect((await (await open(own)).send('PUT /checked', { headers })).status).toBe(204);
+  });
+
+  test('If-None-Match: * lets a PUT start a saga once', async () => {
+    const at = await open(own);
+    const start = () => at.send('PUT /reviews/a', { headers: { 'if-none-match': '*' } });
+    expect([await start(), await start()]).toMatchObject([{ status: 202 }, { body: { code: 'saga-exists' } }]);
+  });
+});
+
 test('a null in a merge patch arrives if its field is nullable, and is refused if not', async () => {
   const body = z.object({ note: z.string().nullable(), title: z.string() }).partial();
   const at = await open([

@@ -820,6 +820,7 @@ declare module 'tradewind/internal/chassis/http/preconditions.ts' {
    * @throws Problem `precondition-failed`
    */
   export type VersionCheck = (version: number) => void;
+  export {};
 }
 
 declare module 'tradewind/internal/chassis/http/problem.ts' {
@@ -997,8 +998,8 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
     /** Set on routes that take an `Idempotency-Key`, if the request has one: key, scope and fingerprint of the request. */
     idempotency?: IdempotencyKey;
     /**
-     * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version of
-     * the state that it has loaded, and must then append with that expected version.
+     * Set on a route with `conditional: true`, if the request has `If-Match` or `If-None-Match`. The route calls it with the
+     * version of the state that it has loaded, and must then append with that expected version.
      */
     checkVersion?: VersionCheck;
     /**
@@ -1074,7 +1075,8 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
     /** Whether `handle` also gets a request with a key whose body does not fit, and refuses it itself. The runtime sets this. */
     takesUnfit?: boolean;
     /**
-     * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
+     * Whether the route supports `If-Match` and `If-None-Match` by calling `checkVersion`. Other writes refuse these
+     * headers, unless they name them.
      */
     conditional?: boolean;
     /** Whether the route reads the request's bytes itself, and handles entity tags and preconditions itself. */
@@ -3433,7 +3435,7 @@ declare module 'tradewind/internal/core/routes/own-route-types.ts' {
     headers?: readonly string[];
     /** Whether a write needs the header `Idempotency-Key`. With `none`, the header is ignored. Default: `optional`. */
     key?: 'optional' | 'required' | 'none';
-    /** `false` says that the route's resource is not its aggregate, so `If-Match` is not compared with that one's version. A `PartWrite` needs `true`. */
+    /** `false` says that the route's resource is not its aggregate, so a request with `If-Match` or `If-None-Match` is refused. A `PartWrite` needs `true`. */
     conditional?: boolean;
     /** The status for the code of each `Refusal`, and for general problems such as `request-invalid`. Default: 409 for a `Refusal`. */
     refusals?: Record<string, RefusalSpec>;

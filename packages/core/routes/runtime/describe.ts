@@ -11,6 +11,7 @@ import { toPathSchema } from '../../http/write-request.ts';
 import { decodeWrite } from '../../http/write-token.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { sagaProblems } from '../../sagas/routes/problems.ts';
+import { isSaga } from '../../sagas/saga.ts';
 import { viewProblems } from '../../views/problems.ts';
 import { after } from '../../views/reading/paging.ts';
 import type { OwnRoute } from '../own-route-types.ts';
@@ -26,7 +27,7 @@ const KNOWN: ProblemKinds = {
 
 /** Describes a route of `route(…)`: everything but its `handle`. */
 export function describeOwnRoute(own: OwnRoute, context: PartContext): Omit<Route, 'handle'> {
-  const { method, path, operationId, roles, summary, bodyLimit, tag, priority, headers, body } = own;
+  const { method, path, operationId, roles, summary, bodyLimit, tag, priority, body } = own;
   const names = parametersOf(path);
   const spec = { path, params: names, operationId, roles, summary, bodyLimit, tenanted: true };
   const ownProblems = problemsOf(own);
@@ -36,7 +37,7 @@ export function describeOwnRoute(own: OwnRoute, context: PartContext): Omit<Rout
       tag,
       priority,
       body,
-      optionalHeaders: headers,
+      optionalHeaders: headersOf(own),
       params: paramsOf(own, names),
       query: queryOf(own),
     }),
@@ -52,6 +53,13 @@ export function describeOwnRoute(own: OwnRoute, context: PartContext): Omit<Rout
 
 function withoutAbsent<Fields extends object>(fields: Fields): Partial<Fields> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as Partial<Fields>;
+}
+
+/** A `PUT` that starts a saga never replaces one, so it takes `If-None-Match` although a saga has no version. */
+function headersOf({ method, write, uses, conditional, headers }: OwnRoute): OwnRoute['headers'] {
+  const putsSaga = method === 'PUT' && write && uses.some(isSaga) && !uses.some(isAggregate);
+  const isNamed = headers?.some((name) => name.toLowerCase() === 'if-none-match');
+  return putsSaga && conditional === undefined && !isNamed ? [...(headers ?? []), 'If-None-Match'] : headers;
 }
 
 function writeFieldsOf({

@@ -1,3 +1,4 @@
+import { conditionUnsupported, hasNoVersion } from '@tradewind/chassis/http/preconditions.ts';
 import type { RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
@@ -20,14 +21,29 @@ export async function commitByPart(
   answer: (result: unknown) => RouteResponse,
 ): Promise<RouteResponse> {
   let response: RouteResponse | undefined;
+  let checked: number | undefined;
   await write.commit({
     lineage: toLineage(scopedText(request.tenant, write.id), request),
-    checkVersion: (version) => request.checkVersion?.(version),
+    checkVersion(version) {
+      request.checkVersion?.(version);
+      checked = version;
+    },
     respond(result) {
+      if (request.checkVersion) requireChecked(request.headers, checked);
       response = answer(result);
       return keep ? { response: keep(response) } : {};
     },
   });
   if (!response) throw new TypeError(`the write of ${method} ${path} must call respond, and append what that returns`);
   return response;
+}
+
+/**
+ * Stops the commit of a conditional request if the part has compared no version, or would create what `If-Match` takes to exist.
+ * @throws Problem `precondition-failed`
+ */
+function requireChecked(headers: RouteRequest['headers'], version: number | undefined): void {
+  const hasIfMatch = headers['if-match'] !== undefined;
+  if (version === undefined) throw conditionUnsupported(hasIfMatch ? 'If-Match' : 'If-None-Match');
+  if (version === 0 && hasIfMatch) throw hasNoVersion();
 }

@@ -1,4 +1,5 @@
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
+import { conditionUnsupported, hasNoVersion } from '@tradewind/chassis/http/preconditions.ts';
 import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import type { RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { refuseExpired } from '@tradewind/event-store/horizon.ts';
@@ -123,8 +124,7 @@ export class RouteWrites {
     call: Call,
   ): Promise<RouteResponse> {
     const { request, keep } = call;
-    const { caller, headers } = request;
-    const checkVersion = this.#own.conditional === false ? undefined : request.checkVersion;
+    const { caller, headers, checkVersion } = request;
     const guard = { owner: ownerOf(this.#own, aggregate) };
     if (hasOwner && !isOwnedBy(caller, guard, command.data)) throw actsForAnother();
     const versionOf = (found: { version: number; state: unknown }) => (exists(aggregate, found) ? found.version : 0);
@@ -155,7 +155,7 @@ export class RouteWrites {
     const { saga, id } = write;
     const { caller, headers } = request;
     const [sagas, guard] = [this.#context.use(saga), { owner: ownerOf(this.#own, saga) }];
-    if (headers['if-match'] !== undefined) throw hasNoVersion();
+    checkSagaConditions(write.type, headers);
     let response: RouteResponse = { status: 202 };
     const options = {
       cause: toLineage(id, request),
@@ -274,6 +274,8 @@ function actsForAnother(): Problem {
   return new Problem('forbidden', 'A customer acts for themselves only.');
 }
 
-function hasNoVersion(): Problem {
-  return new Problem('precondition-failed', 'There is no version of this resource that If-Match could name.');
+/** A saga has no entity tag. A start never replaces a saga, so it keeps `If-None-Match` by itself. */
+function checkSagaConditions(type: RouteWrite['type'], headers: RouteRequest['headers']): void {
+  if (headers['if-match'] !== undefined) throw hasNoVersion();
+  if (type === 'cancel' && headers['if-none-match'] !== undefined) throw conditionUnsupported('If-None-Match');
 }
