@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { withQuery } from '@tradewind/chassis/http/query-string.ts';
 import type { ClientRequest } from '@tradewind/client/client.ts';
 import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import { errorReason } from '@tradewind/run/os/error-text.ts';
@@ -19,8 +20,7 @@ export function toRequest(verb: string, target: string, data: string[]): ClientR
   if (/^\s*[{[@]/.test(first)) return { method, path, body: toWholeBody(method, data) };
   const fields = data.map(toField);
   if (method !== 'GET' && method !== 'DELETE') return { method, path, ...(first && { body: toBody(fields) }) };
-  const query = new URLSearchParams(fields.map(([name, value]): [string, string] => [name, String(value)]));
-  return { method, path: first ? `${path}${path.includes('?') ? '&' : '?'}${query.toString()}` : path };
+  return { method, path: withQuery(path, fields) };
 }
 
 function toWholeBody(method: string, [word = '', ...more]: string[]): unknown {

@@ -2,6 +2,7 @@ import { devNull } from 'node:os';
 import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { PATH_PARAMETER } from '@tradewind/chassis/http/path-template.ts';
+import { withQuery } from '@tradewind/chassis/http/query-string.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
@@ -118,13 +119,10 @@ async function untilCaughtUp({ needs }: DeclaredService, { store: own, log }: Se
 function toRaw({ method, path }: Played, request: RouteTestRequest): RawRequest {
   const { params = {}, query = {}, body, headers = {} } = request;
   const filled = path.replaceAll(PATH_PARAMETER, (_, name: string) => encodeURIComponent(params[name] ?? ''));
-  const pairs = Object.entries(query).flatMap(([name, each]) =>
-    [each].flat().map((value): [string, string] => [name, String(value)]),
-  );
   const caller = encodeCaller(toCaller(request));
   return {
     method,
-    path: `${filled}?${new URLSearchParams(pairs).toString()}`,
+    path: withQuery(filled, Object.entries(query)),
     headers: {
       'content-type': 'application/json',
       ...Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value])),

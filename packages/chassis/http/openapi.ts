@@ -15,6 +15,7 @@ import { describeEventStream, lastEventId } from './openapi/event-stream.ts';
 import { conditionParameters, describeConditionalGet } from './openapi/preconditions.ts';
 import { problemResponses, problemSchema } from './openapi/problems.ts';
 import { parametersOf } from './path-template.ts';
+import { queryStyleOf, type QueryStyle } from './query-style.ts';
 import type { ResponseSpec, Route } from './route.ts';
 
 type DescribedService = Pick<Service, 'routes' | 'problems' | 'keysKept'>;
@@ -127,12 +128,17 @@ function describeHeaders(route: Route, keysKept: string | undefined): Parameter[
 
 function describeQuery(query: z.ZodType, components: Components): Parameter[] {
   const { properties, required } = propertiesOf(query, components);
-  return Object.entries(properties).map(([name, schema]) => ({
-    name,
-    in: 'query',
-    required: required.includes(name),
-    ...splitDescription(schema),
-  }));
+  const { shape = {} } = query as { shape?: z.core.$ZodShape };
+  return Object.entries(properties).map(([name, property]) => {
+    const { schema, ...described } = splitDescription(property);
+    const style = shape[name] ? queryStyleOf(shape[name]) : 'form';
+    return { name, in: 'query', required: required.includes(name), ...described, ...describeStyle(style, schema) };
+  });
+}
+
+function describeStyle(style: QueryStyle, schema: JsonSchema): Partial<Parameter> {
+  if (style === 'json') return { content: { 'application/json': { schema } } };
+  return style === 'deepObject' ? { style, explode: true, schema } : { schema };
 }
 
 function propertiesOf(

@@ -1,4 +1,5 @@
 import { PATH_PARAMETER } from '@tradewind/chassis/http/path-template.ts';
+import { withQuery } from '@tradewind/chassis/http/query-string.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { sourcesOf } from '@tradewind/core/sources/source.ts';
 import { inspect } from '@tradewind/core/systems/runtime/manifest.ts';
@@ -104,7 +105,7 @@ class GuessedRequest {
     const filled = template.replaceAll(PATH_PARAMETER, (_, name: string) =>
       encodeURIComponent(known.shift() ?? String(params[name] ?? numberOf(name))),
     );
-    const path = filled + toQueryString(this.#query?.(options));
+    const path = withQuery(filled, Object.entries(asRecord(this.#query?.(options))));
     const body = this.#body?.(options) as object | undefined;
     const caller = callerWith(roles, numberOf);
     if (method === 'GET') return visitor.get(path, caller);
@@ -115,11 +116,4 @@ class GuessedRequest {
 function callerWith<Roles extends readonly string[]>(roles: Roles, numberOf: (field: string) => number) {
   if (roles.length === 0 || roles.includes('operator')) return {};
   return { customer: `customer-${numberOf('customerId')}`, ...(!roles.includes('customer') && { roles }) };
-}
-
-function toQueryString(fields: unknown): string {
-  const pairs = Object.entries(asRecord(fields)).flatMap(([name, value]) =>
-    [value].flat().map((each): [string, string] => [name, String(each)]),
-  );
-  return pairs.length > 0 ? `?${new URLSearchParams(pairs).toString()}` : '';
 }

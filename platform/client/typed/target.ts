@@ -15,12 +15,3 @@ export function fillPath(template: string, fields: Fields): { path: string; rest
   });
   return { path, rest: Object.fromEntries(Object.entries(fields).filter(([name]) => !used.has(name))) };
 }
-
-/** Adds the fields that have a value to a path, as its query. A list repeats its parameter. */
-export function withQuery(path: string, fields: Fields): string {
-  const given = Object.entries(fields).filter(([, value]) => value !== undefined);
-  const query = new URLSearchParams(
-    given.flatMap(([name, value]) => [value].flat().map((each): [string, string] => [name, String(each)])),
-  ).toString();
-  return query === '' ? path : `${path}?${query}`;
-}

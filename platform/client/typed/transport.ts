@@ -1,9 +1,10 @@
 import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
+import { withQuery } from '@tradewind/chassis/http/query-string.ts';
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import type { Method } from '@tradewind/core/routes/own-route-types.ts';
 import type { Credentials, Session, Who } from './session.ts';
-import { withQuery, type Fields } from './target.ts';
+import type { Fields } from './target.ts';
 
 export interface ClientOptions {
   /** The address of the API, such as `https://shop.example/api`. In a browser it may be a path. */
@@ -79,7 +80,7 @@ export class Attempt {
       accept: type ?? ANY_ANSWER,
       ...(token && { authorization: `Bearer ${token}` }),
     });
-    const target = url.replace(/\/+$/, '') + withQuery(path, { tenant, ...query(who) });
+    const target = url.replace(/\/+$/, '') + withQuery(path, Object.entries({ tenant, ...query(who) }));
     this.sentAs = who;
     const response = await this.within(send(target, { method, headers: all, body, signal: this.#ending.signal }));
     if (isAnswer(response, type)) return response;

@@ -43,23 +43,21 @@ function backoffMs(doublings, firstMs, maxMs = Infinity) {
   return Math.min(firstMs * 2 ** Math.min(doublings, 52), maxMs);
 }
 
-// platform/client/typed/target.ts
-function fillPath(template, fields) {
-  const used = /* @__PURE__ */ new Set();
-  const path = template.replace(/\{([\w-]+)\}/g, (_, name) => {
-    const text = String(fields[name] ?? "");
-    if (/^\.{0,2}$/.test(text)) throw new TypeError(`${template} needs ${name}, which must not be empty, . or ..`);
-    used.add(name);
-    return encodeURIComponent(text);
-  });
-  return { path, rest: Object.fromEntries(Object.entries(fields).filter(([name]) => !used.has(name))) };
-}
+// packages/chassis/http/query-string.ts
 function withQuery(path, fields) {
-  const given = Object.entries(fields).filter(([, value]) => value !== void 0);
-  const query = new URLSearchParams(
-    given.flatMap(([name, value]) => [value].flat().map((each) => [name, String(each)]))
-  ).toString();
-  return query === "" ? path : `${path}?${query}`;
+  const query = new URLSearchParams();
+  for (const [name, value] of fields) for (const text2 of toTexts(value)) query.append(name, text2);
+  const text = query.toString();
+  return text === "" ? path : `${path}${path.includes("?") ? "&" : "?"}${text}`;
+}
+function toTexts(value) {
+  if (value === void 0) return [];
+  const items = Array.isArray(value) ? value : [value];
+  if (!items.some(isNested)) return items.map((each) => each instanceof Date ? each.toISOString() : String(each));
+  return [JSON.stringify(value, (_, each) => typeof each === "bigint" ? String(each) : each)];
+}
+function isNested(value) {
+  return Array.isArray(value) || Object.prototype.toString.call(value) === "[object Object]";
 }
 
 // platform/client/typed/transport.ts
@@ -100,7 +98,7 @@ var Attempt = class {
       accept: type ?? ANY_ANSWER,
       ...token && { authorization: `Bearer ${token}` }
     });
-    const target = url.replace(/\/+$/, "") + withQuery(path, { tenant, ...query(who) });
+    const target = url.replace(/\/+$/, "") + withQuery(path, Object.entries({ tenant, ...query(who) }));
     this.sentAs = who;
     const response = await this.within(send(target, { method, headers: all, body, signal: this.#ending.signal }));
     if (isAnswer(response, type)) return response;
@@ -327,6 +325,18 @@ function identify(token) {
   } catch {
     return { user: "unknown", tenant: void 0 };
   }
+}
+
+// platform/client/typed/target.ts
+function fillPath(template, fields) {
+  const used = /* @__PURE__ */ new Set();
+  const path = template.replace(/\{([\w-]+)\}/g, (_, name) => {
+    const text = String(fields[name] ?? "");
+    if (/^\.{0,2}$/.test(text)) throw new TypeError(`${template} needs ${name}, which must not be empty, . or ..`);
+    used.add(name);
+    return encodeURIComponent(text);
+  });
+  return { path, rest: Object.fromEntries(Object.entries(fields).filter(([name]) => !used.has(name))) };
 }
 
 // platform/client/typed/watch.ts

@@ -1,6 +1,7 @@
 import { backoffMs } from '@tradewind/chassis/backoff.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
+import { withQuery } from '@tradewind/chassis/http/query-string.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
@@ -120,16 +121,7 @@ function toWrite({ path, rest }: Addressed, key: string, hasBody: boolean): RawR
 }
 
 function toRead(path: string, values: Record<string, unknown>): RawRequest {
-  const given = Object.entries(values).filter(([, value]) => value !== undefined);
-  const query = new URLSearchParams(
-    given.flatMap(([name, value]) => [value].flat().map((each): [string, string] => [name, String(each)])),
-  );
-  return {
-    method: 'GET',
-    path: query.size > 0 ? `${path}?${query.toString()}` : path,
-    headers: {},
-    body: Buffer.alloc(0),
-  };
+  return { method: 'GET', path: withQuery(path, Object.entries(values)), headers: {}, body: Buffer.alloc(0) };
 }
 
 async function orUndefined<Answer>(code: string, answer: Promise<Answer>): Promise<Answer | undefined> {

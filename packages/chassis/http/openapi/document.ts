@@ -36,7 +36,11 @@ export interface Parameter {
   in: 'path' | 'query' | 'header';
   required: boolean;
   description?: string;
-  schema: JsonSchema;
+  style?: 'deepObject';
+  explode?: true;
+  /** A parameter that is sent as JSON has `content` instead. */
+  schema?: JsonSchema;
+  content?: { 'application/json': MediaTypeObject };
 }
 export interface MediaTypeObject {
   schema: JsonSchema;

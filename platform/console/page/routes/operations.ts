@@ -1,4 +1,5 @@
 import type { JsonSchema, OpenApiDocument } from '@tradewind/chassis/http/openapi/document.ts';
+import { withQuery } from '@tradewind/chassis/http/query-string.ts';
 import { toField, type Field, type Member } from './fields.ts';
 
 /** A route, with the fields of its form. */
@@ -30,10 +31,10 @@ export function operationsOf({ paths, components }: OpenApiDocument): Operation[
       const membersIn = (place: string) =>
         parameters
           .filter((parameter) => parameter.in === place)
-          .map(({ name, required, description, schema }) => ({
+          .map(({ name, required, description, schema, content }) => ({
             name,
             required,
-            field: fieldOf({ description, ...schema }),
+            field: fieldOf({ description, ...(schema ?? content?.['application/json'].schema) }),
           }));
       // A route without schemas, such as that of a router, may take a body all the same.
       const unknown = path.endsWith('+}') && method !== 'GET' ? {} : undefined;
@@ -64,8 +65,5 @@ export function toTarget(path: string, inPath: Record<string, unknown>, inQuery:
       throw new Error(`${name} cannot be empty, "." or ".." in a path.`);
     return segments.map(encodeURIComponent).join('/');
   });
-  const query = Object.entries(inQuery).flatMap(([name, value]) =>
-    [value].flat().map((each): [string, string] => [name, String(each)]),
-  );
-  return query.length > 0 ? `${filled}?${new URLSearchParams(query).toString()}` : filled;
+  return withQuery(filled, Object.entries(inQuery));
 }

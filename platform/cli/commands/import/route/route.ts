@@ -39,7 +39,7 @@ export function findRoute(document: OpenApiDocument, method: string, path: strin
   const schema = {
     ...rest,
     type: 'object',
-    properties: { ...Object.fromEntries(inPath.map((each) => [each.name, each.schema])), ...properties },
+    properties: { ...Object.fromEntries(inPath.map((each) => [each.name, each.schema ?? {}])), ...properties },
     required: [...open, ...required],
   };
   return {
