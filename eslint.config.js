@@ -185,7 +185,7 @@ export default tseslint.config(
       'packages/{*,core/*,upkeep/*}/{postgres,system,express,undici,jose,kafka,rabbitmq}/**/*.ts',
       'services/*/{postgres,system}/**/*.ts',
     ],
-    // PGSSLMODE completes a URL wherever it is used, as PGPASSWORD does in the driver.
+    // PGSSLMODE and its relatives complete a URL wherever it is used, as PGPASSWORD does in the driver.
     ignores: ['**/*.test.ts', 'packages/chassis/postgres/tls.ts'],
     rules: {
       'no-restricted-properties': [

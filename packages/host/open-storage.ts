@@ -1,4 +1,5 @@
 import type { FindWork, PendingWork, WorkSource } from '@tradewind/chassis/postgres/pending-work.ts';
+import { withTlsChoice } from '@tradewind/chassis/postgres/tls.ts';
 import type { OpenContext, Port } from '@tradewind/core/parts/part.ts';
 import { isFolder, openKeyStore } from '@tradewind/core/privacy/keys/open.ts';
 import { KEYS_VARIABLE } from '@tradewind/core/privacy/keys/port.ts';
@@ -107,7 +108,7 @@ async function openAdapters(
       await createPortSchema(declared, port, own);
       const adapter = await port.open({
         runtime,
-        url: own,
+        url: own && (withTlsChoice(own) ?? own),
         tenants: declared.tenants,
         signal: resources.signal,
         watch,

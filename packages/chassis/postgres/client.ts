@@ -1,9 +1,11 @@
 import pg from 'pg';
 import type { Connection } from './connection.ts';
 import { parameterOf, splitHosts } from './hosts.ts';
+import { guardLogin, requiresBinding } from './login-guard.ts';
 import { findPrimary, readPrimary, type Primary } from './primary.ts';
 import { ownOptionsOf, renameSchemas, schemaOf } from './schema.ts';
 import { standardTypes, type SessionSettings } from './standard.ts';
+import { readTlsOptions, refuseUnsupported } from './tls-options.ts';
 import { TlsUnchosen, withTlsChoice } from './tls.ts';
 
 export type { SessionSettings };
@@ -33,15 +35,17 @@ type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
 
 /**
  * The driver's client, but it ignores PGPORT and similar environment variables, and `pg.defaults`, which may be
- * meant for another server. Only PGUSER, PGPASSWORD, PGDATABASE, PGSSLMODE and PGSSLROOTCERT complete the URL.
+ * meant for another server. Only PGUSER, PGPASSWORD, PGDATABASE and the variables of `withTlsChoice` complete the URL.
  */
 export class PostgresClient extends pg.Client {
   declare readonly connectionParameters: Record<string, unknown>;
   declare readonly readyForQuery: boolean;
   declare binary: boolean;
+  declare enableChannelBinding: boolean;
   /** Chooses among a list of hosts. It is undefined for one host, and once the choice is made. */
   #locate: (() => Promise<string>) | undefined;
   #abandoned = false;
+  readonly #url: string;
   readonly #schema: string | undefined;
 
   /** @param locate returns the URL of the primary. Without it, the client searches the URL's hosts itself. */
@@ -66,6 +70,7 @@ export class PostgresClient extends pg.Client {
     this.connectionParameters['query_timeout'] = parameterOf(url, 'query_timeout') ?? queryTimeoutMs;
     this.connectionParameters['options'] = ownOptionsOf(url);
     this.binary = false;
+    this.#url = chosen ?? url;
     this.#schema = schemaOf(url);
     if (this.#schema !== undefined && schemas) this.#renameIn(renameSchemas(url, schemas));
     this.#locate = toLocator(chosen, locate);
@@ -98,9 +103,25 @@ export class PostgresClient extends pg.Client {
   /** Connects. The driver's own promise never settles if `end` is called meanwhile, and the server then hangs up. */
   #open(): Promise<pg.Client> {
     return new Promise((resolve, reject) => {
+      this.#applySafeguards();
       this.once('end', () => reject(new Error('Connection terminated')));
       super.connect((error: Error | null) => (error ? reject(error) : resolve(this)));
     });
+  }
+
+  /** Applies the parameters of libpq that the driver ignores. */
+  #applySafeguards(): void {
+    try {
+      refuseUnsupported(this.#url);
+      const connection = this.connection as pg.Connection & { ssl: unknown };
+      const { ssl } = connection;
+      if (ssl) connection.ssl = Object.assign(typeof ssl === 'object' ? ssl : {}, readTlsOptions(this.#url));
+      this.enableChannelBinding = requiresBinding(this.#url);
+      guardLogin(connection, this.#url);
+    } catch (error) {
+      this.emit('end');
+      throw error;
+    }
   }
 
   async #enter(schema: string): Promise<this> {

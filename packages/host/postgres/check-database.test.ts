@@ -31,7 +31,9 @@ afterAll(() => {
 
 test.each([
   ['an unknown authority', '', /add sslrootcert=FILE to the URL/],
-  ['a missing file', `&sslrootcert=${folder}/missing.pem`, /sslrootcert in the URL must name a file/],
+  ['a missing file', `&sslrootcert=${folder}/missing.pem`, /sslrootcert.* must name files/],
+  ['an authority that the system lacks', '&sslrootcert=system', /add sslrootcert=FILE to the URL/],
+  ['a safeguard that the driver lacks', '&gssencmode=require', /gssencmode=require is not supported; use sslmode/],
   ['another host name', `&sslrootcert=${authority}`, /use a host name that the certificate lists.*sslrootcert/],
 ])('TLS with %s is refused for good, with advice', async (_, more, advice) => {
   const url = `postgres://app@localhost:${(server.address() as AddressInfo).port}/app?sslmode=require${more}`;

@@ -1,7 +1,7 @@
 import type { PostgresClient, PostgresClientOptions } from '@tradewind/chassis/postgres/client.ts';
-import { databaseOf, parameterOf, splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
+import { databaseOf, splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
-import { TlsUnchosen } from '@tradewind/chassis/postgres/tls.ts';
+import { UnsafeConnection } from '@tradewind/chassis/postgres/tls.ts';
 import { startupErrors } from '../errors.ts';
 
 const TIMEOUT_MS = 5_000;
@@ -37,8 +37,8 @@ export async function connectChecked(options: PostgresClientOptions): Promise<Po
     return client;
   } catch (cause) {
     const { code = '', message } = cause as { code?: string; message: string };
-    const permanent = cause instanceof TlsUnchosen || isPermanent(code);
-    const advice = adviseOnTls(url, code, message);
+    const permanent = cause instanceof UnsafeConnection || isPermanent(code);
+    const advice = adviseOnTls(code, message);
     const cure = advice ?? CURES[code];
     throw startupErrors.error(
       permanent || advice ? 'server-refused' : 'server-unreachable',
@@ -53,11 +53,12 @@ function isPermanent(code: string): boolean {
 }
 
 /** Says what to change in the URL, if TLS is why a connection failed. */
-function adviseOnTls(url: string, code: string, message: string): string | undefined {
+function adviseOnTls(code: string, message: string): string | undefined {
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return 'use a host name that the certificate lists, or check only its authority: sslmode=verify-ca&uselibpqcompat=true&sslrootcert=FILE';
-  if (['ENOENT', 'EACCES', 'EISDIR'].includes(code) && parameterOf(url, 'sslrootcert') !== undefined)
-    return 'sslrootcert in the URL must name a file that this process can read';
+  if (['ENOENT', 'EACCES', 'EISDIR'].includes(code) && !message.startsWith('connect '))
+    return 'sslrootcert, sslcert, sslkey and sslcrl, or their variables such as PGSSLROOTCERT, must name files that this process can read';
+  if (code === 'CERT_REVOKED') return "the list in sslcrl revokes the server's certificate";
   if (TLS_ERRORS.test(code) && !['ENOENT', 'EACCES'].includes(code))
     return "add sslrootcert=FILE to the URL, with the certificate of your provider's authority in that file";
   if (message === 'The server does not support SSL connections')

@@ -1182,13 +1182,14 @@ declare module 'tradewind/internal/chassis/postgres/client.ts' {
   type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
   /**
    * The driver's client, but it ignores PGPORT and similar environment variables, and `pg.defaults`, which may be
-   * meant for another server. Only PGUSER, PGPASSWORD, PGDATABASE, PGSSLMODE and PGSSLROOTCERT complete the URL.
+   * meant for another server. Only PGUSER, PGPASSWORD, PGDATABASE and the variables of `withTlsChoice` complete the URL.
    */
   export class PostgresClient extends pg.Client {
     #private;
     readonly connectionParameters: Record<string, unknown>;
     readonly readyForQuery: boolean;
     binary: boolean;
+    enableChannelBinding: boolean;
     /** @param locate returns the URL of the primary. Without it, the client searches the URL's hosts itself. */
     constructor({ url, queryTimeoutMs, connectTimeoutMs, types, schemas }: PostgresClientOptions, locate?: () => Promise<string>);
     connect(): Promise<pg.Client>;
