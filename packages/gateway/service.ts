@@ -25,7 +25,7 @@ import { Sessions } from './callers/sessions.ts';
 import type { Directory, FoundRoute } from './directory/route-directory.ts';
 import { createAdmission } from './http/admission.ts';
 import { describeCalls } from './http/calls.ts';
-import { clientNetwork, createClientAddress } from './http/client-address.ts';
+import { clientNetwork, createClientAddress, createProxyCheck } from './http/client-address.ts';
 import { DatabaseWaits } from './http/database-waits.ts';
 import { checkErasure, isErasure } from './http/erasures.ts';
 import { withErrorShape } from './http/error-shape.ts';
@@ -149,7 +149,8 @@ export function gateway(
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
   const sending = createSending(http, runtime, chosen);
   const own = openSessions(manifest, { ask: sending.ask, limiter, clock, timeoutMs });
-  const admit = createAdmission({ tokens, own, origins: settings.origins ?? [], limiter, rate, bodyLimit });
+  const trusted = { origins: settings.origins ?? [], isProxy: createProxyCheck(proxies) };
+  const admit = createAdmission({ tokens, own, ...trusted, limiter, rate, bodyLimit });
   const requests = new RequestsInFlight(maxInFlight);
   const prepare = createPrepare(admit, createClientAddress(proxies, clientHeader), sending.databases);
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });

@@ -63,7 +63,7 @@ afterEach(() => bed?.stop());
 
 async function open(more: t.Part[] = [], options: { tenants?: true } = {}) {
   bed = new RoutesBed();
-  bed.settings = { origins: ['https://app.test', '*'], rate: { perSecond: 1, burst: 20 } };
+  bed.settings = { origins: ['https://app.test', '*'], rate: { perSecond: 1, burst: 20 }, proxies: ['10.0.0.1'] };
   const services = [t.service(people, [...parts, ...more], options)];
   await bed.open(t.system('club', { services, roles: ['staff'], platformRole: 'platform', ...options }));
   await logIn({ id: 's1', userId: 'ada' }, options.tenants ? '?tenant=north' : '');
@@ -227,6 +227,16 @@ describe('a write with a cookie', () => {
   ])('gets %i with %j', async (status, headers) => {
     await open();
     expect((await ask('POST /me', { cookie, ...headers })).status).toBe(status);
+  });
+
+  test.each([
+    [200, '10.0.0.1'],
+    [403, '192.0.2.7'],
+  ])('gets %i if %s names the host of its page', async (status, remote) => {
+    await open();
+    const headers = { cookie, origin: 'http://club.test', host: 'gateway:8080', 'x-forwarded-host': 'club.test' };
+    const answer = await bed.door({ method: 'POST', path: '/me', headers, body: Buffer.alloc(0), remote });
+    expect(answer.status).toBe(status);
   });
 
   test('from another site reaches an open route without it, and a read or an API key still counts', async () => {

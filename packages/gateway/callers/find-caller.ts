@@ -7,7 +7,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { FoundRoute } from '../directory/route-directory.ts';
 import { authenticate } from '../http/authenticate.ts';
 import { readCredentials, withoutCookieHeader, withoutCredentials, type Credentials } from './credentials.ts';
-import { isForged } from './cross-site.ts';
+import { isForged, type TrustedSenders } from './cross-site.ts';
 import type { limitGuesses, Sender } from './guesses.ts';
 import type { Session, Sessions } from './sessions.ts';
 
@@ -21,12 +21,10 @@ export interface Identified {
   session?: { forget(): void; watch(end: () => void): () => void } | undefined;
 }
 
-export interface CallerOptions {
+export interface CallerOptions extends TrustedSenders {
   tokens: TokenVerifier;
   /** Set if the system has an `identify`. */
   own?: { named: Identification; sessions: Sessions; findSession: ReturnType<typeof limitGuesses> } | undefined;
-  /** The other origins whose pages may write with the user's cookies. */
-  origins: readonly string[];
 }
 
 /**
@@ -39,7 +37,7 @@ export function findCaller(
   given: RawRequest,
   sender: Sender,
 ): Promise<Identified> {
-  const isCrossSite = given.headers['cookie'] !== undefined && isForged(given, options.origins);
+  const isCrossSite = given.headers['cookie'] !== undefined && isForged(given, options);
   const believed = isCrossSite ? withoutCookieHeader(given) : given;
   const asked = { entry, given, believed };
   const finding = find(options, asked, sender);
@@ -74,7 +72,7 @@ async function find({ tokens, own }: CallerOptions, asked: Asked, sender: Sender
     if (!entry.tokenOptional && readCredentials(own.named, given.headers))
       throw new Problem(
         'forbidden',
-        'A page of another origin may not write with a cookie, unless CORS_ORIGINS has it.',
+        "A page of another origin may not write or open a socket with a cookie, unless CORS_ORIGINS has it. If the page is your own, let your proxy keep the browser's Host.",
       );
   }
   return { caller, raw: toPassed(asked, own?.named) };

@@ -4,6 +4,12 @@ import proxyaddr from 'proxy-addr';
 
 type ClientAddress = (request: Pick<RawRequest, 'headers' | 'remote'>) => string;
 
+/** Creates the function that says whether an address is that of a trusted proxy. */
+export function createProxyCheck(proxies: string[]): (address: string) => boolean {
+  const isTrusted = proxyaddr.compile(proxies);
+  return (address) => isTrusted(address, 0);
+}
+
 /**
  * Finds a client's address: that of its connection, or the one that trusted proxies name in a header. What the client
  * itself writes there is ignored.
@@ -12,16 +18,16 @@ type ClientAddress = (request: Pick<RawRequest, 'headers' | 'remote'>) => string
  * @throws TypeError for anything else in `proxies`
  */
 export function createClientAddress(proxies: string[], header = 'x-forwarded-for'): ClientAddress {
-  const isTrusted = proxyaddr.compile(proxies);
+  const isTrusted = createProxyCheck(proxies);
   return ({ headers, remote = '' }) => {
     const named = headers[header];
-    if (remote === '' || named === undefined || !isTrusted(remote, 0)) return remote;
+    if (remote === '' || named === undefined || !isTrusted(remote)) return remote;
     const hops = named.split(',').filter((hop) => hop.trim() !== '');
     let client = remote;
     // Counting from the nearest hop, the first one that is not a trusted proxy is the client.
     for (const hop of hops.reverse()) {
       client = addressOf(header === 'forwarded' ? forwardedFor(hop) : hop);
-      if (!isTrusted(client, 0)) break;
+      if (!isTrusted(client)) break;
     }
     return client;
   };
