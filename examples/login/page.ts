@@ -30,7 +30,9 @@ export const PAGE = `<!doctype html>
   const after = {};
 
   async function call(method, path, body) {
-    const headers = { 'content-type': 'application/json', 'idempotency-key': crypto.randomUUID() };
+    // Browsers have crypto.randomUUID only over HTTPS and on localhost.
+    const key = crypto.getRandomValues(new Uint32Array(4)).join('-');
+    const headers = { 'content-type': 'application/json', 'idempotency-key': key };
     const response = await fetch(path, { method, headers, body: body && JSON.stringify(body) });
     const answer = await response.json().catch(() => undefined);
     if (!response.ok) throw new Error(answer?.detail ?? answer?.message ?? response.statusText);

@@ -83,14 +83,8 @@ export function mountConsole(
   app.get('/console/console.js', file('console.js'));
   app.get('/console/console.css', file('console.css'));
   if (access !== undefined) app.use('/console/api', isLocal ? requireSecret(access) : requireOperator(access));
-  // This guards against cross-site requests: another site's page can send a POST here, though it cannot read the
-  // response. Behind a proxy the page's origin differs from `Host`, and only `Sec-Fetch-Site` shows that the request is
-  // same-origin.
-  app.use('/console/api', ({ method, headers: { origin, host, 'sec-fetch-site': site } }, response, next) => {
-    const isOwn = origin === undefined || origin === `http://${host}` || site === 'same-origin';
-    if (method === 'POST' && !isOwn) response.status(403).end();
-    else next();
-  });
+  // An operator's token comes in a header, which no other site's page can add.
+  if (isLocal) app.use('/console/api', refuseOtherSites);
   const get = (name: string, read: () => Promise<object> | object) =>
     app.get(`/console/api/${name}`, (_request, response) => answerWith(response, read));
   get('system', () => sources.system);
@@ -112,6 +106,17 @@ export function mountConsole(
 const requireLocalhost: RequestHandler = (request, response, next) => {
   if (['localhost', '127.0.0.1', '[::1]'].includes(request.headers.host?.replace(/:\d+$/, '') ?? '')) next();
   else response.status(421).type('text/plain').send('The console answers on localhost only.\n');
+};
+
+/**
+ * Refuses a POST of another site's page, which can send one here, though it cannot read the response. Behind a proxy the
+ * page's origin differs from `Host`, and only `Sec-Fetch-Site` shows that the request is same-origin.
+ */
+const refuseOtherSites: RequestHandler = ({ method, headers }, response, next) => {
+  const { origin, host, 'sec-fetch-site': site } = headers;
+  const isOwn = origin === undefined || origin === `http://${host}` || site === 'same-origin';
+  if (method === 'POST' && !isOwn) response.status(403).end();
+  else next();
 };
 
 /** Returns a function that measures the log's traffic. Concurrent requests share one read of the log. */

@@ -1,7 +1,10 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
+import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { Browser, Page } from 'playwright-core';
+import { z } from 'zod';
 import { launchBrowser } from '../../test/harness/browser.ts';
 import { describeWith } from '../../test/harness/describe-with.ts';
 import { bundle, type Bundle } from './bundle.ts';
@@ -58,17 +61,22 @@ let files: Bundle;
 let browser: Browser;
 const servers: ListeningServer[] = [];
 
-/** Opens the console with these data sources. */
-async function open(known: ConsoleSources): Promise<Page> {
+async function serve(known: ConsoleSources, tokens?: TokenVerifier): Promise<string> {
   const answer = { status: 200, headers: { 'content-type': 'application/json' }, body: '{"items":[]}' };
   const server = await listen(() => Promise.resolve(answer), {
     port: 0,
     clock,
-    mounts: (app) => mountConsole(app, files, known),
+    mounts: (app) => mountConsole(app, files, known, tokens),
   });
   servers.push(server);
+  return server.url;
+}
+
+/** Opens the console with these data sources. */
+async function open(known: ConsoleSources): Promise<Page> {
+  const url = await serve(known);
   const page = await browser.newPage({ viewport: { width: 390, height: 844 } });
-  await page.goto(`${server.url}/console#/replicas`);
+  await page.goto(`${url}/console#/replicas`);
   return page;
 }
 
@@ -99,6 +107,26 @@ describeWith('chromium', () => {
     expect(await gateways.first().textContent()).toMatch(/^gatewayrunningpassiverestarted 2×/);
     expect(await gateways.last().textContent()).toMatch(/^gateway-2runningactive/);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+  });
+
+  test('over plain HTTP, behind a proxy that replaces Host, the page makes keys and its buttons work', async () => {
+    const control = jest.fn(() => true);
+    const url = await serve({ ...sources, control }, { verify: async (token) => decodeCaller(`operator:${token}`) });
+    const page = await browser.newPage();
+    // The browser takes the page for one of another machine, and each request goes to the server on loopback.
+    await page.route('**', async (route) => {
+      const { pathname, search } = new URL(route.request().url());
+      await route.fulfill({ response: await route.fetch({ url: url + pathname + search }) });
+    });
+    await page.goto('http://console.test/console#secret=olga&/replicas');
+    const answer = page.waitForResponse((response) => response.request().method() === 'POST');
+    await page.getByRole('button', { name: 'Hang orders', exact: true }).click();
+
+    expect((await answer).status()).toBe(204);
+    expect(control).toHaveBeenCalledTimes(1);
+    expect(await page.evaluate('isSecureContext')).toBe(false);
+    expect(z.uuidv4().safeParse(await page.evaluate('crypto.randomUUID()')).error).toBeUndefined();
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
   });
 
   test('where the console may stop nothing, it has no buttons for it and says so', async () => {

@@ -4,9 +4,11 @@ import { App } from './app.tsx';
 import { keepFocus } from './keep-focus.ts';
 import { Locked } from './locked.tsx';
 import { checkOwnPages } from './pages.ts';
+import { provideRandomUuid } from './random-uuid.ts';
 import 'uplot/dist/uPlot.min.css';
 import './style.css';
 
+provideRandomUuid();
 // The console's own pages must work also if those of the system throw while they load.
 const own = await import('./own-pages.ts')
   .then((file) => ({ ownPages: checkOwnPages(file.default) }))
