@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { Cache, CacheBudget } from './cache.ts';
 import { sizeOf } from './size.ts';
@@ -69,4 +70,25 @@ test('a cache does not measure again the items that a list has kept', () => {
   cache.set('a', { list });
   cache.set('a', { list: [...list, item] });
   expect(reads).toBe(501);
+});
+
+test.each([
+  ['a slice', '{ excerpt: text.slice(0, 80) }'],
+  ['a match in a frozen list', 'Object.freeze([/.{40}/.exec(text)[0]])'],
+  ['a key of a Map', "new Map([[text.split('!')[0], 1]])"],
+  ['a joined slice', "text.slice(0, 80) + '…'"],
+  ['a view of bytes', 'new TextEncoder().encode(text).subarray(0, 80)'],
+])('a cache of 1 MB keeps no long texts alive by %s', (_, excerpt) => {
+  const program = `
+    import { Cache, CacheBudget } from ${JSON.stringify(new URL('cache.ts', import.meta.url).href)};
+    const used = () => (gc(), gc(), process.memoryUsage().heapUsed + process.memoryUsage().arrayBuffers);
+    const cache = new Cache(new CacheBudget(1_000_000));
+    const before = used();
+    for (let n = 0; n < 300; n += 1) {
+      const text = ('The page with the number ' + n + '!').padEnd(100_000, ' and more');
+      cache.set(text.slice(0, 30), ${excerpt});
+    }
+    console.log(used() - before + Math.sign(cache.bytes));`;
+  const printed = execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '-e', program]);
+  expect(Number(printed.toString())).toBeLessThan(3_000_000);
 });

@@ -1,4 +1,5 @@
-import { sizeOf } from './size.ts';
+import { detach } from './detach.ts';
+import { sizeOfKept } from './size.ts';
 
 /** What an entry costs beside its key and its value. */
 const ENTRY_BYTES = 64;
@@ -56,7 +57,8 @@ export class Cache<Value> {
 
   /** A value counts as half the budget at most. So even one that exceeds the budget stays while it is in use. */
   set(key: string, value: Value): void {
-    const size = sizeOf(value, this.get(key));
+    detach(key);
+    const size = sizeOfKept(value, this.get(key));
     this.delete(key);
     const bytes = Math.min(ENTRY_BYTES + key.length + size, Math.ceil(this.#budget.maxBytes / 2));
     this.#entries.set(key, { value, bytes });
