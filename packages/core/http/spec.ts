@@ -45,7 +45,8 @@ export interface FieldOptions<Takes = string, Fixed = Readonly<Record<string, un
   fixed?: Fixed;
   /**
    * The only fields that the answer has: of a row, of an aggregate's state, of a saga's input, or of the events of a
-   * command. A route beyond operators must say it.
+   * command. A route beyond operators must say it. On a saga's routes, `detail` also shows others than operators the text
+   * of a cancellation.
    */
   shows?: readonly Shows[] | 'all';
 }

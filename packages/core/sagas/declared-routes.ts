@@ -20,7 +20,8 @@ type SagaPart = Part<Sagas> & { definition: SagaDefinition };
 export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   const { title: name, input, id: idField } = saga.definition;
   const reader = new WriteRequest(input.definition.schema, route, idField);
-  refuseFieldOptions(route, ['shows'], 'its answer has no field of the input');
+  if (String(route.shows) !== 'detail')
+    refuseFieldOptions(route, ['shows'], `its answer has no field of the input; it can only show ['detail']`);
   const [takes] = inputFieldsOf(saga.definition);
   checkExposure(route, { method: 'POST', reach: `whatever the input of a ${name} names`, takes });
   return toPart(saga, { action: 'start', target: saga, route }, (context, sagas) =>
@@ -42,8 +43,8 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
 /** Declares the route that returns a saga's current status from its store. */
 export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   checkOwner(route, ...inputFieldsOf(saga.definition));
-  checkShown(route, ...inputFieldsOf(saga.definition));
-  const [shows] = inputFieldsOf(saga.definition);
+  const [shows, what] = inputFieldsOf(saga.definition);
+  checkShown(route, [...shows, 'detail'], what);
   checkExposure(route, { method: 'GET', reach: `every ${saga.definition.title}`, shows });
   return toPart(saga, { action: 'progress', target: saga, route }, (context, sagas) =>
     engine().createProgressRoute(context, sagas, route),

@@ -39,10 +39,8 @@ function* judgeAnswer(observed: Observed, part: Part, request: Request, { text }
   const isConfined = customer !== undefined && keepsCustomersApart(observed, part);
   const foreign = marksIn(text).find((each) => each.tenant !== tenant || (isConfined && each.customer !== customer));
   if (foreign) yield { oracle: 'no-value-reaches-another', part: part.name, detail: `${told} ${foreign.mark}` };
-  if (customer !== undefined && access?.listsShown && text.includes(SECRET)) {
-    const traits = traitsOf({ 'in-a-detail': new RegExp(`"detail":"[^"]*${SECRET}`).test(text) });
-    yield { oracle: 'a-route-shows-only-its-fields', part: part.name, detail: `${told} ${text.slice(0, 400)}`, traits };
-  }
+  if (customer !== undefined && access?.listsShown && text.includes(SECRET))
+    yield { oracle: 'a-route-shows-only-its-fields', part: part.name, detail: `${told} ${text.slice(0, 400)}` };
 }
 
 /** An aggregate that another customer has changed shows that, which is reported as the change. */

@@ -63,7 +63,6 @@ export const KNOWN_FAULTS: KnownFault[] = [
     given: (_, { part }) => part.startsWith('POST /order'),
   },
   { name: 'undo-differs-from-its-step', oracle: 'undos-match-their-steps', given: changesFee },
-  { name: 'rejection-escapes-shows', oracle: 'a-route-shows-only-its-fields', traits: ['in-a-detail'] },
   { name: 'erasure-leaves-sagas-detail', oracle: 'personal-values-stay-sealed', given: says(/detail$/) },
   { name: 'erasure-leaves-sagas-detail', oracle: 'an-erasure-leaves-nothing', traits: ['denied-step'] },
   { name: 'renamed-field-loses-values', oracle: RELEASE, traits: ['renamed-field'] },

@@ -4,15 +4,21 @@ import { z } from 'zod';
 import { MAX_WAIT_SECONDS, outcomeChannel, OUTCOME_PENDING, ACCEPTED_AS } from '../../http/prefer-wait.ts';
 import { writtenSchema } from '../../http/write-request.ts';
 import { encodeWrite } from '../../http/write-token.ts';
-import { cancellationOf, outcomeOf } from '../domain/state.ts';
+import { outcomeOf } from '../domain/state.ts';
 import type { Sagas } from '../runtime/sagas.ts';
+import { toShownCancellation, type Audience } from './shown-cancellation.ts';
+
+export const detailSchema = z
+  .string()
+  .optional()
+  .meta({ description: 'Only operators get it, unless the route shows it to all.' });
 
 export const decidedResponse = {
   description: `Its outcome, for a request with the header \`Prefer: wait=SECONDS\`, if that is decided in time. The longest wait is ${MAX_WAIT_SECONDS} s.`,
   schema: writtenSchema.extend({
     outcome: z.enum(['confirmed', 'cancelled']),
     reason: z.string().optional(),
-    detail: z.string().optional(),
+    detail: detailSchema,
   }),
 };
 
@@ -33,7 +39,7 @@ export async function withOutcome(
   sagas: Sagas,
   accepted: RouteResponse,
   seconds: number,
-  tenant?: string,
+  { tenant, ...audience }: Audience & { tenant: string | undefined },
 ): Promise<RouteResponse> {
   const written = writtenSchema.safeParse(accepted.body).data;
   if (!written) return accepted;
@@ -49,5 +55,5 @@ export async function withOutcome(
     return { ...accepted, headers: { ...accepted.headers, [OUTCOME_PENDING]: outcomeChannel(service, stream) } };
   const after = encodeWrite({ service, stream, version });
   const headers = { ...accepted.headers, 'preference-applied': `wait=${seconds}` };
-  return { status: 200, headers, body: { ...written, after, outcome, ...cancellationOf(state) } };
+  return { status: 200, headers, body: { ...written, after, outcome, ...toShownCancellation(state, audience) } };
 }

@@ -25,7 +25,8 @@ import { pivotsOf } from '../lasting-effects.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 import { acceptOnce, startOnce } from './accept.ts';
 import { createStartCheck } from './check-start.ts';
-import { decidedResponse, toReplay, withOutcome } from './outcome.ts';
+import { decidedResponse, detailSchema, toReplay, withOutcome } from './outcome.ts';
+import { toShownCancellation } from './shown-cancellation.ts';
 
 type Guards = Pick<RouteSpec, 'owner' | 'allow'>;
 
@@ -34,7 +35,7 @@ const progressSchema = z.strictObject({
   status: z.enum(['running', 'completing', 'compensating', 'compensation-failed', 'ended']),
   outcome: z.enum(['confirmed', 'cancelled']).optional().meta({ description: 'Once it is decided.' }),
   reason: z.string().optional(),
-  detail: z.string().optional(),
+  detail: detailSchema,
   steps: z.array(z.string()).meta({ description: 'The steps that it is at.' }),
   input: z.unknown(),
 });
@@ -55,14 +56,15 @@ export function createStartRoute(context: PartContext, sagas: Sagas, route: Rout
     async handle(request) {
       const seconds = preferredWait(request.headers);
       const replay = toReplay(request);
-      if (replay) return withOutcome(sagas, replay, seconds, request.tenant);
+      const audience = { caller: request.caller, tenant: request.tenant, route };
+      if (replay) return withOutcome(sagas, replay, seconds, audience);
       const key = requireIdempotencyKey(request);
       const { id, data } = reader.read(request, context.runtime.random);
       checkAllowed(request.caller, route, data);
       const admit = () => checkStart(request.caller, id, data);
       const accepted = await start({ key, id, data, admit, cause: toLineage(id, request) });
       // The saga has started, so a failed read must not look like a failed start.
-      return seconds > 0 ? withOutcome(sagas, accepted, seconds, request.tenant).catch(() => accepted) : accepted;
+      return seconds > 0 ? withOutcome(sagas, accepted, seconds, audience).catch(() => accepted) : accepted;
     },
   });
 }
@@ -96,7 +98,10 @@ export function createCancelRoute(
 export function createProgressRoute(context: PartContext, sagas: Sagas, route: RouteSpec): Route {
   const param = idParam(route);
   const input = withoutConversions(sagas.definition.input.definition.schema);
-  const shown = shownSchema(route, input instanceof z.ZodObject ? input.shape : {});
+  const fields = input instanceof z.ZodObject ? input.shape : {};
+  const shown = shownSchema(route, fields);
+  // If the input has a field `detail`, then `shows` means that one.
+  const showing = 'detail' in fields ? {} : route;
   const get = defineRoute({
     ...describeRoute(context, route, `How far a ${sagas.definition.title} is.`),
     method: 'GET',
@@ -111,16 +116,16 @@ export function createProgressRoute(context: PartContext, sagas: Sagas, route: R
       if (hasExpired) refuseExpired();
       dependOn(() => [stream]);
       checkVisible(sagas, state, caller, route);
-      const progress = toProgress(sagas, id, state);
+      const progress = toProgress(sagas, id, state, toShownCancellation(state, { caller, route: showing }));
       return { status: 200, body: { ...progress, input: toShown(route, progress.input) } };
     },
   });
   return toLiveRoute(get, STREAMS);
 }
 
-export function toProgress(sagas: Sagas, id: string, state: SagaState) {
+export function toProgress(sagas: Sagas, id: string, state: SagaState, cancellation = cancellationOf(state)) {
   const [outcome, steps, input] = [outcomeOf(state), stepsAt(state), sagas.inputOf(state)];
-  return { id, status: state.status, outcome, ...cancellationOf(state), steps, input };
+  return { id, status: state.status, outcome, ...cancellation, steps, input };
 }
 
 /** @throws Problem `saga-unknown` · `saga-confirmed` · `saga-at-pivot` */
