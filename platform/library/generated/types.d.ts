@@ -820,6 +820,7 @@ declare module 'tradewind/internal/chassis/http/preconditions.ts' {
    * @throws Problem `precondition-failed`
    */
   export type VersionCheck = (version: number) => void;
+  export {};
 }
 
 declare module 'tradewind/internal/chassis/http/problem.ts' {
@@ -997,8 +998,8 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
     /** Set on routes that take an `Idempotency-Key`, if the request has one: key, scope and fingerprint of the request. */
     idempotency?: IdempotencyKey;
     /**
-     * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version of
-     * the state that it has loaded, and must then append with that expected version.
+     * Set on a route with `conditional: true`, if the request has `If-Match` or `If-None-Match`. The route calls it with the
+     * version of the state that it has loaded, and must then append with that expected version.
      */
     checkVersion?: VersionCheck;
     /**
@@ -1074,7 +1075,8 @@ declare module 'tradewind/internal/chassis/http/route.ts' {
     /** Whether `handle` also gets a request with a key whose body does not fit, and refuses it itself. The runtime sets this. */
     takesUnfit?: boolean;
     /**
-     * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
+     * Whether the route supports `If-Match` and `If-None-Match` by calling `checkVersion`. Other writes refuse these
+     * headers, unless they name them.
      */
     conditional?: boolean;
     /** Whether the route reads the request's bytes itself, and handles entity tags and preconditions itself. */
@@ -1180,13 +1182,14 @@ declare module 'tradewind/internal/chassis/postgres/client.ts' {
   type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
   /**
    * The driver's client, but it ignores PGPORT and similar environment variables, and `pg.defaults`, which may be
-   * meant for another server. Only PGUSER, PGPASSWORD, PGDATABASE, PGSSLMODE and PGSSLROOTCERT complete the URL.
+   * meant for another server. Only PGUSER, PGPASSWORD, PGDATABASE and the variables of `withTlsChoice` complete the URL.
    */
   export class PostgresClient extends pg.Client {
     #private;
     readonly connectionParameters: Record<string, unknown>;
     readonly readyForQuery: boolean;
     binary: boolean;
+    enableChannelBinding: boolean;
     /** @param locate returns the URL of the primary. Without it, the client searches the URL's hosts itself. */
     constructor({ url, queryTimeoutMs, connectTimeoutMs, types, schemas }: PostgresClientOptions, locate?: () => Promise<string>);
     connect(): Promise<pg.Client>;
@@ -2086,7 +2089,8 @@ declare module 'tradewind/internal/core/http/spec.ts' {
     fixed?: Fixed;
     /**
      * The only fields that the answer has: of a row, of an aggregate's state, of a saga's input, or of the events of a
-     * command. A route beyond operators must say it.
+     * command. A route beyond operators must say it. On a saga's routes, `detail` also shows others than operators the text
+     * of a cancellation.
      */
     shows?: readonly Shows[] | 'all';
   }
@@ -2599,6 +2603,11 @@ declare module 'tradewind/internal/core/parts/part.ts' {
     readonly uses?: readonly (Settings | Port)[];
     /** The adapter's database: `service` shares that of the service, and `own` gets one that is named after the port. */
     readonly database?: 'service' | 'own';
+    /**
+     * How the port takes part in `tradewind personal-data export` and `erase`; `none` if it keeps no personal data. A port with a
+     * database must say it, or both commands end with 1.
+     */
+    readonly people?: 'none' | PortPeople<NoInfer<Adapter>>;
     /** Migrates the port's database before a release starts. `open` must migrate it too. */
     migrate?(url: string): Promise<void>;
     /** Opens the real adapter. If the adapter has a `close` method, that is called at shutdown. */
@@ -2615,6 +2624,17 @@ declare module 'tradewind/internal/core/parts/part.ts' {
       refused(): Error;
       lost(): Error;
     };
+  }
+  /** A person by the id that events have. */
+  export interface PortPerson {
+    id: string;
+    tenant: string | undefined;
+  }
+  export interface PortPeople<Adapter> {
+    /** Returns what the port has about a person, as JSON or a promise of it; undefined or an empty list for nothing. */
+    export(adapter: Adapter, person: PortPerson): unknown;
+    /** Removes that. It may be called again, and for a person whom the port does not know. */
+    erase(adapter: Adapter, person: PortPerson): unknown;
   }
   export interface OpenContext {
     runtime: ServiceRuntime;
@@ -2930,6 +2950,8 @@ declare module 'tradewind/internal/core/privacy/personal-data.ts' {
      * @throws Problem `person-erased`
      */
     checkNotErased(message: Described<never>, data: unknown): Promise<void>;
+    /** Whether a person of the current tenant is erased, as far as this process has learned. */
+    isErased(id: string): Promise<boolean>;
     /** Decrypts the sealed values of messages that are in their wire format. */
     openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
     /** Seals the personal values of messages that are in their wire format. */
@@ -3454,7 +3476,7 @@ declare module 'tradewind/internal/core/routes/own-route-types.ts' {
     headers?: readonly string[];
     /** Whether a write needs the header `Idempotency-Key`. With `none`, the header is ignored. Default: `optional`. */
     key?: 'optional' | 'required' | 'none';
-    /** `false` says that the route's resource is not its aggregate, so `If-Match` is not compared with that one's version. A `PartWrite` needs `true`. */
+    /** `false` says that the route's resource is not its aggregate, so a request with `If-Match` or `If-None-Match` is refused. A `PartWrite` needs `true`. */
     conditional?: boolean;
     /** The status for the code of each `Refusal`, and for general problems such as `request-invalid`. Default: 409 for a `Refusal`. */
     refusals?: Record<string, RefusalSpec>;
