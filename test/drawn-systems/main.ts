@@ -32,15 +32,15 @@ if (!parsed.success) {
 const { SEED, SYSTEMS, MINUTES = SYSTEMS ? Infinity : 1, PROCESSES, TOPOLOGY, SHRINK } = parsed.data;
 const progress = createProgress(process.stderr);
 
-function isShown({ name, isKnown }: Sighting): boolean {
-  return SHRINK === undefined ? !isKnown : SHRINK.split(',').includes(name);
+function isShown({ name }: Sighting): boolean {
+  return SHRINK === undefined || SHRINK.split(',').includes(name);
 }
 
 /** A breach is named as soon as it is found, since the search and the shrinking take long. */
 function nameBreach(sighting: Sighting): void {
-  if (sighting.isKnown && !isShown(sighting)) return;
   const { trial, finding } = sighting.first;
-  progress.say(`✗ seed ${trial.seed} breaks ${finding.oracle}: ${finding.part}: ${finding.detail.slice(0, 600)}`);
+  const traits = finding.traits?.length ? ` (${finding.traits.join(', ')})` : '';
+  progress.say(`✗ seed ${trial.seed} breaks ${finding.oracle}${traits}: ${finding.part}: ${finding.detail.slice(0, 600)}`);
 }
 
 async function showSmall({ name, first }: Sighting): Promise<void> {
@@ -87,4 +87,4 @@ console.log(tally.describe().join('\n'));
 if (!isServed) showReach(tally);
 const sightings = [...tally.sightings.values()];
 for (const sighting of sightings.filter(isShown)) await (isServed ? showWhole(sighting) : showSmall(sighting));
-process.exitCode = sightings.some(({ isKnown }) => !isKnown) ? 1 : 0;
+process.exitCode = sightings.length > 0 ? 1 : 0;

@@ -36,7 +36,7 @@ export interface Finding {
   /** The part that is wrong, or else the subject of the invariant. */
   part: string;
   detail: string;
-  /** The circumstances, by which a known fault is told from a new one. */
+  /** The circumstances that hint at the cause. */
   traits?: string[];
 }
 

@@ -37,14 +37,7 @@ export async function search({
       const trial = drawTrial(next++);
       const outcome = await player.ask('play', trial).catch((error: Error) => error);
       tally.add(trial, outcome instanceof Error ? toOutcome(trial, outcome) : outcome).forEach(onSighting);
-      progress.show(
-        `${tally.systems} systems, ${
-          tally.sightings
-            .values()
-            .filter(({ isKnown }) => !isKnown)
-            .toArray().length
-        } new faults`,
-      );
+      progress.show(`${tally.systems} systems, ${tally.sightings.size} faults`);
       if (outcome instanceof Error) return;
     }
     addReach(tally.reach, await player.ask('reach', null));

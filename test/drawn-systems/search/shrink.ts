@@ -1,7 +1,6 @@
 import { minimise } from '@tradewind/simulation/shrink/minimise.ts';
 import type { Finding } from '../oracles/observed.ts';
 import type { Outcome, Trial } from '../play/trial.ts';
-import { classify } from './known-faults.ts';
 import { listRemovable, without, withFewerServices } from './smaller.ts';
 
 export interface Shrunk {
@@ -44,7 +43,7 @@ class Shrinking {
   constructor(trial: Trial, finding: Finding, options: ShrinkOptions) {
     this.trial = trial;
     this.finding = finding;
-    this.#name = classify(trial, finding).name;
+    this.#name = finding.oracle;
     this.#options = options;
   }
 
@@ -95,6 +94,6 @@ class Shrinking {
   #isSame(trial: Trial, finding: Finding): boolean {
     const wordsOf = ({ oracle, detail }: Finding) =>
       oracle.endsWith('-starts') ? detail.replace(/\S*run-\S*/g, '').slice(0, 80) : '';
-    return classify(trial, finding).name === this.#name && wordsOf(finding) === wordsOf(this.finding);
+    return finding.oracle === this.#name && wordsOf(finding) === wordsOf(this.finding);
   }
 }

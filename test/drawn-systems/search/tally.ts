@@ -1,12 +1,10 @@
 import type { Finding } from '../oracles/observed.ts';
 import type { Outcome, Trial } from '../play/trial.ts';
-import { classify } from './known-faults.ts';
 import type { Reach } from './reach.ts';
 
 /** The runs that have had findings of one name. */
 export interface Sighting {
   name: string;
-  isKnown: boolean;
   seeds: number[];
   /** The first of them, and the CPU time of the search until then. */
   first: { trial: Trial; finding: Finding; cpuMs: number };
@@ -33,9 +31,9 @@ export class Tally {
     const trial = { ...drawn, plan };
     const before = new Set(this.sightings.keys());
     for (const finding of findings) {
-      const { name, isKnown } = classify(trial, finding);
+      const name = finding.oracle;
       const first = { trial, finding, cpuMs: this.cpuMs };
-      const { seeds } = this.sightings.getOrInsert(name, { name, isKnown, seeds: [], first });
+      const { seeds } = this.sightings.getOrInsert(name, { name, seeds: [], first });
       if (!seeds.includes(trial.seed)) seeds.push(trial.seed);
     }
     return [...this.sightings.values()].filter(({ name }) => !before.has(name));
@@ -47,16 +45,11 @@ export class Tally {
     const share = (100 * pairs) / Math.max(1, (options * (options - 1)) / 2);
     const describeSighting = ({ name, seeds, first }: Sighting) =>
       `  ${name}: ${seeds.length} ${seeds.length === 1 ? 'system' : 'systems'}, first after ${Math.round(first.cpuMs / 1_000)} s of CPU; seeds ${seeds.slice(0, 6).join(' ')}`;
-    const section = (title: string, isKnown: boolean) => {
-      const lines = [...this.sightings.values()].filter((each) => each.isKnown === isKnown).map(describeSighting);
-      return lines.length > 0 ? [title, ...lines] : [];
-    };
     return [
       `${this.systems} systems in ${(this.cpuMs / 60_000).toFixed(1)} minutes of CPU`,
       [...this.#counts].map(([name, count]) => `${name} ${count}`).join(', '),
       `${options} declarations and options, and ${share.toFixed(1)} % of their pairs`,
-      ...section('known faults:', true),
-      ...section('new faults:', false),
+      ...(this.sightings.size > 0 ? ['faults:', ...this.sightings.values().map(describeSighting)] : []),
     ];
   }
 }
