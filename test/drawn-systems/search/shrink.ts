@@ -81,7 +81,7 @@ class Shrinking {
       const outcome = await this.#options.play(trial).catch(() => undefined);
       if (!outcome) return false;
       this.#options.onRun((this.runs += 1));
-      const finding = outcome.findings.find((each) => this.#isSame(trial, each));
+      const finding = outcome.findings.find((each) => this.#isSame(each));
       if (!finding) continue;
       this.trial = trial;
       this.finding = finding;
@@ -91,7 +91,7 @@ class Shrinking {
   }
 
   /** Many smaller designs are refused for reasons of their own, so a refusal must keep its words. */
-  #isSame(trial: Trial, finding: Finding): boolean {
+  #isSame(finding: Finding): boolean {
     const wordsOf = ({ oracle, detail }: Finding) =>
       oracle.endsWith('-starts') ? detail.replace(/\S*run-\S*/g, '').slice(0, 80) : '';
     return finding.oracle === this.#name && wordsOf(finding) === wordsOf(this.finding);
