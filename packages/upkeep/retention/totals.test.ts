@@ -66,9 +66,12 @@ test('a total that outlives its events is warned of, and the ledger says what it
   });
 });
 
-test('a new version keeps the sum and is not current, and what is built from the rest is not whole', async () => {
+test('a new version keeps the sum and is not current, a new projection waits, and what is built from the rest is not whole', async () => {
   await bed.release(2);
   await order('o2', 1);
+  await waitUntil('the projection waits', async () => /book is not current/.test(await said('projections list')));
+  expect(await bed.dump('tables.sales')).toEqual([]);
+  expect(await bed.run('projections rebuild office.book --accept-differences')).toMatchObject({ code: 0 });
   await waitUntil('the projection has the order', async () => (await bed.dump('tables.sales')).length > 0);
   await waitUntil('the view waits', async () => (await said('projections list')).includes('--accept-differences'));
   await untilSpent(500);
