@@ -1,10 +1,24 @@
 // A system whose workers have limits and retries, so that the simulation finds the bugs that are planted in the backlog.
-import { contract, id, on, port, post, RetryAfter, saga, service, system, worker, workload, z } from 'tradewind';
+import {
+  aggregate,
+  contract,
+  id,
+  on,
+  port,
+  post,
+  RetryAfter,
+  saga,
+  service,
+  system,
+  worker,
+  workload,
+  z,
+} from 'tradewind';
 
 const letter = z.object({ letterId: id, tenantId: id, takesMs: z.int().min(0).max(1_000), isRefusedOnce: z.boolean() });
 const letters = contract('letters', {
-  commands: { Send: letter, Recall: letter },
-  events: { Sent: letter, Recalled: letter },
+  commands: { Send: letter, Recall: letter, Enter: letter },
+  events: { Sent: letter, Recalled: letter, Entered: letter },
 });
 
 const postOffice = (seen: Set<string>) => ({ isNew: async (key: string) => seen.size < seen.add(key).size });
@@ -26,7 +40,16 @@ const send = worker(letters.Send, {
 });
 const recall = worker(letters.Recall, { limits: { atOnce: 1 }, run: letters.Recalled });
 
-const archive = on(letters.Sent).run(
+/** The letters of a tenant are one stream, whose order the archive must keep. */
+const register = aggregate(letters, 'register', {
+  id: 'tenantId',
+  initial: {},
+  decide: { Enter: letters.Entered },
+  evolve: {},
+});
+const enter = on(letters.Sent).send(letters.Enter);
+
+const archive = on(letters.Entered).run(
   async ({ isRefusedOnce }, { use, key, runtime }) => {
     if ((await use(office).isNew(key)) && isRefusedOnce) throw new Error('the archive is locked');
     await runtime.clock.sleep(300);
@@ -40,7 +63,15 @@ const mailing = saga(letters, 'mailing', { input: letter, id: 'letterId' })
 
 export default system('mailer', {
   services: [
-    service(letters, [send, recall, archive, post('/letters', mailing), post('/letters/{id}/cancel', mailing.cancel)]),
+    service(letters, [
+      send,
+      recall,
+      register,
+      enter,
+      archive,
+      post('/letters', mailing),
+      post('/letters/{id}/cancel', mailing.cancel),
+    ]),
   ],
   workload: workload({
     count: 30,

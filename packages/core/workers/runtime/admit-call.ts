@@ -8,6 +8,9 @@ import { IN_HEARTBEAT_AFTER_MS } from './calls.ts';
 import type { WorkerContext } from './pool.ts';
 import { backoffFor, checkWaitIsOver, hasFailed, isHopeless } from './retries.ts';
 
+/** The end of another call wakes no row, and few commands wait for one. So an old command asks as often as one of this age. */
+const POLLS_AS_IF_AGE_MS = 60_000;
+
 export const REPLACED: Answer = {
   outcome: 'rejected',
   detail: 'command-replaced: a newer command has taken its place',
@@ -41,7 +44,7 @@ async function checkNoOtherCall(
 ) {
   const { compensation, lineage, time } = call;
   const { clock, random } = context.runtime;
-  const pollMs = () => pollByAge(clock.now() - Date.parse(time), random);
+  const pollMs = () => pollByAge(Math.min(clock.now() - Date.parse(time), POLLS_AS_IF_AGE_MS), random);
   // A service that has paused may still run a call from before.
   if (calls.isRunning(lineage.causationid)) throw waitFor('call', pollMs());
   if (compensation) return checkUndoRunsOnce(call);
