@@ -80,7 +80,7 @@ describe('a unique value', () => {
   test('belongs to one customer of each tenant, and a refused customer is not locked out', async () => {
     const own = await bed.start(customers);
     const signUp = async (who: string, email: string) =>
-      (await bed.request(own, 'POST /customers', { caller: `customer:${who}`, key: 'k', body: { name: 'A', email } }))
+      (await bed.request(own, 'POST /customers', { caller: `customer:${who}`, key: email, body: { name: 'A', email } }))
         .status;
     expect(await signUp('ada;tenant=north', 'a@example.com')).toBe(200);
     expect(await signUp('bob;tenant=south', 'a@example.com')).toBe(200);
