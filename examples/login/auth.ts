@@ -16,6 +16,10 @@ interface Auth {
   handle(request: IncomingMessage, response: ServerResponse): Promise<void>;
   /** Returns the id of the user who has this session. */
   userOf(cookies: Cookies): Promise<string | undefined>;
+  /** Returns a user's name and mail address, unless the user is unknown or erased. */
+  findUser(id: string): Promise<object | undefined>;
+  /** Deletes a user with their passwords and sessions. */
+  deleteUser(id: string): Promise<void>;
   close?(): Promise<void>;
 }
 
@@ -37,6 +41,10 @@ const optionsOf = (database: pg.Pool) =>
 // A broken connection fails its statement, so the pool's own event needs no handling.
 const openPool = (url: string) => new pg.Pool({ connectionString: url, max: 4 }).on('error', () => undefined);
 
+function refuseForNow(): never {
+  throw new Problem('service-unavailable', 'The users cannot be read at the moment.');
+}
+
 /** Creates Better Auth's tables. The lock lets processes that start together take turns. */
 async function migrate(url: string): Promise<void> {
   const pool = openPool(url);
@@ -50,9 +58,13 @@ async function migrate(url: string): Promise<void> {
   }
 }
 
-export const auth = port('auth', {
+export const auth = port<Auth>('auth', {
   uses: [authSettings],
   database: 'own',
+  people: {
+    export: (adapter, { id }) => adapter.findUser(id),
+    erase: (adapter, { id }) => adapter.deleteUser(id),
+  },
   migrate,
   async open({ url, use, runtime }): Promise<Auth> {
     await migrate(url);
@@ -64,34 +76,42 @@ export const auth = port('auth', {
       baseURL,
       logger: { log: (level, message, err: unknown) => runtime.logger[level]({ err }, message) },
     });
+    const { internalAdapter: users } = await library.$context;
     return {
       handle: toNodeHandler(library),
       async userOf(cookies) {
         const pairs = Object.entries(cookies).map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
         const asked = { headers: { cookie: pairs.join('; ') }, query: { disableRefresh: true } };
-        const session = await library.api.getSession(asked).catch(() => {
-          throw new Problem('service-unavailable', 'The sessions cannot be read at the moment.');
-        });
+        const session = await library.api.getSession(asked).catch(refuseForNow);
         return session?.user.id;
       },
+      findUser: async (id) => (await users.findUserById(id).catch(refuseForNow)) ?? undefined,
+      deleteUser: (id) => users.deleteUser(id),
       close: () => pool.end(),
     };
   },
   // This stand-in takes any password, and uses the mail address as the user's id.
   simulate({ durable, runtime }): Auth {
-    const sessions = durable(() => new Map<string, string>());
+    const { sessions, users } = durable(() => ({ sessions: new Map<string, string>(), users: new Set<string>() }));
     const [name] = SESSION_COOKIES;
     return {
       async handle(request, response) {
         if (request.url === '/sign-out') sessions.delete(request.headers.cookie ?? '');
         else {
           const cookie = `${name}=${runtime.random.id()}`;
-          sessions.set(cookie, z.object({ email: z.string() }).parse(await json(request)).email);
+          const { email } = z.object({ email: z.string() }).parse(await json(request));
+          users.add(email);
+          sessions.set(cookie, email);
           response.setHeader('set-cookie', cookie);
         }
         response.end();
       },
-      userOf: async (cookies) => sessions.get(`${name}=${cookies[name]}`),
+      async userOf(cookies) {
+        const user = sessions.get(`${name}=${cookies[name]}`);
+        return user !== undefined && users.has(user) ? user : undefined;
+      },
+      findUser: async (id) => (users.has(id) ? { email: id } : undefined),
+      deleteUser: async (id) => void users.delete(id),
     };
   },
 });

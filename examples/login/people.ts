@@ -40,7 +40,8 @@ const whoCalls = identify({
   async caller({ cookies, headers: { 'x-api-key': secret } }, { use }) {
     if (secret) {
       const found = await use(apiKey).load(keyIdOf(secret));
-      return found && { customer: found.state.userId };
+      // The keys of an erased user are still there, and must name nobody.
+      return found && (await use(auth).findUser(found.state.userId)) && { customer: found.state.userId };
     }
     const customer = await use(auth).userOf(cookies);
     return customer ? { customer, roles: ['customer', 'logged-in'] } : undefined;

@@ -43,6 +43,7 @@ export function partsIn(routes: readonly RouteName[]) {
   const rebuilt = find('POST', /^\/views\/([^/{]+\.[^/{]+)\/rebuild$/);
   const projections = rebuilt.filter((name) => !views.includes(name));
   const withTables = find('POST', /^\/personal-data\/([^/{]+)\/remnants$/);
+  const withPorts = find('POST', /^\/personal-data\/([^/{]+)\/ports$/);
   const groups = find('POST', /^\/parked\/([^/{]+)\/redrive$/);
   const personal = find('POST', /^\/personal-data\/([^/{]+)\/erasures$/);
   const searchable = find('GET', /^\/personal-data\/([^/{]+)\/events$/);
@@ -55,7 +56,7 @@ export function partsIn(routes: readonly RouteName[]) {
   const roots = [
     ...sources.map((name) => `/sources/${name}/`),
     ...aggregates.map((name) => `/aggregates/${name}/`),
-    ...[...personal, ...searchable].map((name) => `/personal-data/${name}/`),
+    ...[...personal, ...searchable, ...withPorts].map((name) => `/personal-data/${name}/`),
     ...find('GET', /^(\/log\/[^/{]+)$/).map((path) => `${path}/`),
     ...sagas.map((name) => `/sagas/${name}/`),
     ...[...views, ...projections].map((name) => `/views/${name}/`),
@@ -70,6 +71,7 @@ export function partsIn(routes: readonly RouteName[]) {
     views,
     projections,
     withTables,
+    withPorts,
     groups,
     sources,
     personal,

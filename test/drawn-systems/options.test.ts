@@ -53,7 +53,7 @@ const UNLISTED = `worker.limits.each.by worker.limits.each.keep step.data step.t
 /** What is not drawn, by its reason. */
 const NOT_DRAWN = {
   'a simulation runs no SQL': `tables projection query worker.transaction worker.confined worker.simulate view.replaces port.database
-    port.migrate`,
+    port.migrate port.people`,
   'a simulation plays a stand-in in the place of another team or language': `remote upstream standIn system.upstreams system.external
     system.standIns system.partOf`,
   'it is a part by hand, or needs one': `part handler router callerOf defineRoute audit Breaches aggregate.replaces worker.replaces

@@ -54,4 +54,13 @@ test('users sign up, see only their own notes, and lose a key or a session at it
   await send('POST /auth/sign-out', ada, {});
   expect((await send('GET /notes', ada)).status).toBe(401);
   expect((await read('GET /notes', await enter('sign-in', 'ada@example.com'))).items).toHaveLength(1);
+
+  const bobsKey = { 'x-api-key': (await read('POST /api-keys', bob)).apiKey };
+  const { user } = await read('GET /auth/get-session', bob);
+  const exported = served.project.runSync(TRADEWIND, 'personal-data', 'export', user.id);
+  expect(exported).toContain('bob@example.com');
+  const report = served.project.runSync(TRADEWIND, 'personal-data', 'erase', user.id, '--confirm', user.id);
+  expect(report).toContain('The port people.auth has erased the person.');
+  for (const credentials of [bob, bobsKey])
+    await waitUntil('the user is refused', async () => (await send('GET /notes', credentials)).status === 401);
 });

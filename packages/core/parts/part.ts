@@ -266,6 +266,11 @@ export interface PortDefinition<Adapter> extends Renamable {
   readonly uses?: readonly (Settings | Port)[];
   /** The adapter's database: `service` shares that of the service, and `own` gets one that is named after the port. */
   readonly database?: 'service' | 'own';
+  /**
+   * How the port takes part in `tradewind personal-data export` and `erase`; `none` if it keeps no personal data. A port with a
+   * database must say it, or both commands end with 1.
+   */
+  readonly people?: 'none' | PortPeople<NoInfer<Adapter>>;
   /** Migrates the port's database before a release starts. `open` must migrate it too. */
   migrate?(url: string): Promise<void>;
   /** Opens the real adapter. If the adapter has a `close` method, that is called at shutdown. */
@@ -277,6 +282,19 @@ export interface PortDefinition<Adapter> extends Renamable {
    * `lost`. The simulation throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
    */
   readonly errors?: { refused(): Error; lost(): Error };
+}
+
+/** A person by the id that events have. */
+export interface PortPerson {
+  id: string;
+  tenant: string | undefined;
+}
+
+export interface PortPeople<Adapter> {
+  /** Returns what the port has about a person, as JSON or a promise of it; undefined or an empty list for nothing. */
+  export(adapter: Adapter, person: PortPerson): unknown;
+  /** Removes that. It may be called again, and for a person whom the port does not know. */
+  erase(adapter: Adapter, person: PortPerson): unknown;
 }
 
 export interface OpenContext {

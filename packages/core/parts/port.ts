@@ -6,6 +6,7 @@ import { toStoredName } from './stored-names.ts';
 const OPTIONS: KnownOptions<PortDefinition<unknown>> = {
   uses: 'plain',
   database: 'plain',
+  people: 'plain',
   migrate: 'plain',
   open: 'plain',
   simulate: 'plain',
@@ -21,6 +22,7 @@ export function port<Adapter>(name: string, definition: PortDefinition<Adapter>)
   checkName('a port', name);
   if (typeof definition.open !== 'function' || typeof definition.simulate !== 'function')
     refuseDeclaration(`the port ${name} needs both adapters, open and simulate`);
+  checkPeople(name, definition.people);
   const doubts = reviewOptions(`the port ${name}`, definition, OPTIONS);
   const noGateway = (): never => {
     throw new Error(`the port ${name} can deliver a webhook only in a simulation`);
@@ -34,6 +36,11 @@ export function port<Adapter>(name: string, definition: PortDefinition<Adapter>)
     warnings: () => doubts,
     create: () => ({}),
   };
+}
+
+function checkPeople(name: string, people: Port['people'] = 'none'): void {
+  if (people !== 'none' && (typeof people?.export !== 'function' || typeof people.erase !== 'function'))
+    refuseDeclaration(`the option people of the port ${name} needs both export and erase, or must be 'none'`);
 }
 
 export function isPort(part: { kind: string }): part is Port {

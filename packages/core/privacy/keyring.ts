@@ -41,6 +41,7 @@ export class Keyring {
   readonly #turns = new KeyedQueue();
   #started = false;
   #isStopped = false;
+  #hasPolled = false;
   #epoch = 0;
   /**
    * When the last successful poll for erasures began, in monotonic milliseconds; undefined once that is too long ago.
@@ -128,6 +129,16 @@ export class Keyring {
   async stateOf(subject: string): Promise<'live' | 'none' | Erasure> {
     await this.#poll();
     return this.#erased.get(subject) ?? ((await this.#store.find([subject])).has(subject) ? 'live' : 'none');
+  }
+
+  /**
+   * Tells whether a person was erased at the last poll. It waits only for the first one, so an outage of the key store delays nobody.
+   * @throws CodedError `keys-unavailable`
+   */
+  async knowsErased(subject: string): Promise<boolean> {
+    this.#watch();
+    if (!this.#hasPolled) await this.#sharedPoll();
+    return this.#isErased(subject);
   }
 
   /**
@@ -224,6 +235,7 @@ export class Keyring {
         ? { read: count, unrecorded: [] }
         : await this.#destroyErased(count, recorded);
       this.#polledAt = began;
+      this.#hasPolled = true;
       try {
         if (this.#started) await this.#journal?.record(unrecorded);
         this.#agreed = { count: read, recorded };

@@ -8,7 +8,7 @@ import type { Log } from '@tradewind/log/port.ts';
 import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Contract, EventType } from '@tradewind/messages/contract.ts';
 import { replacePersonal, type PersonalField } from '@tradewind/messages/personal.ts';
-import { tenantField } from '@tradewind/messages/tenant.ts';
+import { scopedText, tenantField } from '@tradewind/messages/tenant.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { isSealedBox } from './cipher.ts';
 import { ErasureJournal } from './erasure-journal.ts';
@@ -58,6 +58,8 @@ export interface Personal {
    * @throws Problem `person-erased`
    */
   checkNotErased(message: Described<never>, data: unknown): Promise<void>;
+  /** Whether a person of the current tenant is erased, as far as this process has learned. */
+  isErased(id: string): Promise<boolean>;
   /** Decrypts the sealed values of messages that are in their wire format. */
   openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
   /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
@@ -172,6 +174,7 @@ function createPersonal(
           'This person was erased, and no personal data is stored under the id again.',
         );
     },
+    isErased: async (id) => hasKeys && sealer.keyring.knowsErased(scopedText(currentTenant(), id, messages.hasTenants)),
     open: ({ definition }, all) =>
       sealer.open((replace) => all.map((data) => messages.replace({ type: wireType(definition), data }, replace).data)),
     openWithin: (value) => sealer.open((replace) => replaceSealed(messages.fields, value, replace) as typeof value),

@@ -36,6 +36,8 @@ export function tables(definition: TablesDefinition): Tables {
   const declared: Tables = {
     ...port<{ standIn(tenant?: string): unknown }>('tables', {
       database: 'service',
+      // An erasure reaches these tables through projections, and searches them itself.
+      people: 'none',
       open: async (context) => ({
         ...(await (await loadPostgres()).openTables(definition, { ...context, logger: context.runtime.logger })),
         standIn: refuseStandIn,

@@ -2077,7 +2077,8 @@ declare module 'tradewind/internal/core/http/spec.ts' {
     fixed?: Fixed;
     /**
      * The only fields that the answer has: of a row, of an aggregate's state, of a saga's input, or of the events of a
-     * command. A route beyond operators must say it.
+     * command. A route beyond operators must say it. On a saga's routes, `detail` also shows others than operators the text
+     * of a cancellation.
      */
     shows?: readonly Shows[] | 'all';
   }
@@ -2590,6 +2591,11 @@ declare module 'tradewind/internal/core/parts/part.ts' {
     readonly uses?: readonly (Settings | Port)[];
     /** The adapter's database: `service` shares that of the service, and `own` gets one that is named after the port. */
     readonly database?: 'service' | 'own';
+    /**
+     * How the port takes part in `tradewind personal-data export` and `erase`; `none` if it keeps no personal data. A port with a
+     * database must say it, or both commands end with 1.
+     */
+    readonly people?: 'none' | PortPeople<NoInfer<Adapter>>;
     /** Migrates the port's database before a release starts. `open` must migrate it too. */
     migrate?(url: string): Promise<void>;
     /** Opens the real adapter. If the adapter has a `close` method, that is called at shutdown. */
@@ -2606,6 +2612,17 @@ declare module 'tradewind/internal/core/parts/part.ts' {
       refused(): Error;
       lost(): Error;
     };
+  }
+  /** A person by the id that events have. */
+  export interface PortPerson {
+    id: string;
+    tenant: string | undefined;
+  }
+  export interface PortPeople<Adapter> {
+    /** Returns what the port has about a person, as JSON or a promise of it; undefined or an empty list for nothing. */
+    export(adapter: Adapter, person: PortPerson): unknown;
+    /** Removes that. It may be called again, and for a person whom the port does not know. */
+    erase(adapter: Adapter, person: PortPerson): unknown;
   }
   export interface OpenContext {
     runtime: ServiceRuntime;
@@ -2921,6 +2938,8 @@ declare module 'tradewind/internal/core/privacy/personal-data.ts' {
      * @throws Problem `person-erased`
      */
     checkNotErased(message: Described<never>, data: unknown): Promise<void>;
+    /** Whether a person of the current tenant is erased, as far as this process has learned. */
+    isErased(id: string): Promise<boolean>;
     /** Decrypts the sealed values of messages that are in their wire format. */
     openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
     /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */

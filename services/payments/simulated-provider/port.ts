@@ -6,6 +6,7 @@ import { createSimulatedProvider, type CallingProvider } from './simulated.ts';
 /** The port to the simulated provider. No money moves: it keeps its records in a database of its own, or in memory. */
 export const simulatedProvider = port<CallingProvider>('provider', {
   database: 'own',
+  people: 'none',
   migrate,
   async open({ url, watch, runtime }) {
     const book = await openPostgresChargeStore({ url, watch });

@@ -11,6 +11,8 @@ import { toStoredTenant } from '../../tenants/tenants.ts';
 import type { Credentials, Identify } from '../identify.ts';
 import { credentialsSchema, IDENTIFY_PATH, userSchema, verdictSchema, type Verdict } from '../protocol.ts';
 
+type User = NonNullable<Verdict['user']>;
+
 /** Creates the internal route at which the gateway asks who calls. */
 export function createIdentify(definition: Identify['definition'], context: PartContext): CreatedPart<undefined> {
   const own = { method: 'POST', path: IDENTIFY_PATH, uses: definition.uses } as const;
@@ -19,7 +21,9 @@ export function createIdentify(definition: Identify['definition'], context: Part
     const tenant = named ? toStoredTenant(context.tenants, subjectToId(named)) : undefined;
     const lookups = createLookups(own, context, { ...request, ...tenantField(tenant) }, {});
     const found = await inTenant(tenant, () => definition.caller(request.body, lookups));
-    return found ? { user: toUser(found, named) } : {};
+    if (!found) return {};
+    const user = toUser(found, named);
+    return context.personal && (await isErased(context, user)) ? { reason: 'This user was erased.' } : { user };
   };
   const route = defineRoute({
     method: own.method,
@@ -40,8 +44,14 @@ export function createIdentify(definition: Identify['definition'], context: Part
   return { routes: [route] };
 }
 
+/** A login may still know a person whose key is destroyed. */
+function isErased({ personal, tenants }: PartContext, user: User): Promise<boolean> | undefined {
+  const tenant = user.tenant ? toStoredTenant(tenants, subjectToId(user.tenant)) : undefined;
+  return inTenant(tenant, () => personal?.isErased(subjectToId(user.customer)));
+}
+
 /** @throws TypeError, since a wrong result must let nobody in */
-function toUser(found: unknown, tenant: string | undefined): Verdict['user'] {
+function toUser(found: unknown, tenant: string | undefined): User {
   const { data: user, error } = userSchema.safeParse(found);
   if (error)
     throw new TypeError(`the caller of identify must be { customer, roles, tenant }: ${z.prettifyError(error)}`);

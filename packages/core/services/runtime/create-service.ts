@@ -25,6 +25,7 @@ import { isPort } from '../../parts/port.ts';
 import { isSettings } from '../../parts/settings.ts';
 import type { KnownValues } from '../../privacy/known-values.ts';
 import { createPersonSearch } from '../../privacy/personal-data.ts';
+import { portsRoutes } from '../../privacy/ports-route.ts';
 import { warnOfOwnFolds } from '../../retention/outlived.ts';
 import { timesOf } from '../../retention/period.ts';
 import { createRetention } from '../../retention/runtime/create.ts';
@@ -68,13 +69,14 @@ export function createService(
   const pruning = pruningFor(keysKept, timesOf(declared.retention));
   const parts = createPartsOn(declared, wrapped, runtime, values);
   const changes = createChangesRoute(declared.name, parts, ports.log);
-  const created = [
+  const created: CreatedPart[] = [
     ...parts,
     createFeed(declared, ports.log, ports.store),
     changes,
     createRetention(declared, ports.store, runtime),
     takeUpCommands(declared, ports, runtime),
     searchPeople(declared, ports, runtime, parts),
+    { routes: portsRoutes(declared.name, declared.ports, (port) => wrapped.ofParts.adapters?.get(port)) },
     createDeadLetters(declared, ports, runtime),
     createWorkerStates(declared, { store: ports.store, backlogs: wrapped.backlogs }, runtime),
   ];

@@ -29,7 +29,7 @@ const roomService = (needs: Omit<Parameters<typeof part>[0], 'create'>) =>
 const manifest = (...services: DeclaredService[]) => manifestOf(assembleSystem(system('home', { services }), services));
 
 test('topics, queues, databases, rights, routes and the order of the start derive from the parts', () => {
-  const meter = port('meter', { database: 'own', open: nothing, simulate: nothing });
+  const meter = port('meter', { database: 'own', people: 'none', open: nothing, simulate: nothing });
   const needs = { uses: [meter], sends: [lamps.SwitchOn], reads: [lamps.Lit], groups: [{ name: 'rooms.light' }] };
   expect(manifest(roomService(needs), lampService)).toMatchObject({
     services: [

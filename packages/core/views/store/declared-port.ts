@@ -9,6 +9,8 @@ const loadPostgres = () => import('./postgres/store.ts');
 /** The store that all views of a service share: the schema `views` in the service's database. */
 export const viewStore = port<ViewStore>('views', {
   database: 'service',
+  // Rows are sealed, and an export reads them through the views' routes.
+  people: 'none',
   migrate: async (url) => (await loadPostgres()).migrateViews(url),
   open: async ({ url, watch }) => (await loadPostgres()).openPostgresViewStore({ url, watch }),
   simulate: ({ durable }) => memoryViewStore(durable(() => new DurableViews())),

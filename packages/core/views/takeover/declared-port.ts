@@ -16,6 +16,8 @@ const MAX_NAME_LENGTH = 30;
 export function takeoverPort(name: string, describe: () => Takeover): Port {
   return port(`before-${name}`.slice(0, MAX_NAME_LENGTH).replace(/-$/, ''), {
     database: 'service',
+    // The rows become those of a view.
+    people: 'none',
     uses: [viewStore],
     migrate: async (url) => (await load()).takeOverAhead(url, describe()),
     async open({ url, use }) {

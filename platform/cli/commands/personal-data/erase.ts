@@ -1,10 +1,12 @@
 import type { Erasure } from '@tradewind/core/privacy/keys/port.ts';
 import { findObstacles, harms, type Harm } from '@tradewind/core/privacy/obstacles.ts';
+import type { PortHolding } from '@tradewind/core/privacy/ports-route.ts';
 import { operatorName } from '@tradewind/run/os/operator-name.ts';
 import { Refused, type OperatorApi } from '../../api.ts';
 import { UserError, type CommandContext } from '../../terminal.ts';
 import { assess, type ErasureReport } from './erasure-report.ts';
 import { searchTables } from './own-tables.ts';
+import { askPorts, erasePorts } from './ports.ts';
 import { erasureIn, explainAbsence, inTurn, withSearch, type Holding, type Person } from './search.ts';
 import type { Unserved } from './unserved.ts';
 
@@ -19,15 +21,17 @@ export async function eraseEverywhere(
   options: Unserved & { dryRun: boolean; accepted: Harm[] },
 ): Promise<ErasureReport> {
   const { accepted, unreached, outOfReach } = options;
-  const { served, holdings } = await findHoldings(api, person, context, options);
+  const { served, holdings, marked, isMarked } = await findHoldings(api, person, context, options);
+  const inPorts = await askPorts(api, person);
+  checkKnown(person, marked, { isMarked, inPorts });
   const findings = holdings.flatMap(({ found }) => found);
   const obstacles = findObstacles(person.id, findings).filter(({ harm }) => !accepted.includes(harm));
   const dryRun = options.dryRun || obstacles.length > 0;
   const assessed = assess(person.id, holdings);
   const copies = assessed.notErased.flatMap(({ id, copied }) => (copied ? id : [])).slice(-MAX_NOTED_COPIES);
-  const erasure = dryRun
-    ? erasureIn(served)
-    : await (served.length > 0 ? erase(api, person, served, copies) : eraseKey(options, context));
+  const destroyKey = () => (served.length > 0 ? erase(api, person, served, copies) : eraseKey(options, context));
+  const erasure = dryRun || !isMarked ? erasureIn(served) : await destroyKey();
+  const ports = await erasePorts(api, person, inPorts, dryRun);
   const tables = await searchTables(api, person, holdings, { ...options, dryRun });
   return {
     ...assessed,
@@ -36,6 +40,7 @@ export async function eraseEverywhere(
     obstacles,
     ...(erasure && { erasure }),
     ...(tables.length > 0 && { tables }),
+    ...(ports.length > 0 && { ports }),
   };
 }
 
@@ -51,10 +56,7 @@ async function eraseKey({ keys, search }: Unserved, { env }: CommandContext): Pr
   return (await keys.erasures()).find(({ subject }) => subject === search.subject);
 }
 
-/**
- * Fetches what each service holds about a person.
- * @throws UserError if no service has a key or data for this id, so that a mistyped id is not erased for ever.
- */
+/** Fetches what each service holds about a person. */
 async function findHoldings(api: OperatorApi, person: Person, context: CommandContext, { search: stored }: Unserved) {
   const { served, removed, unmarked } = await withSearch(api, person, context, async (search) => {
     const { personal, searchable, others } = await search.places();
@@ -72,15 +74,28 @@ async function findHoldings(api: OperatorApi, person: Person, context: CommandCo
     };
   });
   const holdings = [...served, ...removed.map(([service, found]): Holding => ({ service, key: 'none', found }))];
-  if (served.length === 0 && !holdings.some(({ found }) => found.some(({ personal }) => personal.length > 0)))
+  const isMarked = served.length > 0 || holdings.some(({ found }) => found.some(({ personal }) => personal.length > 0));
+  return { served, holdings: [...holdings, ...unmarked], marked: holdings, isMarked };
+}
+
+/** @throws UserError if no service has a key or data for this id, so that a mistyped id is not erased for ever. */
+function checkKnown(
+  person: Person,
+  holdings: Holding[],
+  { isMarked, inPorts }: { isMarked: boolean; inPorts: PortHolding[] },
+): void {
+  if (inPorts.some(({ data }) => data !== undefined)) return;
+  const doubts = inPorts
+    .map(({ port, error }) => (error ? ` Nothing is known of the port ${port}: ${error}.` : ''))
+    .join('');
+  if (!isMarked && inPorts.length === 0)
     throw new UserError(
       'no field of this system is marked as personal; docs/build/personal-data.md says how to mark one',
     );
   if (holdings.every(({ key, found }) => key === 'none' && found.length === 0))
     throw new UserError(
-      `there is no key and no personal data of ${JSON.stringify(person.id)}.${explainAbsence(person, holdings)}`,
+      `there is no key and no personal data of ${JSON.stringify(person.id)}.${explainAbsence(person, holdings)}${doubts}`,
     );
-  return { served, holdings: [...holdings, ...unmarked] };
 }
 
 /**

@@ -7,6 +7,7 @@ import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { formatCount } from '../../number-format.ts';
 import { formatTable } from '../../table.ts';
 import { formatTables, type TablesReport } from './own-tables.ts';
+import { formatPort, type PortReport } from './ports.ts';
 import type { Holding } from './search.ts';
 
 /**
@@ -42,13 +43,14 @@ export interface ErasureReport {
   notErased: Remnant[];
   /** What was found in the services' own tables; absent if none has any. */
   tables?: TablesReport[];
+  /** Absent if no port may have data of people. */
+  ports?: PortReport[];
   outOfReach: string[];
 }
 
 const OUT_OF_REACH = [
   'backups of the keys from before the erasure: take a new one, and delete them',
   'what listeners, workers and exports have copied elsewhere',
-  "a port's own database, such as that of a login",
   'the id itself, and every field that is not marked as personal',
 ];
 
@@ -79,7 +81,7 @@ function hasCopy({ event, personal }: FoundEvent, texts: string[]): boolean {
 }
 
 export function formatReport(report: ErasureReport): string {
-  const { notErased, outOfReach, tables = [] } = report;
+  const { notErased, outOfReach, tables = [], ports = [] } = report;
   const rows = notErased.map(({ service, topic, stream, version, type, fields, copied }) => [
     service,
     topic,
@@ -99,19 +101,22 @@ export function formatReport(report: ErasureReport): string {
     ...report.obstacles.map(({ harm, detail }) => `  - ${detail} To erase anyway, add --accept-${harm}.`),
     ...(rows.length > 0 ? remnants : []),
     ...tables.flatMap(formatTables),
+    ...ports.flatMap(formatPort),
     'No erasure reaches:',
+    ...(ports.length > 0 ? ['  - earlier backups of what ports keep'] : []),
     ...(tables.length > 0 ? ['  - your own tables in earlier backups, where they are in clear'] : []),
     ...outOfReach.map((each) => `  - ${each}`),
   ].join('\n');
 }
 
-function headline({ subject, dryRun, erasure, sealedEvents, obstacles }: ErasureReport): string {
+function headline({ subject, dryRun, erasure, sealedEvents, obstacles, ports }: ErasureReport): string {
   if (obstacles.length > 0) return `Nothing was erased. An erasure of ${subject} would do harm:`;
   const sealed = `sealed values of ${formatCount(sealedEvents, 'event')}, and all their copies,`;
   if (erasure) {
     const now = sealedEvents > 0 ? ` The ${sealed} can no longer be read; every process forgets them within 5 s.` : '';
     return `${subject} was erased at ${erasure.at} by ${describePrincipal(erasure.by)}.${now}`;
   }
+  if (ports?.some(({ state }) => state === 'erased')) return `${subject} has no key, so only ports have erased data.`;
   return dryRun
     ? `Dry run: nothing changed. An erasure of ${subject} would make the ${sealed} unreadable for ever.`
     : `Nothing was erased: sealing is off, and ${subject} has no key.`;

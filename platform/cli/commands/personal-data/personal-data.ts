@@ -4,10 +4,11 @@ import { withApi } from '../../api.ts';
 import { addCommand, addCommandGroup, tenantOption } from '../../command-help.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { eraseEverywhere } from './erase.ts';
-import { formatReport } from './erasure-report.ts';
+import { formatReport, type ErasureReport } from './erasure-report.ts';
 import { gatherExport } from './gather.ts';
 import { backupKeys, restoreKeys } from './keys.ts';
 import { isUnclean } from './own-tables.ts';
+import { askPorts, mayHaveStayed } from './ports.ts';
 import { explainAbsence, withSearch } from './search.ts';
 import { withUnserved } from './unserved.ts';
 
@@ -37,7 +38,7 @@ function exportPerson(parent: Command, context: CommandContext): void {
     description:
       "Prints each event and each row of a view in which some field has the person's id, with the sealed values opened. It reads all events and rows, so its time grows with the data.",
     examples: ['personal-data export c-17 >c-17.json'],
-    exits: { 0: 'the export was printed, even if it is empty' },
+    exits: { 0: 'the export was printed, even if it is empty', 1: 'it was printed without the data of a port' },
   })
     .addOption(tenantOption('the tenant of the person'))
     .option('--accept-namesakes', NAMESAKES)
@@ -50,15 +51,23 @@ function exportPerson(parent: Command, context: CommandContext): void {
             gatherExport(search, unserved, { id, accepted: acceptedBy(flags) }),
           ),
         );
-        const rest = notIncluded.length > 0 && { notIncluded };
+        const inPorts = await askPorts(api, person);
+        const ports = Object.fromEntries(
+          inPorts.flatMap(({ port, data }) => (data === undefined ? [] : [[port, data]])),
+        );
+        const failed = inPorts.flatMap(({ port, error }) => (error === undefined ? [] : `the port ${port}: ${error}`));
+        notIncluded.push(...failed);
+        const rest = { ...(inPorts.length > 0 && { ports }), ...(notIncluded.length > 0 && { notIncluded }) };
         writeResult(
           context,
           true,
           { subject: id, tenant, exportedAt: new Date().toISOString(), ...held, ...rest },
           () => '',
         );
-        if (Object.keys({ ...held.events, ...held.views }).length === 0)
+        if (Object.keys({ ...held.events, ...held.views, ...ports }).length === 0)
           context.err(`No data of ${JSON.stringify(id)} was found.${explainAbsence(person, holdings)}`);
+        for (const each of failed) context.err(`The export lacks ${each}`);
+        if (failed.length > 0) context.exit(1);
       }),
     );
 }
@@ -95,11 +104,14 @@ function erasePerson(parent: Command, context: CommandContext): void {
             isWhole: unserved.unreached.length === 0,
           }));
           writeResult(context, json, report, () => formatReport(report));
-          const { obstacles, notErased, tables } = report;
-          if (!isWhole || obstacles.length > 0 || notErased.length > 0 || tables?.some(isUnclean)) context.exit(1);
+          if (!isWhole || leavesData(report)) context.exit(1);
         });
       },
     );
+}
+
+function leavesData({ obstacles, notErased, tables = [], ports = [] }: ErasureReport): boolean {
+  return obstacles.length > 0 || notErased.length > 0 || tables.some(isUnclean) || ports.some(mayHaveStayed);
 }
 
 function requireConfirmation(subject: string, confirm: string | undefined): void {
