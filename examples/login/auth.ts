@@ -92,8 +92,7 @@ export const auth = port<Auth>('auth', {
   },
   // This stand-in takes any password, and uses the mail address as the user's id.
   simulate({ durable, runtime }): Auth {
-    const sessions = durable(() => new Map<string, string>());
-    const users = durable(() => new Set<string>());
+    const { sessions, users } = durable(() => ({ sessions: new Map<string, string>(), users: new Set<string>() }));
     const [name] = SESSION_COOKIES;
     return {
       async handle(request, response) {
