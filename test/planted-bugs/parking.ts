@@ -46,8 +46,8 @@ export const parkingBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/core/views/rebuild/build.ts',
-        find: '(await parking.lot.aside(parking.group)).map(recordName)',
-        replace: '(await parking.lot.aside(parking.group)).slice(0, 1).map(recordName)',
+        find: '(await this.#listAside()).map(recordName)',
+        replace: '(await this.#listAside()).slice(0, 1).map(recordName)',
       },
     ],
   },

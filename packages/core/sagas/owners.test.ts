@@ -32,6 +32,7 @@ describe("a customer's saga", () => {
   const guarded = bankWith({ ...OWN, shows: 'all' });
   const ordersWith = (ordering: unknown) =>
     service(orders, [post('/orders', ordering as typeof begin, OWN), get('/orders/{id}', ordering as typeof begin)]);
+  const afterOpening = begin.startOn(bank.Opened, (data) => ({ ...data, orderId: data.accountId, accountId: 'a1' }));
   const withChild = begin.child(child, { data: ({ orderId: _, ...data }) => data });
 
   test.each<[string, unknown, string, string]>([
@@ -55,6 +56,19 @@ describe("a customer's saga", () => {
     expect((await bed.request(atOrders, 'POST /orders', { body, caller })).status).toBe(202);
     expect(await ending(bed, atOrders, '/orders/o1')).toMatchObject({ outcome });
     expect(bed.happened('bank').includes('taken')).toBe(outcome === 'confirmed');
+    await expectLedgerToHold(bed, guarded, declared);
+  });
+
+  test.each([
+    ['ada', 'confirmed'],
+    ['eve', 'cancelled'],
+  ])('that an event of %s starts is %s, if its step names the owner', async (customerId, outcome) => {
+    const following = afterOpening.step(bank.Take, { ...TAKEN, owner: 'customerId' });
+    const declared = service(orders, [get('/orders/{id}', following)]);
+    const [atBank, atOrders] = [await bed.start(guarded), await bed.start(declared)];
+    await bed.request(atBank, 'POST /accounts', { body: { accountId: 'a1', customerId: 'ada', cents: 9 } });
+    await bed.request(atBank, 'POST /accounts', { body: { accountId: 'a2', customerId, cents: 9 } });
+    expect(await ending(bed, atOrders, '/orders/a2')).toMatchObject({ outcome });
     await expectLedgerToHold(bed, guarded, declared);
   });
 
@@ -92,6 +106,12 @@ describe("a customer's saga", () => {
       guarded,
       begin.step(bank.Move, { ...TAKEN, owner: 'customerID' }),
       /not a field of a account/,
+    ],
+    [
+      'an event starts it too',
+      guarded,
+      afterOpening.step(bank.Take, TAKEN),
+      /order starts on an event, and its step take/,
     ],
   ])('is refused if %s', (...[, atBank, ordering, message]) => {
     const services = [atBank, ordersWith(ordering)];

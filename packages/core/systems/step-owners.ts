@@ -23,29 +23,49 @@ interface OwnedStart {
 export function checkStepOwners(services: readonly DeclaredService[]): void {
   const parts = services.flatMap((each) => each.parts);
   const aggregates = parts.filter(isAggregate);
-  for (const start of parts.flatMap(ownedStartsOf))
-    for (const step of forwardStepsOf(start.saga)) {
+  const check = (saga: SagaDefinition, find: (step: CommandStep, aggregate: Aggregate) => string | undefined) => {
+    for (const step of forwardStepsOf(saga)) {
       const aggregate = aggregates.find(({ commands }) => commands.some((each) => isSame(each, step.send)));
-      const fault = aggregate && findFault(start, step, aggregate, parts);
+      const fault =
+        aggregate && !step.shared && (step.owner === undefined ? find(step, aggregate) : findUnknown(step, aggregate));
       if (fault) throw declarationErrors.error('declaration-invalid', fault, { cause: step.declaredAt });
     }
+  };
+  const guardsOf = (aggregate: Aggregate) => parts.flatMap((part) => ownerOfWrites(part, aggregate) ?? []);
+  for (const start of parts.flatMap(ownedStartsOf))
+    check(start.saga, (step, aggregate) => findUnbound(start, step, aggregate, guardsOf(aggregate)));
+  for (const { definition } of parts.filter(isSaga))
+    if (definition.triggers.some(({ type }) => type === 'start'))
+      check(definition, (step, aggregate) => findUnboundAfterEvent(definition, step, aggregate, guardsOf(aggregate)));
 }
 
-function findFault({ path, field }: OwnedStart, step: CommandStep, aggregate: Aggregate, parts: readonly Part[]) {
+function findUnknown({ name, owner = '' }: CommandStep, aggregate: Aggregate): string | undefined {
   const [fields, what] = ownedFieldsOf(aggregate.rules);
-  if (step.owner !== undefined)
-    return fields.includes(step.owner)
-      ? undefined
-      : `the step ${step.name} has the owner ${step.owner}, which is not a field of ${what}`;
-  const { name, id } = aggregate.rules;
-  const guarded = parts.flatMap((part) => ownerOfWrites(part, aggregate) ?? []);
-  const isNamed = field in asRecord(asRecord(step.send.definition.schema)['shape']);
-  if (step.shared || (isNamed && (field === id || guarded.includes(field)))) return undefined;
-  const candidate = fields.includes(field) ? field : guarded[0];
-  return (
-    candidate &&
-    `${path} has the owner ${field}, and its step ${step.name} sends ${nameOf(step.send)} to any ${name}: give the step owner: '${candidate}' if it must be the caller's own, or shared: true if it may be anybody's`
-  );
+  return fields.includes(owner)
+    ? undefined
+    : `the step ${name} has the owner ${owner}, which is not a field of ${what}`;
+}
+
+/** @param guards the fields by which routes keep customers from changing another's aggregate. */
+function findUnbound({ path, field }: OwnedStart, step: CommandStep, aggregate: Aggregate, guards: string[]) {
+  const [fields] = ownedFieldsOf(aggregate.rules);
+  if (hasField(step, field) && (field === aggregate.rules.id || guards.includes(field))) return undefined;
+  const candidate = fields.includes(field) ? field : guards[0];
+  return candidate && `${path} has the owner ${field}, and its ${describeChoice(step, aggregate, candidate)}`;
+}
+
+/** An event does not say for whom it acts, but a customer's request may have chosen its ids. */
+function findUnboundAfterEvent(saga: SagaDefinition, step: CommandStep, aggregate: Aggregate, guards: string[]) {
+  const field = guards.find((each) => each !== aggregate.rules.id && hasField(step, each));
+  return field && `the saga ${saga.title} starts on an event, and its ${describeChoice(step, aggregate, field)}`;
+}
+
+function describeChoice({ name, send }: CommandStep, { rules }: Aggregate, field: string): string {
+  return `step ${name} sends ${nameOf(send)} to any ${rules.name}: give the step owner: '${field}' if that must be the customer's own, or shared: true if it may be anybody's`;
+}
+
+function hasField({ send }: CommandStep, field: string): boolean {
+  return field in asRecord(asRecord(send.definition.schema)['shape']);
 }
 
 function ownedStartsOf(part: Part): OwnedStart[] {

@@ -48,7 +48,7 @@ function drawActions(dice: Dice, design: Design): Action[] {
   const chosen = dice.shuffle(writableIn(design)).filter((_, index) => index === 0 || dice.chance(0.65));
   const starts = (part: Part) => Number(part.kind === 'saga' || triggers.includes(part.name));
   const parts = dice.chance(0.85) ? chosen.toSorted((a, b) => starts(b) - starts(a)) : chosen;
-  const writes = parts.flatMap((part) => drawWrites(dice, part));
+  const writes = parts.flatMap((part) => drawWrites(dice, design, part));
   const others = [
     ...partsOf(design, 'saga').flatMap(
       ({ name }) => dice.maybe('cancels', () => ({ part: name, does: 'cancel' }) as const) ?? [],
@@ -66,11 +66,11 @@ function drawActions(dice: Dice, design: Design): Action[] {
   }));
 }
 
-function drawWrites(dice: Dice, part: Part): Omit<Action, 'number' | 'amount'>[] {
+function drawWrites(dice: Dice, design: Design, part: Part): Omit<Action, 'number' | 'amount'>[] {
   const first = {
     part: part.name,
     does: 'do' as const,
-    intrudes: guardsThings(part) ? dice.flag('intruders', 0.3) : undefined,
+    intrudes: guardsThings(design, part) ? dice.flag('intruders', 0.3) : undefined,
     isRepeated: dice.flag('repeats', 0.2),
     waits: part.kind === 'saga' ? dice.flag('Prefer') : undefined,
   };
@@ -79,8 +79,10 @@ function drawWrites(dice: Dice, part: Part): Omit<Action, 'number' | 'amount'>[]
 }
 
 /** Whether the routes of a part promise that no write reaches the thing of another customer. Anybody may create one that is gone. */
-function guardsThings(part: Part): boolean {
-  if (part.kind === 'saga') return part.access?.who === 'owner';
+function guardsThings(design: Design, part: Part): boolean {
+  // A step that is rejected after a confirmation waits for an operator, and none comes here.
+  const confirms = partsOf(design, 'saga').some(({ steps }) => steps.some(({ kind }) => kind === 'confirm'));
+  if (part.kind === 'saga') return part.access?.who === 'owner' && !confirms;
   return part.kind === 'aggregate' && part.id === 'thingId' && isPrivate(part.access) && !part.gone;
 }
 

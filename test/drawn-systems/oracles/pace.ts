@@ -1,5 +1,5 @@
 import type { Reaction, Worker } from '../design/design.ts';
-import { partsOf } from '../design/lookups.ts';
+import { partNamed, partsOf } from '../design/lookups.ts';
 import type { Call } from '../play/provider.ts';
 import { callsOf, describeCall, keyOf } from './calls.ts';
 import { originOf, traitsOf, type Finding, type Observed } from './observed.ts';
@@ -60,15 +60,26 @@ function hasOnlyKeyLimits({ limits = {} }: Caller): boolean {
 function* judgeUrgency(observed: Observed, part: Caller, first: Call, calls: Call[]): Iterable<Finding> {
   const dueAt = dueTimeOf(observed, first);
   if (!part.priority || part.limits?.each?.perSecond || calls.some(({ result }) => result !== 'applied')) return;
-  const ofKey = part.limits?.each ? calls.filter((call) => keyOf(part, call) === keyOf(part, first)) : [];
+  const ofKey = listInLine(observed, part, first, calls);
   const passing = calls
     .filter((call) => call.data.amount > first.data.amount && !ofKey.includes(call))
+    .filter((call) => listInLine(observed, part, call, calls).every(({ data }) => data.amount > first.data.amount))
     .filter(({ beganAt }) => dueAt + PROMPT_MS / 3 < beganAt && beganAt < first.beganAt)
     .filter(({ beganAt }) => !ofKey.some((own) => own.beganAt <= beganAt && beganAt <= own.endedAt + 100));
   if (passing.length <= MOST_PASSING) return;
   const detail = `${passing.length} less urgent calls go before ${describeCall(first)}`;
   const traits = traitsOf({ 'behind-its-key': ofKey.some(({ beganAt }) => beganAt < first.beganAt) });
   yield { oracle: 'urgent-commands-go-first', part: part.name, detail, traits };
+}
+
+/** Lists the calls of one call's key, or of its reaction's stream. They wait for each other, and share the highest priority. */
+function listInLine({ design }: Observed, part: Caller, call: Call, calls: Call[]): Call[] {
+  const source = part.kind === 'reaction' && part.order !== 'any' ? partNamed(design, part.on) : undefined;
+  return calls.filter(
+    (other) =>
+      (part.limits?.each !== undefined && keyOf(part, other) === keyOf(part, call)) ||
+      (source?.kind === 'aggregate' && other.data[source.id] === call.data[source.id]),
+  );
 }
 
 /** The time is known only for a command that follows straight from the event of a request. */

@@ -11,7 +11,7 @@ import type {
   Wait,
   WaitFor,
 } from '../design/design.ts';
-import { isIn, isScheduled, partNamed, publishes, REASONS } from '../design/lookups.ts';
+import { isIn, isScheduled, partNamed, partsOf, publishes, REASONS } from '../design/lookups.ts';
 import { code, toSource, type Code, type Options } from './code.ts';
 import { printOwnSagaRoute } from './own-routes.ts';
 import { toDuration, type Printed, type Printer } from './printer.ts';
@@ -139,11 +139,12 @@ class FlowPrinter {
     });
   }
 
-  /** A step must name the owner of an aggregate that only a rule guards. */
+  /** A step must name the owner of an aggregate that only a rule guards, or if an event may have started its saga. */
   #ownership({ to }: Send): Options {
     const target = partNamed(this.#printer.design, to);
     const who = target.kind === 'aggregate' ? target.access?.who : undefined;
-    if (who === 'rule') return { owner: 'customerId' };
+    const followsEvent = partsOf(this.#printer.design, 'saga').some(({ startOn }) => startOn);
+    if (who === 'rule' || (who === 'owner' && followsEvent)) return { owner: 'customerId' };
     return who === 'owner' ? {} : { shared: this.#printer.extra('step.shared', true) };
   }
 

@@ -55,9 +55,14 @@ export function parseCommandId(commandId: string): CommandName | undefined {
 
 /** A step is bound to the saga's owner if it says so, or if its command names that customer. An undo follows its step. */
 function ownerAttributesOf(step: CommandStep, { owner }: Underway, data: unknown): OwnerAttributes | undefined {
-  if (!owner || step.shared || step.undoes !== undefined) return undefined;
-  const isBound = step.owner !== undefined || asRecord(data)[owner.field] === owner.id;
-  return isBound ? { ownerfield: step.owner ?? owner.field, ownerid: owner.id } : undefined;
+  if (step.shared || step.undoes !== undefined) return undefined;
+  if (step.owner === undefined)
+    return owner && asRecord(data)[owner.field] === owner.id
+      ? { ownerfield: owner.field, ownerid: owner.id }
+      : undefined;
+  // If no customer has started the saga, its command names the owner.
+  const ownerid = owner?.id ?? asRecord(data)[step.owner];
+  return typeof ownerid === 'string' ? { ownerfield: step.owner, ownerid } : undefined;
 }
 
 /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
