@@ -83,7 +83,7 @@ function conclude(
   // The simulation is right to tell the author of such a view.
   const unordered = partsOf(design, 'view').filter((view) => dependsOnOrder(design, view));
   const isDeserved = ({ invariant, subject }: Breach) =>
-    invariant === 'views-ignore-the-order-of-keys' && unordered.some(({ name }) => subject.includes(`.${name} `));
+    invariant === 'views-ignore-the-order-of-keys' && unordered.some(({ name }) => subject.includes(`${name} `));
   const ofSimulation = breaches
     .filter((each) => !isDeserved(each))
     .map(({ invariant, subject, detail }): Finding => ({
