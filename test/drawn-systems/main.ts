@@ -40,7 +40,9 @@ function isShown({ name }: Sighting): boolean {
 function nameBreach(sighting: Sighting): void {
   const { trial, finding } = sighting.first;
   const traits = finding.traits?.length ? ` (${finding.traits.join(', ')})` : '';
-  progress.say(`✗ seed ${trial.seed} breaks ${finding.oracle}${traits}: ${finding.part}: ${finding.detail.slice(0, 600)}`);
+  progress.say(
+    `✗ seed ${trial.seed} breaks ${finding.oracle}${traits}: ${finding.part}: ${finding.detail.slice(0, 600)}`,
+  );
 }
 
 async function showSmall({ name, first }: Sighting): Promise<void> {

@@ -37,7 +37,11 @@ export const readingBugs: Mutant[] = [
     system: counting,
     patches: [
       { file: generation, find: '?.next ?? 0) !== each.from))', replace: '?.next ?? 0) < each.from))' },
-      { file: generation, find: "return holds && (!kept || this.#knowsKept(rows, kept)) ? 'committed' : 'conflict';", replace: "return 'committed';" },
+      {
+        file: generation,
+        find: "return holds && (!kept || this.#knowsKept(rows, kept)) ? 'committed' : 'conflict';",
+        replace: "return 'committed';",
+      },
     ],
   },
   {

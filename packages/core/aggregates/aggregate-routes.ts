@@ -25,6 +25,7 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
   return {
     kind: 'route',
     uses: [aggregate],
+    readsOwned: route.owner,
     create: (context) => engine().createStateRoute({ aggregate, route, param, fields }, context),
   };
 }

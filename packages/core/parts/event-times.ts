@@ -29,14 +29,23 @@ export function laneOf({ topic, envelope }: KeptEvent): string {
   return `${topic} ${envelope.tenant ?? ''} ${envelope.partitionkey}`;
 }
 
-/** Selects, among events that were read before another, those that may have happened after it. */
-export function followersOf<Entry extends { event: KeptEvent }>(cause: KeptEvent, read: readonly Entry[]): Entry[] {
+/**
+ * Selects, among events that were read before another, those that may have happened after it.
+ * @param isDrastic says of an event that it counts only if its writer's clock shows it to be later.
+ */
+export function followersOf<Entry extends { event: KeptEvent }>(
+  cause: KeptEvent,
+  read: readonly Entry[],
+  isDrastic: (entry: Entry) => boolean,
+): Entry[] {
   const ownLane = laneOf(cause);
   const since = earliestTimeOf(cause);
+  const follows = (entry: Entry) =>
+    causedUntil(entry.event) >= since && (entry.event.envelope.time >= cause.envelope.time || !isDrastic(entry));
   const following = new Set<string>();
-  return read.filter(({ event }) => {
-    const lane = laneOf(event);
-    if (lane !== ownLane && causedUntil(event) >= since) following.add(lane);
+  return read.filter((entry) => {
+    const lane = laneOf(entry.event);
+    if (lane !== ownLane && follows(entry)) following.add(lane);
     return following.has(lane);
   });
 }

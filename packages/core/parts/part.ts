@@ -121,6 +121,8 @@ export interface Part<Value = unknown, Emits extends string = string> {
   readonly uses?: readonly Part[];
   /** For a declared route: what it serves, so that a program in the same process can find the route of a part. */
   readonly serves?: Served;
+  /** For the route that reads the aggregate in `uses`: the field of its `owner`. */
+  readonly readsOwned?: string | undefined;
   /**
    * Returns the resources that the part needs.
    * @param contract of the service that the part belongs to.

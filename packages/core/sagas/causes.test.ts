@@ -97,3 +97,32 @@ test('a repeat and an undo have the data that their step was first sent with, wh
   expect([...new Set(calls.map(String))]).toEqual(['charge,1200', 'refund,1200']);
   await expectLedgerToHold(bed, withFee(1_050));
 });
+
+test('an undo has the default that its schema had when its step was sent', async () => {
+  const withDefault = (cents: number) => {
+    const priced = job.extend({ cents: z.int().default(cents) });
+    const till = contract('till', {
+      commands: { Charge: priced, Refund: priced },
+      events: { Charged: job, Refunded: job, Paid: job },
+    });
+    const paying = saga(till, 'pay', { input: job, id: 'jobId' })
+      .step(till.Charge, { done: till.Charged } as never)
+      .undo(till.Refund, { done: till.Refunded } as never)
+      .waitFor(till.Paid, { key: 'jobId', timeout: '1m' });
+    return service(till, [
+      worker(till.Charge, { run: (data) => (data.cents < 0 ? till.Paid(data) : till.Charged(data)) }),
+      worker(till.Refund, { run: (data) => (calls.push(['refund', data.cents]), till.Refunded(data)) }),
+      post('/jobs', paying),
+      get('/jobs/{id}', paying),
+    ]);
+  };
+  const old = await bed.start(withDefault(200));
+  await send(old, '/jobs');
+  await bed.clock.sleep(1_000);
+  await old.stop();
+  expect(await ending(bed, await bed.start(withDefault(50)), '/jobs/j1', 600_000)).toMatchObject({
+    outcome: 'cancelled',
+  });
+  expect(calls).toEqual([['refund', 200]]);
+  await expectLedgerToHold(bed, withDefault(50));
+});

@@ -45,6 +45,18 @@ describe("a customer's saga", () => {
       'customer:eve',
       'cancelled',
     ],
+    [
+      'binds an item that names another customer',
+      begin.step(bank.Take, { ...TAKEN, each: (data) => [{ ...data, customerId: 'ada' }] }),
+      'customer:eve',
+      'cancelled',
+    ],
+    [
+      'may name another customer by its own function',
+      begin.step(bank.Take, { ...TAKEN, data: (data) => ({ ...data, customerId: 'ada' }) }),
+      'customer:eve',
+      'confirmed',
+    ],
     ['may share a step', begin.step(bank.Take, { ...TAKEN, shared: true }), 'customer:eve', 'confirmed'],
     ['does not bind an operator', begin.step(bank.Take, TAKEN), 'operator:olga', 'confirmed'],
   ])('%s', async (...[, ordering, caller, outcome]) => {
@@ -111,7 +123,7 @@ describe("a customer's saga", () => {
       'an event starts it too',
       guarded,
       afterOpening.step(bank.Take, TAKEN),
-      /order starts on an event, and its step take/,
+      /order starts on an event or a schedule, and its step take/,
     ],
   ])('is refused if %s', (...[, atBank, ordering, message]) => {
     const services = [atBank, ordersWith(ordering)];

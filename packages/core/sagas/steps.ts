@@ -52,12 +52,15 @@ export function commandStep(saga: string, send: CommandType, options: CommandOpt
   const what = `the step ${name} of the saga ${saga}`;
   if (!(Number.isInteger(attempts) || attempts === Infinity) || attempts < 1)
     refuseDeclaration(`${what} needs one attempt or more`);
-  if (options.owner !== undefined && options.shared)
-    refuseDeclaration(`${what} has an owner and is shared: choose one`);
+  checkOwnership(what, options);
   const step = { reason: `${name}-rejected`, ...options, ...answersOf(what, options), name, send, attempts, data };
   const limit = { ...timeoutOf(what, timeout), declaresNoLimit: (options.attempts ?? timeout) === undefined };
   const declaredAt = new Error(`${what} is declared here`);
   return { ...step, kind: 'command', ...flowingOf(what, options), ...limit, declaredAt } as CommandStep;
+}
+
+function checkOwnership(what: string, { owner, shared }: CommandOptions): void {
+  if (owner !== undefined && shared) refuseDeclaration(`${what} has an owner and is shared: choose one`);
 }
 
 function checkCommand(saga: string, send: CommandType): void {

@@ -7,6 +7,7 @@ import type { Part } from '../parts/part.ts';
 import { isOwnRoute, isSharedIn } from '../routes/own-route.ts';
 import type { CommandStep, SagaDefinition } from '../sagas/definition.ts';
 import { isSaga } from '../sagas/saga.ts';
+import { defaultData } from '../sagas/step-flow.ts';
 import type { DeclaredService } from '../services/service.ts';
 
 /** A route by which customers start a saga as its owners. */
@@ -31,12 +32,19 @@ export function checkStepOwners(services: readonly DeclaredService[]): void {
       if (fault) throw declarationErrors.error('declaration-invalid', fault, { cause: step.declaredAt });
     }
   };
-  const guardsOf = (aggregate: Aggregate) => parts.flatMap((part) => ownerOfWrites(part, aggregate) ?? []);
+  const scheduled = parts.flatMap(({ kind, uses = [] }) => (kind === 'schedule' ? uses : []));
   for (const start of parts.flatMap(ownedStartsOf))
-    check(start.saga, (step, aggregate) => findUnbound(start, step, aggregate, guardsOf(aggregate)));
-  for (const { definition } of parts.filter(isSaga))
-    if (definition.triggers.some(({ type }) => type === 'start'))
-      check(definition, (step, aggregate) => findUnboundAfterEvent(definition, step, aggregate, guardsOf(aggregate)));
+    check(start.saga, (step, aggregate) => findUnbound(start, step, aggregate, parts));
+  for (const saga of parts.filter(isSaga))
+    if (scheduled.includes(saga) || saga.definition.triggers.some(({ type }) => type === 'start'))
+      check(saga.definition, (step, aggregate) =>
+        findUnboundAfterEvent(saga.definition, step, aggregate, guardsOf(aggregate, parts)),
+      );
+}
+
+/** Lists the fields by which routes keep customers from changing another's aggregate. */
+function guardsOf(aggregate: Aggregate, parts: readonly Part[]): string[] {
+  return parts.flatMap((part) => ownerOfWrites(part, aggregate) ?? []);
 }
 
 function findUnknown({ name, owner = '' }: CommandStep, aggregate: Aggregate): string | undefined {
@@ -46,18 +54,24 @@ function findUnknown({ name, owner = '' }: CommandStep, aggregate: Aggregate): s
     : `the step ${name} has the owner ${owner}, which is not a field of ${what}`;
 }
 
-/** @param guards the fields by which routes keep customers from changing another's aggregate. */
-function findUnbound({ path, field }: OwnedStart, step: CommandStep, aggregate: Aggregate, guards: string[]) {
+function findUnbound({ path, field }: OwnedStart, step: CommandStep, aggregate: Aggregate, parts: readonly Part[]) {
   const [fields] = ownedFieldsOf(aggregate.rules);
-  if (hasField(step, field) && (field === aggregate.rules.id || guards.includes(field))) return undefined;
-  const candidate = fields.includes(field) ? field : guards[0];
+  const guards = guardsOf(aggregate, parts);
+  // The function of a list may name others on purpose, or pass on what the caller has sent.
+  const isClear = hasField(step, field) && (step.list === undefined || step.data === defaultData);
+  if (isClear && [aggregate.rules.id, ...guards].includes(field)) return undefined;
+  const ofReads = parts.flatMap(({ readsOwned, uses }) => (readsOwned && uses?.includes(aggregate) ? readsOwned : []));
+  const candidate = fields.includes(field) ? field : [...guards, ...ofReads][0];
   return candidate && `${path} has the owner ${field}, and its ${describeChoice(step, aggregate, candidate)}`;
 }
 
 /** An event does not say for whom it acts, but a customer's request may have chosen its ids. */
 function findUnboundAfterEvent(saga: SagaDefinition, step: CommandStep, aggregate: Aggregate, guards: string[]) {
   const field = guards.find((each) => each !== aggregate.rules.id && hasField(step, each));
-  return field && `the saga ${saga.title} starts on an event, and its ${describeChoice(step, aggregate, field)}`;
+  return (
+    field &&
+    `the saga ${saga.title} starts on an event or a schedule, and its ${describeChoice(step, aggregate, field)}`
+  );
 }
 
 function describeChoice({ name, send }: CommandStep, { rules }: Aggregate, field: string): string {

@@ -51,12 +51,15 @@ export interface KeptStore {
   /** Returns those of these lanes that have kept events, and the highest `until` of all kept events. */
   survey(lanes: string[]): Promise<{ lanes: string[]; until: number }>;
   add(waiting: WaitingEvent): Promise<void>;
-  /** Returns a page of the events that have one of the keys, and whose `until` is not before `since`. */
-  find(query: { keys: number[]; since: number; after: number; limit: number }): Promise<StoredWaiting[]>;
+  /** Returns the first event after a number that has one of the keys, and whose `until` is not before `since`. */
+  findNext(query: { keys: number[]; since: number; after: number }): Promise<StoredWaiting | undefined>;
   /** Stores an event's `keys` and `vain`. */
   change(waiting: StoredWaiting): Promise<void>;
-  /** Deletes the events of a lane, up to and including a number. */
-  dropLane(lane: string, upTo?: number): Promise<void>;
+  /**
+   * Takes the keys of an event that has written from the earlier events of its lane.
+   * @param number is given if that event was kept, and deletes it.
+   */
+  supersede(lane: string, keys: number[], number?: number): Promise<void>;
   hasBefore(time: number): Promise<boolean>;
   /** Deletes some or all events whose `until` is before a time. @returns whether to call it again */
   dropBefore(time: number): Promise<boolean>;

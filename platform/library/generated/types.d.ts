@@ -2461,6 +2461,8 @@ declare module 'tradewind/internal/core/parts/part.ts' {
     readonly uses?: readonly Part[];
     /** For a declared route: what it serves, so that a program in the same process can find the route of a part. */
     readonly serves?: Served;
+    /** For the route that reads the aggregate in `uses`: the field of its `owner`. */
+    readonly readsOwned?: string | undefined;
     /**
      * Returns the resources that the part needs.
      * @param contract of the service that the part belongs to.
@@ -3830,6 +3832,12 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
   }, z.core.$strip>;
   /** Who has ended a step by hand, and why. */
   export type ByHand = z.infer<typeof byHandSchema>;
+  const ownerSchema: z.ZodObject<{
+    field: z.ZodString;
+    id: z.ZodString;
+  }, z.core.$strip>;
+  /** The customer for whom a saga acts, and the field that has that id. */
+  export type Owner = z.infer<typeof ownerSchema>;
   const placeSchema: z.ZodObject<{
     stream: z.ZodString;
     version: z.ZodInt;
@@ -4122,8 +4130,7 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Owner } from 'tradewind/internal/core/commands/owner.ts';
-  import type { ByHand, Decision, EarlyEvent, Parent, Place, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { ByHand, Decision, EarlyEvent, Owner, Parent, Place, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
   import type { Cancellation, DoneStep, PendingStep, Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
   export type SagaInput = 
@@ -4239,8 +4246,7 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Owner } from 'tradewind/internal/core/commands/owner.ts';
-  import type { ByHand, Decision, EarlyEvent, Parent, Plan, Sent } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { ByHand, Decision, EarlyEvent, Owner, Parent, Plan, Sent } from 'tradewind/internal/core/sagas/domain/events.ts';
   /**
    * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
    * name in `runtime/sagas.ts`.

@@ -140,11 +140,13 @@ class FlowPrinter {
   }
 
   /** A step must name the owner of an aggregate that only a rule guards, or if an event may have started its saga. */
-  #ownership({ to }: Send): Options {
+  #ownership({ to, each }: Send): Options {
     const target = partNamed(this.#printer.design, to);
     const who = target.kind === 'aggregate' ? target.access?.who : undefined;
-    const followsEvent = partsOf(this.#printer.design, 'saga').some(({ startOn }) => startOn);
-    if (who === 'rule' || (who === 'owner' && followsEvent)) return { owner: 'customerId' };
+    const followsEvent = partsOf(this.#printer.design, 'saga').some(
+      (saga) => saga.startOn ?? isScheduled(this.#printer.design, saga),
+    );
+    if (who === 'rule' || (who === 'owner' && (followsEvent || each))) return { owner: 'customerId' };
     return who === 'owner' ? {} : { shared: this.#printer.extra('step.shared', true) };
   }
 

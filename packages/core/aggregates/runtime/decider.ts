@@ -173,7 +173,10 @@ export class AggregateDecider implements RunningAggregate {
   }
 
   #fieldsOf({ id, before }: Exclude<Loaded, Refusal>): object {
-    return { ...(before.version > 0 && asRecord(before.state)), [this.#rules.id]: unscopedId(id) };
+    // A field that `initial` lacks names no owner, as on a route.
+    const declared = before.version > 0 ? Object.keys(this.#rules.initial ?? {}) : [];
+    const state = Object.fromEntries(declared.map((field) => [field, asRecord(before.state)[field]]));
+    return { ...state, [this.#rules.id]: unscopedId(id) };
   }
 
   #checkNoCopy({ type, data }: Named, events: Named[], decideOn: (data: unknown) => Named[]): void {

@@ -34,6 +34,12 @@ test.each([
     '(a) => [a === 1 ? true : false, !!a ? 1 : !0, !!a]',
     '(a) => [a === 1, a ? 1 : true, Boolean(a)]',
   ],
+  [
+    'includes for indexOf',
+    '(a) => [a.indexOf(1) !== -1, a.indexOf(2) === -1]',
+    '(a) => [a.includes(1), !a.includes(2)]',
+  ],
+  ['sorted keys of a table', 'const R = { b: 1, a: 2 }; (k) => R[k]', 'const R = { a: 2, b: 1 }; (k) => R[k]'],
   ['a needless choice', '(a) => (a ? a : 1)', '(a) => a || 1'],
   ['newer built-ins', '(a) => [Math.pow(a, 2), parseInt(a)]', '(a) => [a ** 2, Number.parseInt(a)]'],
   ['a spread for assign', '(a) => Object.assign({}, a, { n: 1 })', '(a) => ({ ...a, n: 1 })'],
@@ -92,6 +98,12 @@ test.each([
   ['a constant', "const PAID = 'paid'; () => PAID", "const PAID = 'refunded'; () => PAID"],
   ['a field that passes a spread', '(r) => ({ ...r, a: 1 })', '(r) => ({ a: 1, ...r })'],
   ['a name that leaves a field out', '({ a, ...rest }) => rest', '({ ...rest }) => rest'],
+  ['a built-in function under one name', 'const f = Math.floor; (a) => f(a)', 'const f = Math.ceil; (a) => f(a)'],
+  [
+    'the order of a table that is walked',
+    'const R = { b: 1, a: 2 }; () => Object.keys(R)',
+    'const R = { a: 2, b: 1 }; () => Object.keys(R)',
+  ],
   ['a loose comparison', '(a) => a == null', '(a) => a === null'],
   ['a statement that follows an if', '(a) => { if (a) a.x(); a.y(); }', '(a) => { if (a) a.x(); else a.y(); }'],
   [
@@ -119,6 +131,13 @@ test.each([
   ['a function in a table', 'const T = { sum: () => X }; (a) => T[a]()', 'sum'],
   ['a field that a method reads', 'const t = { rate: X, of(a) { return a * this.rate; } }; (a) => t.of(a)', 't.of'],
   ['a class', 'class Tax { of(a) { return a * X; } } const t = new Tax(); (a) => t.of(a)', 'Tax'],
+  [
+    'a base class',
+    '{ class Base { of() { return X; } } class Tax extends Base {} const t = new Tax(); () => t.of() }',
+    'Base',
+  ],
+  ['a static field', 'class Tax {} Tax.rate = X; () => Tax.rate', 'Tax'],
+  ['a format', 'const F = new Intl.NumberFormat("en", { maximumFractionDigits: X }); (a) => F.format(a)', 'F'],
   ['an instance', 'class Tax { constructor(r) { this.r = r; } } const t = new Tax(X); (a) => t.r', 't'],
 ])('a change in %s is seen, and named', (_, script, name) => {
   expect(differenceOf(script.replace('X', '1'), script.replace('X', '2'))).toBe(name);

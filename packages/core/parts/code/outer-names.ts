@@ -10,6 +10,8 @@ const UNKNOWN: Node = { type: 'Unknown' };
 export interface Helper {
   name: string;
   value: object;
+  /** Set for a table in which only one key is looked up, so that the order of its keys does not count. */
+  isLookedUp?: boolean;
 }
 
 /** What a chain such as `RATES.low` stands for. */
@@ -36,15 +38,24 @@ export class OuterNames {
     this.#noteChange(node);
     const found = this.#find(node);
     if (found) return this.#toNode(pathOf(node) ?? '', found);
-    if (!this.#isOuter(node)) return mapChildren(node, (child) => this.replace(child));
+    if (!this.#isOuter(node)) return this.#replaceWithin(node);
     const name = String(node['name']);
     return name in globalThis && !this.#state.has(name) ? { type: 'Identifier', name } : UNKNOWN;
+  }
+
+  #replaceWithin(node: Node): Node {
+    const replaced = mapChildren(node, (child) => this.replace(child));
+    // The name of a base class is in no closure, so the walk takes that class from the prototype.
+    if (replaced['superClass']) return { ...replaced, superClass: UNKNOWN };
+    const table = asRecord(replaced['object']);
+    if (!replaced['computed'] || !is(table, 'Helper')) return replaced;
+    return { ...replaced, object: { ...table, helper: { ...asRecord(table['helper']), isLookedUp: true } } };
   }
 
   #toNode(name: string, { value, owner }: Found): Node {
     if (this.#state.has(value) && typeof value === 'object') return UNKNOWN;
     if (typeof value === 'symbol') return literal(String(value));
-    if (Object(value) !== value) return literal(value);
+    if (!isObject(value)) return literal(value);
     // A method may read the other fields of its object.
     const needsOwner = isPlain(owner) && typeof value === 'function' && /\bthis\b/.test(String(value));
     const helper = { name, value: needsOwner ? owner : value };
@@ -73,7 +84,7 @@ export class OuterNames {
       const changed = this.#find(asRecord(member['object']))?.value;
       if (typeof changed !== 'object') continue;
       // Only a collection is known to change by such a method.
-      if (!is(node, 'CallExpression') || Symbol.iterator in Object(changed)) this.#state.add(changed);
+      if (!is(node, 'CallExpression') || Symbol.iterator in asRecord(changed)) this.#state.add(changed);
       return;
     }
   }
@@ -85,6 +96,10 @@ function targetOf(node: Node): unknown {
   if (is(node, 'UpdateExpression') || is(node, 'UnaryExpression', 'delete')) return node['argument'];
   const callee = asRecord(node['callee']);
   return is(callee, 'MemberExpression') && MUTATORS.includes(keyOf(callee) ?? '') ? callee : undefined;
+}
+
+export function isObject(value: unknown): value is object {
+  return typeof value === 'function' || (typeof value === 'object' && value !== null);
 }
 
 /** Whether a value is an object literal or a module. The test holds for objects of another context too. */

@@ -2,7 +2,7 @@ import { types } from 'node:util';
 import { canonical } from './canonical/canonical.ts';
 import { Closures } from './closures.ts';
 import { digestOfData, Normaliser } from './normaliser.ts';
-import { isPlain, OuterNames, read, type Helper } from './outer-names.ts';
+import { isObject, isPlain, OuterNames, read, type Helper } from './outer-names.ts';
 import { analyseFunction, type Code } from './syntax.ts';
 
 /** A bundle has no border between a project and its libraries, so the walk must end somewhere. */
@@ -26,11 +26,10 @@ export function piecesOf(code: Code): Pieces {
 
 /** Returns the name of the first piece that differs. Where a bundle has taken a library in, its code is not compared. */
 export function findChangedPiece(before: Pieces, now: Pieces): string | undefined {
-  return Object.entries(now).find(([path, { name, print }]) => {
+  return Object.entries(now).find(([path, { print }]) => {
     const earlier = before[path];
     if (!earlier || earlier.print === print) return false;
-    const libraries = [earlier.print, print].filter((each) => each.startsWith(LIBRARY)).length;
-    return libraries === 0 || (libraries === 2 && earlier.name !== name);
+    return earlier.print.startsWith(LIBRARY) === print.startsWith(LIBRARY);
   })?.[1].name;
 }
 
@@ -40,29 +39,43 @@ class Walk {
   readonly #state: Set<unknown>;
   readonly #script: string | undefined;
   readonly #paths = new Map<object, string>();
+  readonly #tables = new Map<object, object>();
 
   constructor(closures: Closures, state: Set<unknown>, code: Code) {
     this.#closures = closures;
     this.#state = state;
     this.#script = closures.of(code).script;
-    const queue = [{ path: '', name: '', value: code as object }];
-    for (const { path, name, value } of queue) {
+    const queue: (Helper & { path: string })[] = [{ path: '', name: '', value: code }];
+    for (const { path, name, value, isLookedUp } of queue) {
       const helpers: Helper[] = [];
-      this.pieces[path] = { name, print: this.#print(path, value, helpers) };
+      this.pieces[path] = { name, print: this.#print(path, isLookedUp ? this.#sorted(value) : value, helpers) };
       const room = Math.max(0, MAX_PIECES - queue.length);
       queue.push(...helpers.slice(0, room).map((each, at) => ({ ...each, path: path ? `${path}.${at}` : String(at) })));
     }
   }
 
   #print(path: string, value: object, helpers: Helper[]): string {
-    const maker: unknown = typeof value === 'function' ? value : Reflect.getPrototypeOf(value)?.constructor;
-    if (path !== '' && !isData(value) && !this.#isOwn(maker))
-      return LIBRARY + (typeof maker === 'function' ? maker.name : '');
+    const maker = makerOf(value);
+    if (path !== '' && !isData(value) && !this.#isOwn(maker)) return describeForeign(value);
     const first = this.#paths.getOrInsert(value, path);
     if (first !== path) return `=${first}`;
-    if (typeof value === 'function') return digestOfData(this.#ofFunction(value, helpers));
-    if (!isData(value)) helpers.push({ name: (maker as Code).name, value: maker as Code });
-    return digestOfData(this.#ofObject(value, helpers, new Set()));
+    const parent: unknown = typeof value === 'function' ? Reflect.getPrototypeOf(value) : maker;
+    const code = typeof value === 'function' ? this.#ofFunction(value, helpers) : undefined;
+    if (!isData(value) && typeof parent === 'function' && parent.name !== '')
+      helpers.push({ name: parent.name, value: parent });
+    if (code !== undefined && Object.keys(value).length === 0) return digestOfData(code);
+    return digestOfData([code, this.#ofObject(value, helpers, new Set())]);
+  }
+
+  #sorted(table: object): object {
+    if (!isPlain(table) || this.#state.has(table)) return table;
+    return this.#tables.getOrInsertComputed(table, () =>
+      Object.fromEntries(
+        Object.keys(table)
+          .sort()
+          .map((key) => [key, read(table, key)?.value]),
+      ),
+    );
   }
 
   #isOwn(code: unknown): boolean {
@@ -89,14 +102,30 @@ class Walk {
     if (types.isDate(object) || types.isRegExp(object)) return types.isDate(object) ? object.getTime() : String(object);
     seen.add(object);
     const describe = (name: string, value: unknown): unknown => {
-      if (Object(value) !== value) return [typeof value, String(value)];
-      if (isData(value)) return this.#ofObject(value as object, helpers, seen);
-      helpers.push({ name, value: value as object });
+      if (!isObject(value)) return [typeof value, String(value)];
+      if (isData(value)) return this.#ofObject(value, helpers, seen);
+      helpers.push({ name, value });
       return 'helper';
     };
     if (types.isMap(object) || types.isSet(object)) return [...object].map((each) => describe('an entry', each));
     return Object.keys(object).map((key) => [key, describe(key, read(object, key)?.value)]);
   }
+}
+
+function makerOf(value: object): unknown {
+  return typeof value === 'function' ? value : Reflect.getPrototypeOf(value)?.constructor;
+}
+
+/** Names a function or a class of a library. An object also has its value, if it can tell that, as a URL or a decimal number can. */
+function describeForeign(value: object): string {
+  const maker = makerOf(value);
+  const name = typeof maker === 'function' ? maker.name : '';
+  const tell = ['toJSON', 'resolvedOptions']
+    .map((each) => read(value, each)?.value)
+    .find((each) => typeof each === 'function');
+  const told: unknown = typeof value === 'object' && !types.isProxy(value) && tell?.call(value);
+  const own = types.isTypedArray(value) ? String(value) : told;
+  return `${LIBRARY}${name.replace(/^bound .*/, 'bound')}${own ? ` ${digestOfData(own)}` : ''}`;
 }
 
 function isData(value: unknown): boolean {

@@ -49,6 +49,11 @@ const byHandSchema = z
 /** Who has ended a step by hand, and why. */
 export type ByHand = z.infer<typeof byHandSchema>;
 
+const ownerSchema = z.object({ field: z.string(), id: z.string() });
+
+/** The customer for whom a saga acts, and the field that has that id. */
+export type Owner = z.infer<typeof ownerSchema>;
+
 const placeSchema = z.object({ stream: z.string(), version: z.int() });
 
 /** Where an event stands in its stream. */
@@ -103,10 +108,7 @@ export const engine = contract('engine', {
         input: wireMessage,
         plan: planSchema,
         parent: parentSchema.optional(),
-        owner: z
-          .object({ field: z.string(), id: z.string() })
-          .optional()
-          .meta({ description: 'The customer who has started it on a route with `owner`.' }),
+        owner: ownerSchema.optional().meta({ description: 'The customer who has started it on a route with `owner`.' }),
         since: z.number().optional().meta({ description: 'For a saga with children: when its start was caused.' }),
         sent,
       }),

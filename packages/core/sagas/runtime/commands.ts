@@ -5,7 +5,6 @@ import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { BacklogAttributes, UndoAttributes } from '../../commands/engine-events.ts';
 import { toTask } from '../../commands/runtime/command-task.ts';
 import { SAGA_COMMAND_ID } from '../../commands/runtime/senders.ts';
-import type { OwnerAttributes } from '../../commands/owner.ts';
 import { CommandWithdrawn, toCancelledNotice, type Withdrawal } from '../../commands/withdrawal.ts';
 import { checkMadeData, type EventWriter } from '../../parts/own-events.ts';
 import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
@@ -28,6 +27,7 @@ import { pivotsOf } from '../lasting-effects.ts';
 import { qualifiedName } from '../needs.ts';
 import { SagaArguments } from './arguments.ts';
 import { decideStep } from './decisions.ts';
+import { ownerAttributesOf } from './owner-attributes.ts';
 import { SentData } from './sent-data.ts';
 
 /** The fields that are encoded in a command's id. */
@@ -51,18 +51,6 @@ export function toCommandId({ saga, step, resumed, id }: CommandName): string {
 export function parseCommandId(commandId: string): CommandName | undefined {
   const [, saga, step, resumed, id] = SAGA_COMMAND_ID.exec(commandId) ?? [];
   return saga && step && id ? { saga, step, resumed: Number(resumed), id } : undefined;
-}
-
-/** A step is bound to the saga's owner if it says so, or if its command names that customer. An undo follows its step. */
-function ownerAttributesOf(step: CommandStep, { owner }: Underway, data: unknown): OwnerAttributes | undefined {
-  if (step.shared || step.undoes !== undefined) return undefined;
-  if (step.owner === undefined)
-    return owner && asRecord(data)[owner.field] === owner.id
-      ? { ownerfield: owner.field, ownerid: owner.id }
-      : undefined;
-  // If no customer has started the saga, its command names the owner.
-  const ownerid = owner?.id ?? asRecord(data)[step.owner];
-  return typeof ownerid === 'string' ? { ownerfield: step.owner, ownerid } : undefined;
 }
 
 /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
@@ -165,7 +153,12 @@ export class SagaCommands {
       return [
         toTask(
           send,
-          { ...writer.message(send, data, address.id), ...undoing, ...copy, ...ownerAttributesOf(step, saga, data) },
+          {
+            ...writer.message(send, data, address.id),
+            ...undoing,
+            ...copy,
+            ...ownerAttributesOf(step, this.#ownerOf(saga), data),
+          },
           address.subject,
         ),
       ];
@@ -219,6 +212,15 @@ export class SagaCommands {
       });
       return [toTask(step.send, writer.message(CommandWithdrawn, notice), subject)];
     });
+  }
+
+  /** A release may have renamed the owner's field since the saga has started. */
+  #ownerOf(saga: Underway): Underway['owner'] {
+    const { owner, parent } = saga;
+    const { shape } = asRecord(this.#definition.input.definition.schema);
+    if (!owner || parent || owner.field in asRecord(shape)) return owner;
+    const [field = owner.field] = Object.entries(asRecord(this.inputOf(saga))).find(([, id]) => id === owner.id) ?? [];
+    return { ...owner, field };
   }
 
   #addressOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): Address {

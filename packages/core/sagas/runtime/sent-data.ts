@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
+import { innerSchemas } from '@tradewind/messages/conversions.ts';
+import type { z } from 'zod';
 import { checkMadeData } from '../../parts/own-events.ts';
 import type { CommandStep, SagaDefinition } from '../definition.ts';
 import { carriesSent, type EngineEvent, type Sent } from '../domain/events.ts';
@@ -13,6 +15,9 @@ import type { SagaArguments } from './arguments.ts';
 
 /** An event notes the data of its commands only up to this size, since it must fit into the log after it is sealed. */
 const MAX_EVENT_BYTES = 500_000;
+
+const FILLING = ['default', 'prefault', 'catch'];
+const defaulting = new WeakMap<z.ZodType, boolean>();
 
 /**
  * Makes the data of a saga's commands. What a `data` function gives when a step is first sent is stored, for the step and for its
@@ -118,8 +123,20 @@ export class SentData {
   }
 }
 
-function isComputed({ data, list }: CommandStep): boolean {
-  return data !== defaultData || list !== undefined;
+function isComputed({ data, list, send }: CommandStep): boolean {
+  const { schema } = send.definition;
+  return (
+    data !== defaultData ||
+    list !== undefined ||
+    defaulting.getOrInsertComputed(schema, () => hasDefault(schema, new Set()))
+  );
+}
+
+/** Whether a schema fills in a value, which a release may change. */
+function hasDefault(schema: z.ZodType, seen: Set<z.ZodType>): boolean {
+  if (seen.has(schema)) return false;
+  seen.add(schema);
+  return FILLING.includes(schema.def.type) || innerSchemas(schema).some(([, inner]) => hasDefault(inner, seen));
 }
 
 /** Upcasts stored data. @returns undefined if there is none, or if this release does not know its command or version */

@@ -1,6 +1,6 @@
 import pg from 'pg';
 import type { Contents, Remnant } from '../port.ts';
-import type { Ask } from './progress.ts';
+import type { Ask } from './ask.ts';
 
 /** A table with more rows than this, by the server's statistics, is not counted. */
 const MANY_ROWS = 100_000;

@@ -1,5 +1,5 @@
 import type { KeptStore, StoredWaiting } from '../port.ts';
-import type { Ask } from './progress.ts';
+import type { Ask } from './ask.ts';
 
 const DROPPED_AT_ONCE = 10_000;
 
@@ -37,20 +37,22 @@ export function postgresKept(ask: Ask, schema: string, projection: string): Kept
         vain,
         JSON.stringify(event),
       ),
-    find: ({ keys, since, after, limit }) =>
-      ask<StoredWaiting>(
-        `select number::float8, lane, until::float8, keys, vain, event from ${own} and keys && $2 and until >= $3 and number > $4
-        order by number + 0 limit $5`,
-        projection,
-        keys,
-        since,
-        after,
-        limit,
-      ),
+    async findNext({ keys, since, after }) {
+      const text = `select number::float8, lane, until::float8, keys, vain, event from ${own}
+        and keys && $2 and until >= $3 and number > $4 order by number + 0 limit 1`;
+      return (await ask<StoredWaiting>(text, projection, keys, since, after))[0];
+    },
     change: ({ number, keys, vain }) =>
       run(`update ${schema}.kept set keys = $3, vain = $4 where projection = $1 and number = $2`, number, keys, vain),
-    dropLane: (lane, upTo = Number.MAX_SAFE_INTEGER) =>
-      run(`delete from ${own} and lane = $2 and number <= $3`, lane, upTo),
+    supersede: (lane, keys, number = Number.MAX_SAFE_INTEGER) =>
+      run(
+        `with done as (delete from ${own} and number = $4)
+        update ${schema}.kept set keys = array(select unnest(keys) except select unnest($3::int[]))
+        where projection = $1 and lane = $2 and keys && $3 and number < $4`,
+        lane,
+        keys,
+        number,
+      ),
     hasBefore: async (time) => (await ask(`select from ${own} and until < $2 limit 1`, projection, time)).length > 0,
     async dropBefore(time) {
       const text = `delete from ${schema}.kept where number = any (array(select number from ${own} and until < $2 limit $3)) returning 1`;

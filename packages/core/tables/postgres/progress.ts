@@ -1,13 +1,10 @@
 import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
-import type pg from 'pg';
 import { tableErrors } from '../errors.ts';
 import type { Progress } from '../port.ts';
 import type { StoredState } from '../projection/state.ts';
+import type { Ask } from './ask.ts';
 import { postgresKept } from './kept-events.ts';
 import type { Migration } from './migrating/files.ts';
-
-/** Runs one of our own statements, and returns its rows. */
-export type Ask = <Row extends pg.QueryResultRow>(text: string, ...values: unknown[]) => Promise<Row[]>;
 
 /** Returns the schema of our own tables beside the user's. */
 export function progressSchemaOf(url: string): string {

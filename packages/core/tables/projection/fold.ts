@@ -79,9 +79,8 @@ async function runEffects(folding: Folding, transaction: TableTransaction, due: 
   const kept = await KeptEvents.open(keeping, [...effectOf.keys()]);
   for (const { effect, event, mayWait } of due) {
     if (mayWait) await kept.handle(event);
-    else await kept.retry().then(() => calls.run(effect));
+    else await calls.run(effect);
   }
-  await kept.retry();
   await calls.checkWritten();
 }
 

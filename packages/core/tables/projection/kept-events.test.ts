@@ -53,8 +53,8 @@ type Written = { topic: string; envelope: Envelope };
 
 /** Writes an event of a stream, at a time in seconds. */
 function at(seconds: number, stream: string, type: keyof typeof shop.events, more = {}): Written {
-  const data = { orderId: 'o1', currency: 'EUR', payer: 'Ada Lovelace', name: '', ...more };
-  return writer.write(stream, shop[type], data, { time: new Date(1_000 * seconds).toISOString() });
+  const data = { orderId: 'o1', currency: 'EUR', ...(type === 'Paid' && { payer: 'Ada Lovelace' }), name: '', ...more };
+  return writer.write(stream, shop[type], data as never, { time: new Date(1_000 * seconds).toISOString() });
 }
 
 /** Empties the tables, and folds each batch in one commit. */
@@ -79,7 +79,10 @@ const CASES: [string, Written[], object[], number][] = [
   ['stays out of a row that is inserted later', [at(10, 'bill', 'Paid'), at(20, 'cart', 'Placed')], [row()], 1],
   ['deletes its row', [at(20, 'bill', 'Dropped'), at(10, 'cart', 'Placed')], [], 0],
   ['comes before a later one of its stream', [at(20, 'bill', 'Named', { name: 'first' }), at(10, 'cart', 'Placed'), at(21, 'bill', 'Named', { name: 'last' })], [row({ name: 'last' })], 0],
-  ['never undoes a later one of its stream', [at(20, 'bill', 'Dropped'), at(21, 'bill', 'Placed'), at(10, 'cart', 'Placed', { orderId: 'o2' })], [row(), row({ id: 'o2' })], 0],
+  ['never undoes a later one of its stream', [at(20, 'bill', 'Dropped'), at(21, 'bill', 'Placed'), at(10, 'cart', 'Placed', { orderId: 'o2' })], [row(), row({ id: 'o2' })], 1],
+  ['counts after its stream has written another row', [at(5, 'cart', 'Placed', { orderId: 'o2' }), at(20, 'bill', 'Paid'), at(21, 'bill', 'Paid', { orderId: 'o2' }), at(10, 'cart', 'Placed')], [row({ paid: 1 }), row({ id: 'o2', paid: 1 })], 0],
+  ['spares a row that is inserted right after it', [at(20, 'bill', 'Dropped'), at(20.001, 'cart', 'Placed')], [row()], 1],
+  ['spares a row that follows the one which it deletes', [at(20, 'bill', 'Dropped'), at(10, 'cart', 'Placed'), at(30, 'cart', 'Placed')], [row()], 0],
   ['is not kept if its handler sends no statement', [at(20, 'bill', 'Seen')], [], 0],
 ];
 

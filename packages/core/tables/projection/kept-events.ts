@@ -1,9 +1,7 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { causedUntil, earliestTimeOf, type KeptEvent } from '../../parts/event-times.ts';
+import type { KeptEvent } from '../../parts/event-times.ts';
 import type { KeptStore, StoredWaiting } from '../port.ts';
-import { afterVainRetry, keysOf, sharedKeys, storedLaneOf, toMaker, type Maker } from './kept-keys.ts';
-
-const PAGE_SIZE = 200;
+import { afterVainRetry, keysOf, sharedKeys, storedLaneOf, timeOf, toMaker, type Maker } from './kept-keys.ts';
 
 /** What a handler has done. It has `missed` if it has sent statements, and none of them has written a row. */
 export type Handled = 'inserted' | 'changed' | 'missed' | 'skipped';
@@ -20,7 +18,7 @@ export interface Keeping {
 
 /**
  * Runs the handlers of one batch. It keeps an event that finds no row to write, and tries that again after an older event has inserted
- * a row. An event never takes effect after a later one of its own lane.
+ * a row. A later event of its own lane may have written the rows that their common values name, so those no longer lead to a retry.
  */
 export class KeptEvents {
   readonly #keeping: Keeping;
@@ -28,7 +26,6 @@ export class KeptEvents {
   readonly #lanes: Set<string>;
   /** No kept event can have been caused after this time. */
   #until: number;
-  #makers: Maker[] = [];
 
   static async open(keeping: Keeping, events: readonly KeptEvent[]): Promise<KeptEvents> {
     return new KeptEvents(keeping, await keeping.store.survey([...new Set(events.map(storedLaneOf))]));
@@ -41,52 +38,49 @@ export class KeptEvents {
   }
 
   async handle(event: KeptEvent): Promise<void> {
-    const lane = storedLaneOf(event);
-    if (this.#lanes.has(lane)) await this.retry();
     const handled = await this.#keeping.handle(event);
-    if (handled === 'missed') return this.#keep(event);
-    if (handled === 'skipped') return;
-    if (this.#lanes.delete(lane)) await this.#keeping.store.dropLane(lane);
-    if (handled === 'inserted') this.#noteMaker(event);
+    if (handled === 'missed') await this.#keep(event);
+    else if (handled !== 'skipped') await this.#afterWrite(event, handled);
   }
 
-  /** Tries those kept events again whose rows may have been made since the last call. */
-  async retry(): Promise<void> {
-    while (this.#makers.length > 0) {
-      const makers = this.#makers.splice(0);
-      const since = Math.min(...makers.map((each) => each.since));
-      const keys = [...new Set(makers.flatMap((each) => each.keys))];
-      let page: StoredWaiting[] = [];
-      do {
-        page = await this.#keeping.store.find({ keys, since, after: page.at(-1)?.number ?? 0, limit: PAGE_SIZE });
-        for (const waiting of page) await this.#retryOne(waiting, sharedKeys(waiting, makers));
-      } while (page.length === PAGE_SIZE);
+  /** @param number is given for an event that was kept. */
+  async #afterWrite(event: KeptEvent, handled: Handled, number?: number): Promise<void> {
+    const lane = storedLaneOf(event);
+    if (number !== undefined || this.#lanes.has(lane))
+      await this.#keeping.store.supersede(lane, this.#keysOf(event), number);
+    // The retries precede the next event, whose rows may be newer than they are.
+    if (handled === 'inserted' && timeOf(event) <= this.#until) await this.#retry(toMaker(event, this.#keysOf(event)));
+  }
+
+  async #retry(maker: Maker): Promise<void> {
+    const { keys, since } = maker;
+    for (let after = 0; ;) {
+      // A retry may change the other kept events, so each is read when its turn has come.
+      const waiting = await this.#keeping.store.findNext({ keys, since, after });
+      if (!waiting) return;
+      await this.#retryOne(waiting, sharedKeys(waiting, maker));
+      after = waiting.number;
     }
   }
 
   async #retryOne(waiting: StoredWaiting, shared: number[]): Promise<void> {
     if (shared.length === 0) return;
-    const { store } = this.#keeping;
     const event = { ...waiting.event, envelope: await this.#keeping.reveal(waiting.event.envelope) };
     const handled = await this.#keeping.handle(event);
-    if (handled === 'missed' || handled === 'skipped') return store.change(afterVainRetry(waiting, shared));
-    await store.dropLane(waiting.lane, waiting.number);
-    if (handled === 'inserted') this.#noteMaker(event);
+    if (handled === 'missed' || handled === 'skipped')
+      await this.#keeping.store.change(afterVainRetry(waiting, shared));
+    else await this.#afterWrite(event, handled, waiting.number);
   }
 
   async #keep(event: KeptEvent): Promise<void> {
     const { topic, envelope, at } = event;
-    const waiting = { lane: storedLaneOf(event), until: causedUntil(event), keys: this.#keysOf(event), vain: [] };
+    const waiting = { lane: storedLaneOf(event), until: timeOf(event), keys: this.#keysOf(event), vain: [] };
     await this.#keeping.store.add({
       ...waiting,
       event: { topic, at, envelope: await this.#keeping.conceal(envelope) },
     });
     this.#lanes.add(waiting.lane);
     this.#until = Math.max(this.#until, waiting.until);
-  }
-
-  #noteMaker(event: KeptEvent): void {
-    if (earliestTimeOf(event) <= this.#until) this.#makers.push(toMaker(event, this.#keysOf(event)));
   }
 
   #keysOf({ envelope }: KeptEvent): number[] {

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { earliestTimeOf, laneOf, type KeptEvent } from '../../parts/event-times.ts';
+import { laneOf, type KeptEvent } from '../../parts/event-times.ts';
 import { storableName } from '../../views/fold/terms.ts';
 
 /** A key that has led to so many vain retries of an event is a common value, such as a currency. It leads to no further one. */
@@ -42,14 +42,18 @@ export function storedLaneOf(event: KeptEvent): string {
   return storableName(laneOf(event));
 }
 
-export function toMaker(event: KeptEvent, keys: number[]): Maker {
-  return { lane: storedLaneOf(event), since: earliestTimeOf(event), keys };
+/** A statement may hit any row, so clocks get no margin here: in doubt, an event is not tried again. */
+export function timeOf({ envelope }: KeptEvent): number {
+  return Date.parse(envelope.time);
 }
 
-/** Returns the keys that a waiting event shares with those makers which it may have overtaken. */
-export function sharedKeys({ lane, until, keys }: WaitingEvent, makers: readonly Maker[]): number[] {
-  const overtaken = makers.filter((maker) => maker.lane !== lane && maker.since <= until);
-  return keys.filter((key) => overtaken.some((maker) => maker.keys.includes(key)));
+export function toMaker(event: KeptEvent, keys: number[]): Maker {
+  return { lane: storedLaneOf(event), since: timeOf(event), keys };
+}
+
+/** Returns the keys that a waiting event shares with a maker, if it may have overtaken that. */
+export function sharedKeys({ lane, until, keys }: WaitingEvent, maker: Maker): number[] {
+  return maker.lane !== lane && maker.since <= until ? keys.filter((key) => maker.keys.includes(key)) : [];
 }
 
 export function afterVainRetry<Waiting extends WaitingEvent>(waiting: Waiting, shared: number[]): Waiting {

@@ -92,10 +92,20 @@ describe.each(['memory', 'PostgreSQL'])('on %s', (adapter) => {
     expect(await fold(events, order)).toEqual({ marks: expected, keeps });
   });
 
+  test('a deletion that has found no row spares one that is made right after it', async () => {
+    const events = (['Closed', 'Opened'] as const).map((type, lane) => ({ lane, type, orderId: 'o' }));
+    const { write, marksOf } = await open();
+    for (const record of recordsOf(events, undefined, 10)) await write([record]);
+    expect(await marksOf('o')).toEqual([1]);
+  });
+
   test('of two streams that each make the row after an event that needs it, the older one makes it', async () => {
     const types = ['Noted', 'Opened', 'Noted', 'Opened'] as const;
     const events = types.map((type, at) => ({ lane: Math.floor(at / 2), type, orderId: 'o' }));
-    for (const order of [[0, 1, 2, 3], [2, 3, 0, 1]]) {
+    for (const order of [
+      [0, 1, 2, 3],
+      [2, 3, 0, 1],
+    ]) {
       const [records, { write, marksOf }] = [recordsOf(events, undefined, 10), await open()];
       for (const at of order) await write([records[at]!]);
       expect(await marksOf('o')).toEqual([1, 2, 3]);

@@ -1,10 +1,20 @@
-import type { Folded, Known } from './changes.ts';
-import { KeptEvents, type StepOfEvent } from './kept-events.ts';
+import { KeptEvents, type Kept, type KeptChange, type StepOfEvent } from './kept-events.ts';
 import { openRow, type OpenRow } from './open-row.ts';
 import type { Step } from './step.ts';
 
 /** From this length on, a row that gets a second event in a batch stays parsed. */
 const LARGE_ROW = 2_000;
+
+/** The stored rows by their scoped keys, and what is known of the events that are kept under those. */
+export interface StoredRows {
+  rows: Map<string, string>;
+  kept?: ReadonlyMap<string, Kept> | undefined;
+}
+
+interface RowChanges {
+  rows: { key: string; before: string | undefined; after: string | undefined }[];
+  kept: KeptChange[];
+}
 
 type Row = string | OpenRow | undefined;
 
@@ -12,13 +22,13 @@ type Row = string | OpenRow | undefined;
 export class BatchRows {
   /** Whether a handler has had a row that it may change in place. */
   hasOpened = false;
-  readonly #known: Known;
+  readonly #known: StoredRows;
   readonly #opens: boolean;
   readonly #rows = new Map<string, Row>();
   readonly #kept = new Map<string, KeptEvents>();
 
   /** @param opens whether large rows may stay parsed. */
-  constructor(known: Known, opens: boolean) {
+  constructor(known: StoredRows, opens: boolean) {
     this.#known = known;
     this.#opens = opens;
   }
@@ -40,7 +50,7 @@ export class BatchRows {
     this.#keptOf(key).clear();
   }
 
-  toChanges(): Pick<Folded, 'rows' | 'kept'> {
+  toChanges(): RowChanges {
     return {
       rows: [...this.#rows]
         .map(([key, after]) => ({ key, before: this.#known.rows.get(key), after: toText(after) }))

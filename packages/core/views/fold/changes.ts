@@ -3,9 +3,9 @@ import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { KeptEvent } from '../../parts/event-times.ts';
 import { expiringOf, idsExpiredBy } from '../../retention/expires-with.ts';
 import { expiryIn } from '../../retention/notice.ts';
-import { BatchRows } from './batch-rows.ts';
+import { BatchRows, type StoredRows } from './batch-rows.ts';
 import type { Fold, Step } from './fold.ts';
-import type { Kept, KeptChange, StepOfEvent } from './kept-events.ts';
+import type { KeptChange, StepOfEvent } from './kept-events.ts';
 import { scopedKey } from './scope.ts';
 import { storableName } from './terms.ts';
 
@@ -21,10 +21,8 @@ export interface Intent extends StepOfEvent {
 }
 
 /** The loaded rows by scoped key, and the last folded version of each stream. Anything missing here does not exist. */
-export interface Known {
-  rows: Map<string, string>;
+export interface Known extends StoredRows {
   streams: Map<string, number>;
-  kept?: ReadonlyMap<string, Kept> | undefined;
 }
 
 /** A value before and after a batch. A store applies the change only if the stored value still equals `before`. */

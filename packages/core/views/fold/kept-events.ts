@@ -106,7 +106,8 @@ export class KeptEvents {
    */
   refold(maker: StepOfEvent): { row: string | undefined } | undefined {
     if (!mayBeOvertaken(maker, this.#head)) return undefined;
-    const followers = followersOf(maker.event, this.#entries);
+    const made = maker.step?.apply(undefined);
+    const followers = followersOf(maker.event, this.#entries, ({ step }) => step?.apply(made) === undefined);
     const [first] = followers;
     // All entries before a waiting one wait too, so there was no row before it.
     if (!first?.waits) return undefined;

@@ -125,6 +125,10 @@ export class Suspects {
     const busy = await this.#calls.listBusyProcesses();
     const [now, livedMs] = [runtime.clock.now(), runtime.clock.elapsed() - this.#startedAt];
     const verdict = judge(begins, deaths, { process, now, livedMs, busy });
+    await this.#obey(verdict, call, stored);
+  }
+
+  async #obey(verdict: ReturnType<typeof judge>, call: Call, stored: StoredReceipt): Promise<void> {
     if (verdict.type === 'wait') throw this.#postponed(verdict.ms);
     if (verdict.type === 'run-alone') call.watch.alone = verdict;
     if (verdict.type === 'set-aside') await this.#setCommandAside(call, stored);

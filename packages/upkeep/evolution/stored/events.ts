@@ -140,7 +140,7 @@ function judgeDropped({ last, current, ...evidence }: Evidence, of: Version, sub
   if (!added) return { harms: false, text: `${gone}: if it was renamed, ${NEW_VERSION}` };
   const isPlain = of.message.definition.versions.length === 1 && /^[^.[]+$/.test(field + added.field);
   const byName = isPlain
-    ? `if it was renamed, declare the event as renamed(schema, { ${added.field}: '${field}' }); otherwise `
+    ? `if it was renamed, declare it as renamed(schema, { ${added.field}: '${field}' }); otherwise `
     : '';
   return { harms: true, text: `${gone}, while ${added.field} is new: ${byName}${NEW_VERSION}` };
 }

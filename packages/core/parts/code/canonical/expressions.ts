@@ -71,8 +71,12 @@ function negated(tree: unknown): Node {
   const argument = asTest(tree);
   if (is(argument, 'Literal')) return literal(!argument['value']);
   const inner = asRecord(argument['argument']);
-  const isBoolean = is(inner, 'BinaryExpression') && ['===', '==', '<', '<='].includes(String(inner['operator']));
-  return is(argument, 'UnaryExpression', '!') && isBoolean ? inner : not(argument);
+  return is(argument, 'UnaryExpression', '!') && isBoolean(inner) ? inner : not(argument);
+}
+
+function isBoolean({ type, operator, callee }: Node): boolean {
+  if (type === 'CallExpression') return keyOf(asRecord(callee)) === 'includes';
+  return type === 'BinaryExpression' && ['===', '==', '<', '<='].includes(String(operator));
 }
 
 function computed({ operator, left, right }: Node): Node | undefined {
@@ -85,9 +89,18 @@ function comparison(node: Node): Node {
   const { left, right } = node;
   const operator = String(node['operator']);
   if (operator in MIRRORED) return { ...node, operator: MIRRORED[operator], left: right, right: left };
-  if (operator in EQUALITIES) return not(comparison({ ...node, operator: EQUALITIES[operator] }));
+  if (operator in EQUALITIES) return negated(comparison({ ...node, operator: EQUALITIES[operator] }));
   if (operator !== '==' && operator !== '===') return node;
-  if (is(left, 'Literal') && !is(right, 'Literal')) return comparison({ ...node, left: right, right: left });
+  return is(left, 'Literal') && !is(right, 'Literal')
+    ? equality({ ...node, left: right, right: left })
+    : equality(node);
+}
+
+function equality(node: Node): Node {
+  const { left, right } = node;
+  const callee = asRecord(asRecord(left)['callee']);
+  if (keyOf(callee) === 'indexOf' && asRecord(right)['value'] === -1)
+    return not({ ...asRecord(left), callee: { ...callee, property: literal('includes'), computed: true } });
   const comparesType = is(left, 'UnaryExpression', 'typeof') && typeof asRecord(right)['value'] === 'string';
   return comparesType ? { ...node, operator: '===' } : node;
 }
