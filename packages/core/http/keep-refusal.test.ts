@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { aggregate, contract, id, personal, post, Refusal, service, z } from 'tradewind';
+import { aggregate, contract, id, personal, post, Refusal, route, service, z } from 'tradewind';
 import { SystemTestBed, type Replica } from '../../../test/harness/system-test-bed.ts';
 
 let bed: SystemTestBed;
@@ -24,7 +24,15 @@ function innWith(name: z.ZodType<string>) {
     },
     evolve: { Taken: (_, data) => ({ name: data.name }), Freed: () => ({ name: '' }) },
   });
-  return service(inn, [rooms, post('/stays', inn.Take), post('/departures', inn.Free)]);
+  const visit = route('POST', '/visits', {
+    uses: [rooms],
+    body: stay,
+    refusals: { 'room-taken': 409 },
+    answers: { 200: z.object({}) },
+    write: ({ body }) => inn.Take(body),
+    answer: () => ({ status: 200, body: {} }),
+  });
+  return service(inn, [rooms, visit, post('/stays', inn.Take), post('/departures', inn.Free)]);
 }
 
 const inn = innWith(z.string());
@@ -81,6 +89,17 @@ test('a refused request gets a new decision with a new key, or when its key has 
   await free(replica);
   await bed.clock.sleep(15 * 60_000);
   expect((await take(replica, 'bob')).status).toBe(200);
+});
+
+test("a route of its own shape keeps its aggregate's refusal too", async () => {
+  const replica = await bed.start(inn);
+  const body = { roomId: 'r1', guestId: 'bob', name: 'Bob' };
+  const visit = async (key: string) => (await bed.request(replica, 'POST /visits', { key, body })).status;
+  await take(replica, 'ada');
+  const refused = await visit('first');
+  await free(replica);
+
+  expect([refused, await visit('first'), await visit('second')]).toEqual([409, 409, 200]);
 });
 
 test('a service with personal data stores a refusal without its text', async () => {

@@ -19,7 +19,7 @@ export type AnswerSpec =
   z.ZodType | null | { body?: z.ZodType; text?: string; description?: string; headers?: Record<string, string> };
 export type Answers = Record<number, AnswerSpec>;
 
-/** The status of a refusal, with texts for OpenAPI if it needs any. With `kept`, a repeat under the same key gets the refusal too. */
+/** The status of a refusal, with texts for OpenAPI if it needs any. With `kept`, a repeat under the same key gets the refusal too. That is the default for an aggregate's. */
 export type RefusalSpec = number | { status: number; title?: string; help?: string; kept?: boolean };
 
 /** The schema of the body that an `AnswerSpec` describes. */

@@ -84,6 +84,36 @@ describe("a customer's saga", () => {
     await expectLedgerToHold(bed, guarded, declared);
   });
 
+  test('is not kept from an aggregate that only notes its last customer', async () => {
+    const decide = { Open: bank.Opened, Take: bank.Taken, Move: bank.Taken };
+    const stock = aggregate(bank, 'stock', {
+      id: 'accountId',
+      initial: {},
+      decide,
+      evolve: { Opened: (_, data) => data },
+    });
+    const [shared, declared] = [
+      service(bank, [stock, post('/accounts', bank.Open)]),
+      ordersWith(begin.step(bank.Take, TAKEN)),
+    ];
+    const [atBank, atOrders] = [await bed.start(shared), await bed.start(declared)];
+    await bed.request(atBank, 'POST /accounts', { body: { accountId: 'a1', customerId: 'ada', cents: 9 } });
+    await bed.request(atOrders, 'POST /orders', {
+      body: { orderId: 'o1', accountId: 'a1', cents: 9 },
+      caller: 'customer:eve',
+    });
+    expect(await ending(bed, atOrders, '/orders/o1')).toMatchObject({ outcome: 'confirmed' });
+    await expectLedgerToHold(bed, shared, declared);
+  });
+
+  test('is refused if only a read says that the aggregate has an owner', () => {
+    const decide = { Open: bank.Opened, Take: bank.Taken, Move: bank.Taken };
+    const card = aggregate(bank, 'card', { id: 'accountId', initial: { holderId: '' }, decide, evolve: {} });
+    const atBank = service(bank, [card, get('/cards/{id}', card, { owner: 'holderId', shows: 'all' })]);
+    const services = [atBank, ordersWith(begin.step(bank.Take, TAKEN))];
+    expect(() => assembleSystem(system('shop', { services }), services)).toThrow("owner: 'holderId'");
+  });
+
   test("is kept from another's account in a commit that it shares with it", async () => {
     const paying = payment.step(bank.Take, TAKEN);
     const routes = [post('/payments', paying, OWN), get('/payments/{id}', paying)];

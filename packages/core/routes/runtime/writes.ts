@@ -58,12 +58,12 @@ export class RouteWrites {
   readonly #targets: (Aggregate | Saga)[];
   readonly #startChecks: Map<Saga, ReturnType<typeof createStartCheck>>;
   readonly #responses: IdempotentResponses;
-  /** The refusals that are stored under their request's key. */
-  readonly #kept: { codes: string[]; problems: ProblemKinds };
+  readonly #problems: ProblemKinds;
+  /** The refusals that an aggregate has decided, on a state that may change. */
+  readonly #decided = new WeakSet<Refusal>();
 
   constructor(own: OwnRoute, context: PartContext, problems: ProblemKinds) {
-    const codes = Object.entries(own.refusals ?? {}).flatMap(([code, each]) => (asRecord(each)['kept'] ? code : []));
-    this.#kept = { codes, problems };
+    this.#problems = problems;
     this.#own = own;
     this.#context = context;
     this.#targets = own.uses.filter((each) => isAggregate(each) || isSaga(each));
@@ -89,11 +89,9 @@ export class RouteWrites {
       key,
       this.#context.runtime.clock.now(),
       (keep) =>
-        this.#write({ ...call, keep: (made) => keep(toStorable(made)) }, before).catch((error: unknown) => {
-          const { codes, problems } = this.#kept;
-          if (!(error instanceof Refusal && codes.includes(error.code))) throw error;
-          return keepRefusal(this.#context, mapErrorToProblem(error, problems, request.requestId).response, keep);
-        }),
+        this.#write({ ...call, keep: (made) => keep(toStorable(made)) }, before).catch((error: unknown) =>
+          this.#keepOrThrow(error, request, keep),
+        ),
       (recovered) => this.#remake(recovered, call),
     );
     return response.headers?.['idempotent-replay']
@@ -107,13 +105,34 @@ export class RouteWrites {
     return write && this.#load(write);
   }
 
+  /** Stores a refusal under its request's key, if an aggregate has decided it or the route says so. */
+  #keepOrThrow(
+    error: unknown,
+    { requestId }: RouteRequest,
+    keep: Parameters<typeof keepRefusal>[2],
+  ): Promise<RouteResponse> {
+    if (!(error instanceof Refusal)) throw error;
+    const { response } = mapErrorToProblem(error, this.#problems, requestId);
+    const { kept = this.#decided.has(error) && response.status < 500 } = asRecord(this.#own.refusals?.[error.code]);
+    if (!kept) throw error;
+    return keepRefusal(this.#context, response, keep);
+  }
+
+  #rethrowDecided(error: unknown): never {
+    if (error instanceof Refusal) this.#decided.add(error);
+    throw error;
+  }
+
   async #write(call: Call, before?: () => Promise<void>): Promise<RouteResponse> {
     const { request, asked, keep } = call;
     const lookups = createLookups(this.#own, this.#context, request, { before });
     const returned = await this.#own.write?.(asked, lookups);
     if (isPartWrite(returned)) return commitByPart(this.#own, returned, call, (result) => this.#show(result, call));
     const write = readWrite(this.#own, returned, request.tenant);
-    if (write) return write.type === 'command' ? this.#send(write, call) : this.#toSaga(write, call);
+    if (write)
+      return write.type === 'command'
+        ? this.#send(write, call).catch((error: unknown) => this.#rethrowDecided(error))
+        : this.#toSaga(write, call);
     const response = this.#answer(undefined, call);
     if (keep) await this.#context.store.append([], { response: keep(response) });
     return response;
