@@ -3306,7 +3306,7 @@ declare module 'tradewind/internal/core/routes/own-route-types.ts' {
     headers?: Record<string, string>;
   };
   export type Answers = Record<number, AnswerSpec>;
-  /** The status of a refusal, with texts for OpenAPI if it needs any. With `kept`, a repeat under the same key gets the refusal too. */
+  /** The status of a refusal, with texts for OpenAPI if it needs any. With `kept`, a repeat under the same key gets the refusal too. That is the default for an aggregate's. */
   export type RefusalSpec = number | {
     status: number;
     title?: string;
