@@ -8,6 +8,8 @@ import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { StoredEvent } from '@tradewind/event-store/memory/durable.ts';
 import type { Timer } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { decodeMessage } from '@tradewind/log/message.ts';
+import { sourceOf, topicsOfEvents } from '@tradewind/messages/names.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Breach } from './breach.ts';
 import { findSaga } from './find-saga.ts';
@@ -58,12 +60,20 @@ export function checkWait(durable: SystemMemory, wait: Wait, until: number): Bre
   const causeAt = findCause(own, read)?.at ?? Infinity;
   const taken = new Set(own.map(({ event }) => event.causationid));
   const inputs = new SagaInputs(definition);
-  const missed = read.find(
-    ({ at, event }) => at > causeAt && at <= until && !taken.has(event.id) && endsWait(inputs, event, wait),
-  );
+  const missed = read
+    .filter(({ at, event }) => at > causeAt && at <= until && !taken.has(event.id) && endsWait(inputs, event, wait))
+    .find(({ event }) => until === Infinity || couldBeRead(durable, definition, event, until));
   if (!missed) return [];
   const detail = `${definition.title} ${id} has not ended ${step}, although ${missed.event.type} came after what started it`;
   return [{ invariant: 'sagas-miss-no-event', subject: id, detail }];
+}
+
+/** No deadline waits for an event that only the database of another service has. */
+function couldBeRead(durable: SystemMemory, definition: SagaDefinition, { id, source }: Envelope, by: number): boolean {
+  if (source === sourceOf(definition.contract.service)) return true;
+  return topicsOfEvents(eventsReadBy(definition))
+    .flatMap((topic) => durable.log.topics.get(topic)?.partitions ?? [])
+    .some(({ records }) => records.some(({ at, line }) => at <= by && decodeMessage(line).envelope.id === id));
 }
 
 /** Returns the event that has started a saga, or else the start itself. */

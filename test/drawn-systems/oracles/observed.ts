@@ -13,6 +13,8 @@ export interface Conditions {
   operatorsCancel: boolean;
   /** When each process has stood still, or was gone, by the name that it gives the provider. */
   standstills: ReadonlyMap<string, readonly { from: number; to: number }[]>;
+  /** The services that were away for long, or whose databases were. No deadline waits for their unpublished events. */
+  absent?: string[];
 }
 
 /** All that is known of a run which has come to rest. It is the same wherever the system has run. */

@@ -90,13 +90,16 @@ class SagaRun {
   }
 
   #settingOf(edition: Edition, waived: Rule | undefined): Setting {
-    const { design, beatMs, skewMs, operatorsCancel } = this.#observed;
+    const { design, beatMs, skewMs, operatorsCancel, absent = [] } = this.#observed;
     const { tenant, input, earliest } = this.#start;
     const signalOf: Setting['signalOf'] = (entry, { early }, { roundMs, deadlineMs }) => {
       const signals = listSignals(this.#observed, this.#start, entry, early).filter(
         ({ storedBy }) => roundMs === 0 || storedBy + skewMs >= earliest + roundMs || waived === RULES[1],
       );
-      const isInTime = (storedBy: number) => deadlineMs === Infinity || storedBy + skewMs < earliest + deadlineMs;
+      const { service } = partNamed(design, entry);
+      const mayBeUnpublished = service !== this.#saga.service && absent.includes(service);
+      const isInTime = (storedBy: number) =>
+        deadlineMs === Infinity || (!mayBeUnpublished && storedBy + skewMs < earliest + deadlineMs);
       if (waived !== RULES[0] && signals.some(({ storedBy, isOwed }) => isOwed && isInTime(storedBy))) return 'must';
       return signals.length > 0 ? 'may' : 'never';
     };

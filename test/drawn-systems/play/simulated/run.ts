@@ -100,6 +100,7 @@ export class SimulatedRun implements DriverRun<Visit> {
     this.observed = {
       ...known,
       ...this.#conditions(),
+      absent: plan.faults.flatMap((fault) => (fault.kind === 'away' ? fault.absentee.replace('store:', '') : [])),
       beatMs: SIMULATED.beatMs,
       skewMs: SKEW_MS,
       calls,
