@@ -28,7 +28,7 @@ export function foldStep(fold: Fold, envelope: Envelope, row: Row, onFailure?: (
 
 /**
  * Checks whether some order of a row's events gives the stored row. If there are too many orders to try, it tries only
- * the order of timestamps, and one order with each partition last. If those all give the same row, the order is assumed
+ * the order of timestamps, one order with each partition last, and one that begins with the row's maker. If those all give the same row, the order is assumed
  * not to matter; otherwise the answer is `unknown`.
  * @param start the row before these events.
  */
@@ -39,6 +39,7 @@ export function explainRow(
   start: Row = null,
 ): 'possible' | 'impossible' | 'unknown' {
   const orders = [byTime(partitions), ...partitions.map((_, first) => rotated(partitions, first))];
+  if (start === null) orders.push(makerFirst(fold, partitions));
   const rows = new Set<Row>();
   for (const order of orders) {
     let row = start;
@@ -60,6 +61,22 @@ export function* byTime(lanes: Lane[]): Iterable<Envelope> {
     yield head.envelope;
     head.envelope = head.lane.at((head.index += 1));
   }
+}
+
+/** Gives the events by time, except that those of other keys wait for the one that makes the row, as they may in a view. */
+function* makerFirst(fold: Fold, lanes: Lane[]): Iterable<Envelope> {
+  let waiting: Envelope[] | undefined = [];
+  for (const event of byTime(lanes)) {
+    if (!waiting) yield event;
+    else if (foldStep(fold, event, null) === null) waiting.push(event);
+    else {
+      const isOwn = ({ source, partitionkey }: Envelope) =>
+        source === event.source && partitionkey === event.partitionkey;
+      yield* [...waiting.filter(isOwn), event, ...waiting.filter((each) => !isOwn(each))];
+      waiting = undefined;
+    }
+  }
+  yield* waiting ?? [];
 }
 
 function* rotated(lanes: Lane[], first: number): Iterable<Envelope> {

@@ -3,6 +3,7 @@ import { view } from '@tradewind/core/views/view.ts';
 import { encode } from '@tradewind/messages/codec.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
+import { explainRow } from './interleavings.ts';
 import { findMissedEvent } from './missed-events.ts';
 
 const order = z.object({ orderId: z.string() });
@@ -26,4 +27,9 @@ test.each([
 ])('a row that %s', (...[, paidAt, isPaid, missed]) => {
   const lanes = [laneWith('Paid', paidAt), laneWith('Placed', 1_000)];
   expect(findMissedEvent(fold, lanes, JSON.stringify({ isPaid }))?.missed.id).toBe(missed);
+});
+
+test('a row with too many events for a search may have those that a view has kept for its maker', () => {
+  const partition = [...Array.from({ length: 100 }, () => laneWith('Paid', 500)).flat(), ...laneWith('Placed', 1_000)];
+  expect(explainRow(fold, [partition], JSON.stringify({ isPaid: true }))).toBe('possible');
 });
