@@ -55,11 +55,13 @@ class Walk {
   }
 
   #print(path: string, value: object, helpers: Helper[]): string {
-    const maker = makerOf(value);
-    if (path !== '' && !isData(value) && !this.#isOwn(maker)) return describeForeign(value);
+    if (path !== '' && !isData(value) && !this.#isOwn(makerOf(value))) return describeForeign(value);
     const first = this.#paths.getOrInsert(value, path);
-    if (first !== path) return `=${first}`;
-    const parent: unknown = typeof value === 'function' ? Reflect.getPrototypeOf(value) : maker;
+    return first === path ? this.#digest(value, helpers) : `=${first}`;
+  }
+
+  #digest(value: object, helpers: Helper[]): string {
+    const parent: unknown = typeof value === 'function' ? Reflect.getPrototypeOf(value) : makerOf(value);
     const code = typeof value === 'function' ? this.#ofFunction(value, helpers) : undefined;
     if (!isData(value) && typeof parent === 'function' && parent.name !== '')
       helpers.push({ name: parent.name, value: parent });

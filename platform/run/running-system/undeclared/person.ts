@@ -8,8 +8,9 @@ import { describeUnmarked, openUnmarked, orSealed, sealedIn } from '@tradewind/c
 import { databaseName } from '@tradewind/core/services/access.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import type { Remnant } from '@tradewind/core/tables/port.ts';
+import type { Ask } from '@tradewind/core/tables/postgres/ask.ts';
 import { postgresContents } from '@tradewind/core/tables/postgres/contents.ts';
-import { progressSchemaOf, type Ask } from '@tradewind/core/tables/postgres/progress.ts';
+import { progressSchemaOf } from '@tradewind/core/tables/postgres/progress.ts';
 import { ALL_TENANTS } from '@tradewind/core/tables/postgres/tenants/row-security.ts';
 import { firstOf, toStoredTenant } from '@tradewind/core/tenants/tenants.ts';
 import { isView } from '@tradewind/core/views/declared-view.ts';
