@@ -37,7 +37,7 @@ export const startMonolith: StartTopology = async (bed) => {
   const { folder } = bed;
   const system = await loadShop();
   const host = await openHost({ data: folder, system: system.name, port: 0, say: quiet });
-  bed.defer(() => host.close());
+  bed.defer(() => host.stop());
   const databases = await host.openDatabases(embeddedDatabasesOf(system));
   const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
   const [port] = await findFreePorts(1);

@@ -14,7 +14,7 @@ export async function openEmbeddedSite(bed: Bed): Promise<Site> {
   const [port = 0] = await findFreePorts(1);
   const say = () => undefined;
   const host = await openHost({ data: bed.folder, system: shop.name, port, say });
-  bed.defer(() => host.close());
+  bed.defer(() => host.stop());
   const { folder } = host;
   const databases = await host.openDatabases(embeddedDatabasesOf(shop));
   let running: RunningServices | undefined;

@@ -86,6 +86,6 @@ function collectTexts(value: unknown, texts: Set<string>): void {
  * Builds the pattern that finds a string. A short one matches only as a word, so that little of the message is lost.
  */
 function toPattern(text: string): string {
-  const escaped = text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
+  const escaped = RegExp.escape(text);
   return text.length < MIN_PART_LENGTH ? `(?<![\\p{L}\\p{N}])${escaped}(?![\\p{L}\\p{N}])` : escaped;
 }

@@ -5,7 +5,7 @@ import { startAll, type LifecycleComponent } from '@tradewind/chassis/lifecycle.
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { WorkScan } from '@tradewind/chassis/scheduler/work-scan.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { closeAll, type Closing } from '@tradewind/chassis/close-all.ts';
+import { throwFirstError } from '@tradewind/chassis/disposal.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { SharedCommits, type CommitObserver } from '@tradewind/core/commands/runtime/shared-commits/shared-commits.ts';
 import { SagaDirectory } from '@tradewind/core/parts/runtime/saga-directory.ts';
@@ -68,7 +68,7 @@ interface ProcessPlan<Adapters> {
   /** Is called once if a call of a worker hangs. */
   replaceProcess: ReplaceProcess | undefined;
   /** Gets what the process itself must close, whether or not it has started. */
-  closing: Closing;
+  cleanup: AsyncDisposableStack;
 }
 
 /**
@@ -78,7 +78,7 @@ interface ProcessPlan<Adapters> {
 export async function buildProcess<Opened extends OpenedService, Door extends Gateway | undefined, More>(
   plan: ProcessPlan<ProcessAdapters<Opened, Door> & More>,
 ) {
-  const { form, closing } = plan;
+  const { form, cleanup } = plan;
   const { scheduler, hinted } = scheduleOf(form, plan.clock);
   const replicas = form.type === 'one-database' ? form.replicas : undefined;
   const wake = () => (replicas ? replicas.wake() : scheduler.wakeProcess());
@@ -88,7 +88,7 @@ export async function buildProcess<Opened extends OpenedService, Door extends Ga
   const wakeup: Wakeup = { listen: local.listen, wake: (channel) => (wake(), local.wake(channel)) };
   const adapters = await plan.openAdapters({ clock: scheduler.clock, wakeup });
   const { hints, expose = (service) => service, close } = openHints(form, wakeup, plan.clock);
-  if (close) closing.push(close);
+  if (close) cleanup.defer(close);
 
   const opening = plan.services.map((each) =>
     adapters.openService(each, { clock: scheduler.clockOf(each.name), wakeup: hints }),
@@ -111,7 +111,7 @@ export async function buildProcess<Opened extends OpenedService, Door extends Ga
   });
   const door = await adapters.openGateway({ clock: scheduler.clock, wakeup: hints });
   const gateway: Door = door && { ...door, handler: beforeWrites(door.handler, wake) };
-  const running: Closing = [];
+  let running: AsyncDisposableStack | undefined;
 
   return {
     adapters,
@@ -130,18 +130,25 @@ export async function buildProcess<Opened extends OpenedService, Door extends Ga
       // After a restart of the database, this process and the dead ones still hold partitions that they could not release.
       if (replicas) await adapters.evictAllBut?.(replicas.peers);
       const started = await startAll([components, door ? [door] : []], logger);
-      running.push(started.stop, () => door?.interruptWaits?.());
+      running = new AsyncDisposableStack();
+      running.defer(started.stop);
+      running.defer(() => door?.interruptWaits?.());
       const scans = adapters.scansOf(services);
-      if (scans.length > 0) running.push(scheduler.watch(scans, { hinted, onWork: wake }).stop, wake);
+      if (scans.length > 0) {
+        running.defer(scheduler.watch(scans, { hinted, onWork: wake }).stop);
+        running.defer(wake);
+      }
       if (!replicas) return;
       const evict = () => adapters.evictAllBut?.([replicas.holder, ...replicas.peers]);
-      running.push(replicas.serve((holder) => Promise.all([evict(), ...releaseRelays(holder, services)])));
+      running.defer(replicas.serve((holder) => Promise.all([evict(), ...releaseRelays(holder, services)])));
     },
     /** See `Service.finishCalls`. */
     async finishCalls(withinMs: number): Promise<void> {
       await Promise.all(services.flatMap(({ service }) => service.finishCalls?.(withinMs) ?? []));
     },
-    stop: () => closeAll(running.splice(0).reverse()),
+    async stop(): Promise<void> {
+      await running?.disposeAsync().catch(throwFirstError);
+    },
   };
 }
 

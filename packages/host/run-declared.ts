@@ -69,7 +69,7 @@ async function openPod(
     services: [declared],
     clock: runtime.clock,
     replaceProcess,
-    closing: [],
+    cleanup: new AsyncDisposableStack(),
     openAdapters: async ({ wakeup }) => ({
       async openService(_, { clock }) {
         const own = resources.within({ ...runtime, clock }, wakeup);

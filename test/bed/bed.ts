@@ -1,5 +1,5 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { closeAll } from '@tradewind/chassis/close-all.ts';
+import { throwFirstError } from '@tradewind/chassis/disposal.ts';
 
 const INTERRUPTED = 130;
 /** The beds of `withBed` that are in use, the innermost last. */
@@ -20,7 +20,8 @@ export class Bed {
   readonly folder: string;
   /** Whether the folder stays after `close`, with its data and logs. */
   isKept = false;
-  readonly #deferred: (() => Promise<void>)[] = [];
+  #deferred = new AsyncDisposableStack();
+  #hasDeferred = false;
   #closing: Promise<void> | undefined;
 
   constructor(name: string) {
@@ -29,7 +30,8 @@ export class Bed {
 
   /** Registers a step of `close`. The last one to be registered runs first. */
   defer(step: () => unknown): void {
-    this.#deferred.unshift(async () => void (await step()));
+    this.#deferred.defer(async () => void (await step()));
+    this.#hasDeferred = true;
   }
 
   close(): Promise<void> {
@@ -38,7 +40,12 @@ export class Bed {
 
   async #close(): Promise<void> {
     // Interrupted work may start something more while the bed closes.
-    while (this.#deferred.length > 0) await closeAll(this.#deferred.splice(0));
+    while (this.#hasDeferred) {
+      const deferred = this.#deferred;
+      this.#deferred = new AsyncDisposableStack();
+      this.#hasDeferred = false;
+      await deferred.disposeAsync().catch(throwFirstError);
+    }
     if (this.isKept) process.stderr.write(`The data and the logs are in ${this.folder}.\n`);
     else rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
   }
@@ -63,5 +70,7 @@ export async function withBed<Result>(name: string, work: (bed: Bed) => Promise<
 }
 
 function interrupt(): void {
-  void closeAll([...inUse].reverse().map((bed) => () => bed.close())).finally(() => process.exit(INTERRUPTED));
+  const beds = new AsyncDisposableStack();
+  for (const bed of inUse) beds.defer(() => bed.close());
+  void beds.disposeAsync().finally(() => process.exit(INTERRUPTED));
 }

@@ -3,24 +3,19 @@ const DAY_MS = 86_400_000;
 /** Returns the first time after a given one, or null if there is none. */
 export type TimeAfter = (time: number) => number | null;
 
-const formats = new Map<string, Intl.DateTimeFormat>();
+const resolvedZones = new Map<string, string>();
 
 /**
  * The clocks of a time zone. An instant is in epoch milliseconds. A wall time is what the clocks show, written as the
  * instant at which clocks in UTC show the same. The class assumes that no zone changes its offset twice within two days.
  */
 export class ZoneClock {
-  readonly #format: Intl.DateTimeFormat;
+  /** The zone that the name stands for. */
+  readonly resolved: string;
 
   /** @throws RangeError for an unknown zone */
   constructor(timeZone: string) {
-    this.#format = formats.get(timeZone) ?? new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
-    formats.set(timeZone, this.#format);
-  }
-
-  /** The zone that the name stands for. */
-  get resolved(): string {
-    return this.#format.resolvedOptions().timeZone;
+    this.resolved = resolvedZones.getOrInsertComputed(timeZone, resolveZone);
   }
 
   wallTimeAt(instant: number): number {
@@ -31,7 +26,7 @@ export class ZoneClock {
   describe(instant: number): string {
     const wall = new Date(this.wallTimeAt(instant));
     const time = wall.toISOString().slice(0, 19).replace('T', ' ');
-    return `${wall.toUTCString().slice(0, 3)} ${time} ${this.#offsetText(instant)}`;
+    return `${wall.toUTCString().slice(0, 3)} ${time} ${this.#at(instant).offset}`;
   }
 
   /**
@@ -64,24 +59,21 @@ export class ZoneClock {
 
   /** Finds the first instant with another offset than `from` has, up to `to`. */
   #findChange(from: number, to: number): number | undefined {
-    const offset = this.#offsetAt(from);
-    if (this.#offsetAt(to) === offset) return undefined;
-    let [before, after] = [from, to];
-    while (after - before > 1) {
-      const middle = Math.floor((before + after) / 2);
-      if (this.#offsetAt(middle) === offset) before = middle;
-      else after = middle;
-    }
-    return after;
+    const change = this.#at(from).getTimeZoneTransition('next')?.epochMilliseconds;
+    return change !== undefined && change <= to ? change : undefined;
   }
 
   #offsetAt(instant: number): number {
-    const text = this.#offsetText(instant);
-    const [hours = 0, minutes = 0, seconds = 0] = text.slice(1).split(':').map(Number);
-    return (text.startsWith('+') ? 1_000 : -1_000) * (3_600 * hours + 60 * minutes + seconds);
+    return this.#at(instant).offsetNanoseconds / 1_000_000;
   }
 
-  #offsetText(instant: number): string {
-    return this.#format.format(instant).split('GMT')[1] || '+00:00';
+  #at(instant: number): Temporal.ZonedDateTime {
+    return Temporal.Instant.fromEpochMilliseconds(Math.trunc(instant)).toZonedDateTimeISO(this.resolved);
   }
+}
+
+/** `Intl` resolves abbreviations such as `PST`, which Temporal does not know. @throws RangeError for an unknown zone */
+function resolveZone(name: string): string {
+  const { timeZone } = new Intl.DateTimeFormat('en-US', { timeZone: name }).resolvedOptions();
+  return new Temporal.ZonedDateTime(0n, timeZone).timeZoneId;
 }

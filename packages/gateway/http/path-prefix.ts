@@ -39,7 +39,7 @@ export interface PathPrefix {
 
 export function createPathPrefix({ configured, proxies, routes, logger }: PathPrefixOptions): PathPrefix {
   const isTrusted = proxyaddr.compile(proxies);
-  const leading = new RegExp(`^(https?://[^/?]+)?${configured.replaceAll(/[.+]/g, '\\$&')}(?:/|(?=\\?|$))`);
+  const leading = new RegExp(`^(https?://[^/?]+)?${RegExp.escape(configured)}(?:/|(?=\\?|$))`);
   let checked: { routes: unknown; clashes: boolean } | undefined;
 
   /**

@@ -81,6 +81,6 @@ export class Acceptances {
 
 /** In a path, `.*` stands for any key of an object, so that the file need not name ids. */
 function toPattern(difference: string): RegExp {
-  const literals = difference.split('.*').map((text) => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+  const literals = difference.split('.*').map((text) => RegExp.escape(text));
   return new RegExp(`^${literals.join('\\..+')}$`, 's');
 }

@@ -1,5 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { closeAll, type Closing } from '@tradewind/chassis/close-all.ts';
+import { throwFirstError } from '@tradewind/chassis/disposal.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { signCallers, verifyCallers } from '@tradewind/chassis/http/caller-proof.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';
@@ -47,14 +47,15 @@ export async function startProcess(simulation: Simulation, members: Members, rep
   const [{ process: first }] = [...members.values()] as [RunningService];
   const services = [...members.keys()].flatMap((name) => simulation.declarationOf(name, first.version) ?? []);
   const replicas = simulation.oneDatabase ? joinReplicas(simulation, first) : undefined;
-  const [calls, closing] = [createDirectCalls(), [] as Closing];
+  const calls = createDirectCalls();
+  const cleanup = new AsyncDisposableStack();
   const built = await buildProcess({
     form: replicas ? { type: 'one-database', replicas } : { type: 'pod' },
     services,
     clock: first.clock,
     replaceProcess,
-    closing,
-    openAdapters: async (shared) => new Adapters(simulation, members, { ...shared, replicas, calls, closing }),
+    cleanup,
+    openAdapters: async (shared) => new Adapters(simulation, members, { ...shared, replicas, calls, cleanup }),
   });
   // The streams of hints end with their process, as its sockets would.
   first.atEnd(() => built.services.forEach(({ service }) => service.interruptWaits?.()));
@@ -65,8 +66,9 @@ export async function startProcess(simulation: Simulation, members: Members, rep
     return calls.expose(service, withHealth(handler, service), runtime);
   });
   if (built.gateway) handlers.set(GATEWAY, withHealth(built.gateway.handler, built.gateway));
-  const stop = () => closeAll([() => built.finishCalls(CALLS_WITHIN_MS), built.stop, ...closing.toReversed()]);
-  return { handlers, stop };
+  cleanup.defer(built.stop);
+  cleanup.defer(() => built.finishCalls(CALLS_WITHIN_MS));
+  return { handlers, stop: () => cleanup.disposeAsync().catch(throwFirstError) };
 }
 
 /** Opens the session of a process on one database, and polls for the other processes until it ends. */
@@ -82,7 +84,7 @@ function joinReplicas({ sessions, activeFaults, system }: Simulation, process: S
 interface Shared extends ProcessPorts {
   replicas: Replicas | undefined;
   calls: ReturnType<typeof createDirectCalls>;
-  closing: Closing;
+  cleanup: AsyncDisposableStack;
 }
 
 /** The simulation's `ProcessAdapters`. */
@@ -124,7 +126,7 @@ class Adapters {
       reportBug: (subject, error) =>
         simulation.breaches.push({ invariant: 'no-internal-error', subject, detail: errorMessage(error) }),
     });
-    if (ports.store) this.#shared.closing.push((await registerProcess(declared, ports.store, runtime, false)).close);
+    if (ports.store) this.#shared.cleanup.defer((await registerProcess(declared, ports.store, runtime, false)).close);
     return { declared, runtime, ports, settings: simulation.settingsOf(name, process.version) };
   }
 

@@ -26,7 +26,7 @@ import type { Log } from '@tradewind/log/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { openStoppable, type Closing } from '@tradewind/chassis/close-all.ts';
+import { openStoppable } from '@tradewind/chassis/disposal.ts';
 import { requireDatabaseUrl } from '../running-system/brokers.ts';
 import type { Environment } from '../running-system/local-config.ts';
 import { createAdminHandler } from './admin.ts';
@@ -57,7 +57,7 @@ export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
   /** Is called once if a call of a worker hangs. */
   replaceProcess?: ReplaceProcess | undefined;
   /** Opens the way by which services are called. Default: directly. */
-  openCalls?: ((closing: Closing) => ServiceCalls) | undefined;
+  openCalls?: ((cleanup: AsyncDisposableStack) => ServiceCalls) | undefined;
   /** The adapters that an application brings for some ports. */
   adapters?: StorageOptions['adapters'];
   /** Set if other processes run the same services on the same database. */
@@ -71,18 +71,18 @@ export type Assembly = Awaited<ReturnType<typeof assemble>>;
 
 /** Starts all services of a system, and its gateway, in this process. The caller decides how requests reach the gateway. */
 export function assemble(options: AssemblyOptions) {
-  return openStoppable(async (closing) => {
+  return openStoppable(async (cleanup) => {
     const { system, logger } = options;
     for (const warning of listWarnings(options)) logger.warn({ code: 'declaration-doubtful' }, warning);
     await upgrade(options);
-    const { built, brokers, calls, levels } = await build(options, closing);
+    const { built, brokers, calls, levels } = await build(options, cleanup);
     const { services, gateway, wake, finishCalls } = built;
     await built.start(logger, ({ service, createHandler, runtime }) =>
       calls.expose(service, withHealth(createHandler(), service), runtime),
     );
-    closing.push(built.stop);
+    cleanup.defer(built.stop);
 
-    await startRetention(options, services, { ...brokers, logger, wake }, closing);
+    await startRetention(options, services, { ...brokers, logger, wake }, cleanup);
     const served = [...services, { service: gateway, metrics: gateway.metrics }];
     return {
       gateway,
@@ -101,7 +101,7 @@ async function upgrade(options: AssemblyOptions): Promise<void> {
   // The brokers come first, since an earlier release can take no work without them.
   const names = ['brokers', ...system.services.flatMap((each) => accessOf(each).databases['DATABASE_URL'] ?? [])];
   const rehearse = async () => {
-    const { stop } = await openStoppable((closing) => build({ ...options, metrics: new Registry() }, closing, true));
+    const { stop } = await openStoppable((cleanup) => build({ ...options, metrics: new Registry() }, cleanup, true));
     await stop();
     await beforeFence?.();
   };
@@ -114,14 +114,14 @@ async function upgrade(options: AssemblyOptions): Promise<void> {
 }
 
 /** Opens the adapters, and creates the services and the gateway. It starts none of them. */
-async function build(options: AssemblyOptions, closing: Closing, isRehearsal = false) {
+async function build(options: AssemblyOptions, cleanup: AsyncDisposableStack, isRehearsal = false) {
   const { system, services = system.services, env, logger, metrics, amongOthers, collect } = options;
   const replicas = amongOthers?.replicas;
-  const createGateway = prepareGateway(options, closing);
+  const createGateway = prepareGateway(options, cleanup);
   const sharesCommits = readConfig(z.object(sharingConfig), env).SHARED_COMMITS === 'on';
   const ofRuntimes = { clock: systemClock, logger, env, holder: replicas?.holder, ...(collect && { collect }) };
-  const runtimes = createRuntimes(ofRuntimes, closing);
-  const calls = (options.openCalls ?? createDirectCalls)(closing);
+  const runtimes = createRuntimes(ofRuntimes, cleanup);
+  const calls = (options.openCalls ?? createDirectCalls)(cleanup);
   // On one database two services are opened at a time, since each may take a connection beside the pool.
   const inTurn = limitOpenings(replicas ? 2 : services.length);
   const built = await buildProcess({
@@ -131,21 +131,21 @@ async function build(options: AssemblyOptions, closing: Closing, isRehearsal = f
     services,
     clock: systemClock,
     replaceProcess: options.replaceProcess,
-    closing,
+    cleanup,
     async openAdapters(ports) {
-      const brokers = await openBrokers({ ...options, ...ports }, closing);
+      const brokers = await openBrokers({ ...options, ...ports }, cleanup);
       const shared = { ...options, ...brokers, calls, isRehearsal };
       return {
         brokers,
         openService: (declared: DeclaredService, { clock, wakeup }: ProcessPorts) =>
           inTurn(async () =>
-            openService(declared, await runtimes.open(declared.name, clock), { ...shared, wakeup }, closing),
+            openService(declared, await runtimes.open(declared.name, clock), { ...shared, wakeup }, cleanup),
           ),
         async openGateway({ clock, wakeup }: ProcessPorts) {
           const runtime = await runtimes.open('gateway', clock);
           return createGateway({ http: calls.openClient(runtime), wakeup, tasks: brokers.tasks }, runtime);
         },
-        scansOf: (opened: AssembledService[]) => openWorkScans(opened, { ...brokers, amongOthers }, closing),
+        scansOf: (opened: AssembledService[]) => openWorkScans(opened, { ...brokers, amongOthers }, cleanup),
         observeCommits: (own?: AssembledService) => (sharesCommits ? countCommits(own?.metrics ?? metrics) : undefined),
         evictAllBut: brokers.log.evictAllBut,
       };
@@ -155,7 +155,7 @@ async function build(options: AssemblyOptions, closing: Closing, isRehearsal = f
 }
 
 /** Reads the gateway's settings, before anything is opened. @returns the function that creates it */
-function prepareGateway({ system, env, tokens }: AssemblyOptions, closing: Closing) {
+function prepareGateway({ system, env, tokens }: AssemblyOptions, cleanup: AsyncDisposableStack) {
   const admission = readConfig(z.object(admissionConfig), env);
   const limits = { ...toGatewaySettings(admission), databaseWaitMs: databaseWaitOf(admission, env) };
   const starts = readStartLimits(system, env);
@@ -164,8 +164,8 @@ function prepareGateway({ system, env, tokens }: AssemblyOptions, closing: Closi
     runtime: ServiceRuntime,
   ) => {
     const upstreams = await openUpstreams(system, env, runtime);
-    closing.push(upstreams.close);
-    const settings = { ...limits, starts: { ...starts, isBehind: watchBacklog(system, tasks, closing) } };
+    cleanup.defer(upstreams.close);
+    const settings = { ...limits, starts: { ...starts, isBehind: watchBacklog(system, tasks, cleanup) } };
     return {
       ...gateway(manifestOf(system), { ...ports, tokens, upstreams }, runtime, settings),
       metrics: runtime.metrics,
@@ -191,14 +191,14 @@ async function startRetention(
   { system, databases }: AssemblyOptions,
   services: AssembledService[],
   { log, logger, wake }: { log: Log; logger: Logger; wake: () => void },
-  closing: Closing,
+  cleanup: AsyncDisposableStack,
 ): Promise<void> {
   if (!system.retention) return;
   const { startExpiry } = await import('@tradewind/upkeep/retention/schedule.ts');
   const removed = await import('../running-system/storage/removed.ts');
   const openRemoved = () => removed.openRemoved(system, () => ({ topology: 'embedded', databases }));
   const portsOf = ({ name }: DeclaredService) => ({ ...services.find(({ declared }) => declared.name === name), log });
-  closing.push(
+  cleanup.defer(
     startExpiry({
       system,
       portsOf,

@@ -1,5 +1,4 @@
 import { watchConnections } from '@tradewind/chassis/connections.ts';
-import type { Closing } from '@tradewind/chassis/close-all.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import type { ProcessPorts } from '@tradewind/host/build-process.ts';
@@ -23,14 +22,14 @@ export type Brokers = Awaited<ReturnType<typeof openBrokers>>;
 /** Opens the log and the work queue, which all services of the process share. */
 export async function openBrokers(
   { databases, clock, logger, metrics, wakeup, amongOthers: others }: BrokersOptions,
-  closing: Closing,
+  cleanup: AsyncDisposableStack,
 ) {
   // On one database the adapters share a pool, which has its own metrics.
   const watch = others ? undefined : watchConnections(metrics);
   const options = { url: requireDatabaseUrl(databases, 'brokers'), clock, random, wakeup, logger, watch };
   const open = async <Adapter extends { close(): Promise<void> }>(attempt: () => Promise<Adapter>) => {
     const adapter = await (others ? retryUntilOpen('PostgreSQL', attempt, others.retryWindow) : attempt());
-    closing.push(() => adapter.close());
+    cleanup.defer(() => adapter.close());
     return adapter;
   };
   const ofLog = others && { holder: others.replicas.holder, preconditions: [others.sameRun] };

@@ -1,4 +1,3 @@
-import type { Closing } from '@tradewind/chassis/close-all.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { accessOf } from '@tradewind/core/services/access.ts';
@@ -34,14 +33,14 @@ export async function openService(
   declared: DeclaredService,
   runtime: ServiceRuntime,
   { log, tasks, wakeup, calls, databases, env, adapters, amongOthers, isRehearsal }: Shared,
-  closing: Closing,
+  cleanup: AsyncDisposableStack,
 ) {
   const access = accessOf(declared);
   const settings = readSettings(declared, env);
   // A PostgreSQL of this process has just answered, so opening a connection to it is not retried.
   const noRetry = { ...runtime, until: 0, signal: AbortSignal.abort() };
   const resources = new ServiceResources(declared.name, runtime, amongOthers?.retryWindow ?? noRetry, wakeup);
-  closing.push(() => resources.close());
+  cleanup.defer(() => resources.close());
   const url = (variable: string) => requireDatabaseUrl(databases, access.databases[variable] ?? variable);
   const layout = readLogLayout(env) ?? (amongOthers && 'stores-if-new');
   // A commit reaches the queues only if they are in its database.

@@ -5,7 +5,6 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { openTracer, type TracerOptions } from '@tradewind/host/tracing/open-tracer.ts';
 import { Registry } from 'prom-client';
-import type { Closing } from '@tradewind/chassis/close-all.ts';
 
 type RuntimesOptions = Omit<TracerOptions, 'service' | 'metrics'> & {
   logger: Logger;
@@ -13,15 +12,13 @@ type RuntimesOptions = Omit<TracerOptions, 'service' | 'metrics'> & {
 };
 
 /** Gives the services of one process a logger, metrics and a tracer each, so that every line and span names its service. */
-export function createRuntimes({ holder, ...options }: RuntimesOptions, closing: Closing) {
+export function createRuntimes({ holder, ...options }: RuntimesOptions, cleanup: AsyncDisposableStack) {
   const { clock, logger } = options;
   const levels = new LogLevels(clock);
   levels.add('platform', logger);
   const tracers: { close(): Promise<void> }[] = [];
-  closing.push(
-    () => levels.close(),
-    async () => void (await Promise.all(tracers.map((each) => each.close()))),
-  );
+  cleanup.defer(() => levels.close());
+  cleanup.defer(async () => void (await Promise.all(tracers.map((each) => each.close()))));
   const open = async (service: string, ownClock: Clock): Promise<ServiceRuntime> => {
     const metrics = new Registry();
     const { tracer, close } = await openTracer({ ...options, service, metrics });

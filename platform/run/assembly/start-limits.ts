@@ -1,4 +1,3 @@
-import type { Closing } from '@tradewind/chassis/close-all.ts';
 import { count, readConfig } from '@tradewind/chassis/config.ts';
 import { AcceptQueue } from '@tradewind/chassis/system/accept-queue.ts';
 import { taskTopologyOf } from '@tradewind/core/services/access.ts';
@@ -25,9 +24,9 @@ export function readStartLimits({ services }: System, env: Environment): StartLi
 }
 
 /** Creates `StartLimits.isBehind`. Commands also wait for a slow provider, but that leaves the event loop idle. */
-export function watchBacklog({ services }: System, tasks: Tasks, closing: Closing): () => boolean {
+export function watchBacklog({ services }: System, tasks: Tasks, cleanup: AsyncDisposableStack): () => boolean {
   const accepts = new AcceptQueue();
-  closing.push(async () => accepts.close());
+  cleanup.defer(async () => accepts.close());
   const queues = services.flatMap((each) => taskTopologyOf(each).queues);
   let [since, isBusy] = [performance.eventLoopUtilization(), false];
   return () => {

@@ -1,4 +1,3 @@
-import type { Closing } from '@tradewind/chassis/close-all.ts';
 import { scanDatabase, type FindWork, type FoundWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import type { WorkScan } from '@tradewind/chassis/scheduler/work-scan.ts';
@@ -13,12 +12,12 @@ const SETTINGS = { plan_cache_mode: 'force_generic_plan', enable_seqscan: 'off',
 export function openWorkScans(
   services: AssembledService[],
   { log, tasks, amongOthers }: Brokers & { amongOthers: AmongOthers | undefined },
-  closing: Closing,
+  cleanup: AsyncDisposableStack,
 ): WorkScan[] {
   const stores = services.flatMap(({ pendingWork }) => pendingWork.store?.url ?? []);
   const ofBrokers = [{ work: tasks.pendingWork }, { work: log.pendingWork(stores) }];
   const sourcesOf = ({ declared, pendingWork }: AssembledService) => workSourcesOf(declared.name, pendingWork);
-  const own = openConnection(tasks.pendingWork.url, closing);
+  const own = openConnection(tasks.pendingWork.url, cleanup);
   if (amongOthers) {
     // A scan that waits for a lock must not hold up the hints, so it uses their connection only during a rest.
     const findWork: FindWork = (question) =>
@@ -27,15 +26,15 @@ export function openWorkScans(
   }
   const ofServices = services.flatMap((each) => {
     const { store, lot } = each.pendingWork;
-    const findWork = store?.findWork ?? (lot && openConnection(lot.url, closing));
+    const findWork = store?.findWork ?? (lot && openConnection(lot.url, cleanup));
     return findWork ? scanDatabase(sourcesOf(each), findWork) : [];
   });
   return [scanDatabase(ofBrokers, own), ...ofServices];
 }
 
-function openConnection(url: string, closing: Closing): FindWork {
+function openConnection(url: string, cleanup: AsyncDisposableStack): FindWork {
   const pool = new StandardPool({ url, connections: 1, settings: SETTINGS, queryTimeoutMs: 5_000 });
-  closing.push(() => pool.close());
+  cleanup.defer(() => pool.close());
   return async ({ found, values }) => {
     const { rows } = await pool.query<{ found: FoundWork[] }>({
       name: 'find-work',

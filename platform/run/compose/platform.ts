@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { LoadedSystem } from '@tradewind/core/systems/load.ts';
 import { partnersOf } from '@tradewind/core/systems/partners.ts';
 import { readPartitions } from '@tradewind/host/config.ts';
-import { closeAll } from '@tradewind/chassis/close-all.ts';
+import { throwFirstError } from '@tradewind/chassis/disposal.ts';
 import { lockDataFolder } from '../running-system/data-folder.ts';
 import { assertGatewayPortAvailable } from '../running-system/gateway-port.ts';
 import type { Platform } from '../running-system/platform.ts';
@@ -180,13 +180,16 @@ async function start(given: StartOptions): Promise<ComposePlatform> {
     admin: fleet.admin,
     personalKeys: fleet.personalKeys,
   });
+  const cleanup = new AsyncDisposableStack();
+  cleanup.defer(fleet.stop);
+  cleanup.defer(expiry.stop);
   return {
     ...fleet,
     folder,
     containers,
     project,
     async stop() {
-      await closeAll([expiry.stop, fleet.stop]).finally(end);
+      await cleanup.disposeAsync().catch(throwFirstError).finally(end);
     },
   };
 }

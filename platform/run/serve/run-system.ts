@@ -18,7 +18,7 @@ import { processConfig, readLogLayout, readPartitions } from '@tradewind/host/co
 import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { readStartLimits } from '../assembly/start-limits.ts';
-import { closeAll } from '@tradewind/chassis/close-all.ts';
+import { throwFirstError } from '@tradewind/chassis/disposal.ts';
 import type { Environment } from '../running-system/local-config.ts';
 import { answerAdminCalls } from '../running-system/one-database/admin-calls.ts';
 import { readOneDatabaseConfig } from '../running-system/one-database/config.ts';
@@ -117,8 +117,12 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
   const admin: Handler = (request) => supervisor.services?.admin(request) ?? refuse();
   answerAdminCalls(database, admin);
   let stopping: Promise<void> | undefined;
-  const stop = (usedMs = 0) =>
-    (stopping ??= closeAll([() => supervisor.stop(timeForCalls(stopWithinMs, usedMs)), () => database.close()]));
+  const stopOnce = async (usedMs: number) => {
+    await using cleanup = new AsyncDisposableStack();
+    cleanup.defer(() => database.close());
+    await supervisor.stop(timeForCalls(stopWithinMs, usedMs));
+  };
+  const stop = (usedMs = 0) => (stopping ??= stopOnce(usedMs).catch(throwFirstError));
   const { gateway: first } = await untilStarted(supervisor.start(), stop, signal);
   return {
     // The limits and the prefix depend on settings and routes alone, so those of the first start hold during a pause and after it.

@@ -16,7 +16,7 @@ import { frontOf, graceOf } from '@tradewind/gateway/express/front.ts';
 import { createTokenVerifier } from '@tradewind/gateway/tokens/system/open.ts';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
-import { closeAll, type Closing } from '@tradewind/chassis/close-all.ts';
+import { throwFirstError } from '@tradewind/chassis/disposal.ts';
 import { assertPortAvailable } from '../os/ports.ts';
 import type { Environment } from '../running-system/local-config.ts';
 import { namesProvider } from './check-variables.ts';
@@ -62,13 +62,15 @@ export async function serveSystem(system: System, env: Environment, options: Ser
   void stopRequested.then(() => (cancelLimit = clock.after(config.DRAIN_MS + config.STOP_WITHIN_MS, onOverdue)));
   let drainEndsAt = Infinity;
   void stopRequested.then(() => (drainEndsAt = clock.elapsed() + config.DRAIN_MS));
-  const closing: Closing = [() => cancelLimit(), logUncaught(logger)];
+  const cleanup = new AsyncDisposableStack();
+  cleanup.defer(() => cancelLimit());
+  cleanup.defer(logUncaught(logger));
   const metrics = new Registry();
   const own: Process = { state: 'starting' };
   const health = withFailoverGrace(healthOf(own), clock);
   try {
     const admin = await openAdminPort(own, health, config, metrics);
-    closing.push(() => admin?.stop());
+    cleanup.defer(() => admin?.stop());
     // The port may still belong to the process that this one is to replace. After the first start, it is this one's.
     const beforeFence = async () => (own.running ? undefined : assertPortAvailable(config.PORT, config.HOST));
     const running = await runSystem({
@@ -83,7 +85,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
       replaceProcess,
     });
     own.running = running;
-    closing.push(() => running.stop(clock.elapsed() - drainEndsAt));
+    cleanup.defer(() => running.stop(clock.elapsed() - drainEndsAt));
     if (signal.aborted) return;
     const front = frontOf(
       running,
@@ -97,7 +99,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
       ...graceOf(databaseWaitOf(config, env), config),
     };
     const server: ListeningServer = await listen(withHealth(running.handler, health), { ...front, ...options });
-    closing.push(() => drain(own, server, config));
+    cleanup.defer(() => drain(own, server, config));
     own.state = 'up';
     logger.info({ url: server.url, admin: admin?.url }, 'listening');
     onReady(server.url);
@@ -106,7 +108,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
-    await closeAll(closing.reverse());
+    await cleanup.disposeAsync().catch(throwFirstError);
   }
 }
 

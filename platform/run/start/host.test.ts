@@ -10,7 +10,7 @@ test('the PostgreSQL of forty services takes more connections than they keep', a
     const { depot } = await host.openDatabases(['depot']);
     expect(await sql(depot, 'show max_connections')).toEqual([{ max_connections: '740' }]);
   } finally {
-    await host.close();
+    await host.stop();
     rmSync(data, { recursive: true });
   }
 }, 60_000);

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { closeAll } from '@tradewind/chassis/close-all.ts';
+import { openStoppable } from '@tradewind/chassis/disposal.ts';
 import { lockDataFolder, type DataFolderLock } from '../running-system/data-folder.ts';
 import { assertGatewayPortAvailable } from '../running-system/gateway-port.ts';
 import { checkLeftDatabases, nameOnServer } from './postgres/left-databases.ts';
@@ -17,7 +17,7 @@ export interface Host {
    */
   openDatabases(names: string[], abandoned?: string[]): Promise<Record<string, string>>;
   announce: DataFolderLock['announce'];
-  close(): Promise<void>;
+  stop(): Promise<void>;
 }
 
 interface HostOptions {
@@ -35,12 +35,14 @@ interface HostOptions {
  * Locks a data folder, and starts its PostgreSQL.
  * @throws FolderInUse, or an Error in one line for a user.
  */
-export async function openHost({ data, system, port, services = 0, say }: HostOptions): Promise<Host> {
-  const { folder, announce, release } = lockDataFolder(data, system);
-  try {
+export function openHost({ data, system, port, services = 0, say }: HostOptions): Promise<Host> {
+  return openStoppable(async (cleanup): Promise<Omit<Host, 'stop'>> => {
+    const { folder, announce, release } = lockDataFolder(data, system);
+    cleanup.defer(release);
     await assertGatewayPortAvailable(port);
     const settings = { max_connections: String(connectionsFor(services)) };
     const postgres = await supervisePostgres({ folder: path.join(folder, 'postgres'), settings, say });
+    cleanup.defer(() => postgres.stop());
     return {
       folder,
       announce,
@@ -49,10 +51,6 @@ export async function openHost({ data, system, port, services = 0, say }: HostOp
         await postgres.createDatabases(names.map(nameOnServer));
         return Object.fromEntries(names.map((name) => [name, postgres.url(nameOnServer(name))]));
       },
-      close: () => closeAll([() => postgres.stop(), release]),
     };
-  } catch (error) {
-    release();
-    throw error;
-  }
+  });
 }

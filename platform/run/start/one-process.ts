@@ -25,7 +25,7 @@ import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { assemble } from '../assembly/assemble.ts';
 import { readStatusOf } from '../assembly/status.ts';
-import { openStoppable, type Closing } from '@tradewind/chassis/close-all.ts';
+import { openStoppable } from '@tradewind/chassis/disposal.ts';
 import { locate } from '../loader/faults/describe-fault.ts';
 import { operatorName } from '../os/operator-name.ts';
 import { requireDatabaseUrl } from '../running-system/brokers.ts';
@@ -71,7 +71,7 @@ export interface OneProcessOptions {
 
 /** Starts a system in this process, with the ports, the tokens, the log file and the console of a laptop. */
 export function startInOneProcess(options: OneProcessOptions): Promise<RunningServices> {
-  return openStoppable(async (closing) => {
+  return openStoppable(async (cleanup) => {
     let { sayFault } = options;
     const traces = new TraceStore();
     const observers = [traceLogLines({ collect: (span) => traces.add(span), clock, locate })];
@@ -79,10 +79,10 @@ export function startInOneProcess(options: OneProcessOptions): Promise<RunningSe
     const observe = (entry: LogEntry) => observers.forEach((each) => each(entry));
     const file = path.join(options.folder, 'platform.log');
     const logger = systemLogger({ level: options.logLevel ?? 'warn', file, maxFileBytes: MAX_LOG_BYTES, observe });
-    closing.push(logUncaught(logger));
-    const running = await start(options, { logger, traces }, closing);
+    cleanup.defer(logUncaught(logger));
+    const running = await start(options, { logger, traces }, cleanup);
     // Errors from work that the stop interrupts are not reported as faults.
-    closing.push(() => void (sayFault = undefined));
+    cleanup.defer(() => void (sayFault = undefined));
     return running;
   });
 }
@@ -90,7 +90,7 @@ export function startInOneProcess(options: OneProcessOptions): Promise<RunningSe
 async function start(
   options: OneProcessOptions,
   { logger, traces }: { logger: Logger; traces: TraceStore },
-  closing: Closing,
+  cleanup: AsyncDisposableStack,
 ) {
   const { system, port, adminPort = 0, folder, databases, env: given = {} } = options;
   const config = readConfig(z.object({ ...admissionConfig, ...startConfig }), given);
@@ -108,7 +108,7 @@ async function start(
   const { isDebugged, replaceProcess, plainConsole } = options;
   const ofProcess = { isDebugged, replaceProcess, ...manner };
   const starting = assemble({ system, env, databases, tokens, logger, metrics, collect, ...ofProcess });
-  closing.push(async () => (await starting.catch(() => undefined))?.stop());
+  cleanup.defer(async () => (await starting.catch(() => undefined))?.stop());
   const bundling = plainConsole && system.console === undefined ? plainConsole : bundle(system.console);
   // A bundle ends by stopping esbuild. If it outlived a failed start, it would hang the bundle of the next one.
   await Promise.allSettled([starting, bundling]);
@@ -140,9 +140,10 @@ async function start(
   });
 
   const admin = await listen(assembly.admin, { port: adminPort, clock });
-  closing.push(admin.stop);
+  cleanup.defer(admin.stop);
   const server = await listen(withHealth(gateway.handler, gateway), { ...front, port, clock });
-  closing.push(server.stop, () => gateway.interruptWaits?.());
+  cleanup.defer(server.stop);
+  cleanup.defer(() => gateway.interruptWaits?.());
   const origin: string = server.url;
   writeScrapeTargets(system, folder, [{ targets: [new URL(origin).host], labels: {} }]);
   const issue: RunningServices['token'] = (subject) => issuer.issue(subject);

@@ -4,16 +4,15 @@ import { bodyRulesOf } from '@tradewind/chassis/http/body-rules.ts';
 import { signCallers, verifyCallers } from '@tradewind/chassis/http/caller-proof.ts';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
 import type { ServiceCalls } from '@tradewind/host/calls.ts';
-import type { Closing } from '@tradewind/chassis/close-all.ts';
 
 /** Gives each service a port behind the balancer, as separate services have. Anybody can reach a port, so callers are signed. */
-export function createSocketCalls(closing: Closing): ServiceCalls {
+export function createSocketCalls(cleanup: AsyncDisposableStack): ServiceCalls {
   const secret = randomBytes(32).toString('base64url');
   const endpoints = new Map<string, { origin: string }[]>();
   return {
     openClient(runtime) {
       const client = openServicesClient({ endpointsOf: (service) => endpoints.get(service), ...runtime });
-      closing.push(() => client.close());
+      cleanup.defer(() => client.close());
       return signCallers(client, secret);
     },
     expose(service, handler, runtime) {

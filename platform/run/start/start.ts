@@ -1,4 +1,4 @@
-import { closeAll } from '@tradewind/chassis/close-all.ts';
+import { openStoppable } from '@tradewind/chassis/disposal.ts';
 import { embeddedDatabasesOf } from '../running-system/databases.ts';
 import type { Platform } from '../running-system/platform.ts';
 import { disposableDatabasesOf } from './disposable-databases.ts';
@@ -14,15 +14,14 @@ export interface EmbeddedOptions extends Omit<ServicesOptions, 'folder' | 'datab
 export async function startEmbedded({ data, ...options }: EmbeddedOptions): Promise<Platform> {
   const { system } = options;
   const services = system.services.reduce((sum, { name }) => sum + (options.replicas?.[name] ?? 1), 0);
-  const host = await openHost({ ...options, data, system: system.name, services });
-  const { folder } = host;
-  try {
+  return openStoppable(async (cleanup) => {
+    const host = await openHost({ ...options, data, system: system.name, services });
+    cleanup.defer(host.stop);
+    const { folder } = host;
     const databases = await host.openDatabases(embeddedDatabasesOf(system), disposableDatabasesOf(system));
     const running = await startServices({ ...options, folder, databases });
+    cleanup.defer(() => running.stop());
     host.announce(toAnnouncement(system, running, databases));
-    return { ...running, folder, stop: () => closeAll([() => running.stop(), () => host.close()]) };
-  } catch (error) {
-    await host.close().catch(() => undefined);
-    throw error;
-  }
+    return { ...running, folder };
+  });
 }

@@ -7,10 +7,7 @@ const LIFECYCLE_LINE = /^\s*[\d.]+ {2}\S+ +(starts|has started|has ended|is told
 
 /** Returns the lines about one saga or aggregate, with all faults; empty when the id is unknown. */
 export function traceOf(id: string, lines: readonly string[]): string[] {
-  const about = new RegExp(
-    `(?<![\\p{L}\\p{N}])${id.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&')}(?![\\p{L}\\p{N}])`,
-    'u',
-  );
+  const about = new RegExp(`(?<![\\p{L}\\p{N}])${RegExp.escape(id)}(?![\\p{L}\\p{N}])`, 'u');
   const first = lines.findIndex((line) => about.test(line));
   return first < 0
     ? []

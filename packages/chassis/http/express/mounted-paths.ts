@@ -40,6 +40,6 @@ function toPattern(path: unknown, isPrefix: boolean): RegExp {
   if (path instanceof RegExp) return path;
   if (typeof path !== 'string') return ANY_PATH; // Middleware that is mounted without a path matches every path.
   const [literal = ''] = path.split(/[:*{\\]/);
-  const start = literal.replace(/\/+$/, '').replace(/[^\w/]/g, '\\$&');
+  const start = RegExp.escape(literal.replace(/\/+$/, ''));
   return new RegExp(isPrefix || literal !== path ? `^${start}` : `^${start}/*$`, 'i');
 }

@@ -1,5 +1,6 @@
 import type { KeyStore } from '@tradewind/core/privacy/keys/port.ts';
 import type { UnservedSearch } from '@tradewind/run/running-system/undeclared/person.ts';
+import { throwFirstError } from '@tradewind/chassis/disposal.ts';
 import type { Command } from 'commander';
 import { firstLine, type CommandContext } from '../../terminal.ts';
 import { findSite } from '../recover/site.ts';
@@ -16,8 +17,6 @@ export interface Unserved {
   outOfReach: string[];
 }
 
-type Closing = (() => Promise<void> | undefined)[];
-
 /** Opens the platform's databases for as long as `work` runs. An operator who has only the gateway is told what that leaves out. */
 export async function withUnserved<Result>(
   command: Command,
@@ -25,22 +24,27 @@ export async function withUnserved<Result>(
   person: Person,
   work: (unserved: Unserved) => Promise<Result>,
 ): Promise<Result> {
-  const closing: Closing = [];
+  const cleanup = new AsyncDisposableStack();
   try {
-    return await work(await open(command, context, person, closing));
+    return await work(await open(command, context, person, cleanup));
   } finally {
-    for (const close of closing.reverse()) await close();
+    await cleanup.disposeAsync().catch(throwFirstError);
   }
 }
 
-async function open(command: Command, context: CommandContext, person: Person, closing: Closing): Promise<Unserved> {
+async function open(
+  command: Command,
+  context: CommandContext,
+  person: Person,
+  cleanup: AsyncDisposableStack,
+): Promise<Unserved> {
   const site = await findDatabases(command, context);
   if (typeof site === 'string')
     return {
       unreached: [],
       outOfReach: ['what programs and upstreams keep', `what removed services, views and tables have stored (${site})`],
     };
-  closing.push(site.close);
+  cleanup.defer(site.close);
   // These modules are slow to load, so they are imported lazily to keep `--help` fast.
   const { findUndeclared } = await import('@tradewind/run/running-system/undeclared/find.ts');
   const { describeUnreached, listOutOfReach } =
@@ -49,7 +53,7 @@ async function open(command: Command, context: CommandContext, person: Person, c
   const { openKeyStore } = await import('@tradewind/core/privacy/keys/open.ts');
   const found = await findUndeclared(site.system, site.access);
   const keys = site.personalKeys ? await openKeyStore(site.personalKeys) : undefined;
-  closing.push(() => keys?.close());
+  cleanup.defer(() => keys?.close());
   const doubtful = [...found.doubtful, ...found.others.map(({ database }) => database)];
   return {
     search: new UnservedSearch({ ...site, keys }, found, person),

@@ -129,9 +129,9 @@ async function openStopped(
   });
   try {
     const databases = await host.openDatabases(embeddedDatabasesOf(system), disposableDatabasesOf(system));
-    return { system, access: () => ({ topology: 'embedded', databases }), close: () => host.close() };
+    return { system, access: () => ({ topology: 'embedded', databases }), close: () => host.stop() };
   } catch (error) {
-    await host.close();
+    await host.stop();
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { openStoppable } from '@tradewind/chassis/disposal.ts';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
@@ -84,24 +85,20 @@ async function startProcesses(options: FleetOptions): Promise<Fleet> {
   const { system, folder, reach } = options;
   const manifest = manifestOf(system);
   const personalKeys = localKeysUrl(folder, options.env);
-  const closing: (() => Promise<void>)[] = [];
-  const stop = async (): Promise<void> => {
-    for (const close of closing.splice(0).reverse()) await close();
-  };
-  try {
+  return openStoppable(async (cleanup): Promise<Omit<Fleet, 'stop'>> => {
     const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
     const ledger = await openLedger(system, {
       ...reach,
       personalKeys,
       acknowledgementsFile: path.join(folder, ACKNOWLEDGEMENTS_FILE),
     });
-    closing.push(() => ledger.close());
+    cleanup.defer(() => ledger.close());
     const metrics = new Registry();
     const checkLedger = recordVerdicts((acknowledged) => ledger.check(acknowledged), metrics);
     const own = await serveAdmin({ unreadyReasons: () => Promise.resolve([]) }, metrics, { port: 0, clock });
-    closing.push(() => own.stop());
+    cleanup.defer(() => own.stop());
     const brokers = await openBrokers(reach);
-    closing.push(() => brokers.close());
+    cleanup.defer(() => brokers.close());
     const operator = (actor?: string) => issuer.issue({ operator: 'console', actor });
     let origin = '';
     const observer = openStatusReader(system, {
@@ -109,7 +106,7 @@ async function startProcesses(options: FleetOptions): Promise<Fleet> {
       brokers,
       gateway: async () => ({ origin, token: await operator() }),
     });
-    closing.push(() => observer.close());
+    cleanup.defer(() => observer.close());
     let services: ServiceProcess[] = [];
     const status = () => observer.status();
     const replicas = () => readReplicas(system, services);
@@ -133,16 +130,16 @@ async function startProcesses(options: FleetOptions): Promise<Fleet> {
       clock,
       mounts: (app) => mountConsole(app, files, sources, consoleSecret),
     });
-    closing.push(() => console.stop());
+    cleanup.defer(() => console.stop());
     const jwksFile = path.join(folder, 'jwks.json');
     writeFileSync(jwksFile, JSON.stringify(issuer.jwks));
     writeFileSync(path.join(folder, MANIFEST), JSON.stringify(manifest));
     services = await createProcesses(options, { jwksFile, console: console.url }, traces);
-    closing.push(() => stopAll(services));
+    cleanup.defer(() => stopAll(services));
     origin = services.find(({ service }) => service === 'gateway')?.url ?? '';
     const started = startAll(services, options.whileStarting);
     await Promise.race([started, options.stopRequested?.then(() => Promise.reject(new StartCancelled())) ?? started]);
-    closing.push(grantPauses(folder, toPausable(services, options), options.say).stop);
+    cleanup.defer(grantPauses(folder, toPausable(services, options), options.say).stop);
     writeScrapeTargets(
       system,
       folder,
@@ -159,16 +156,12 @@ async function startProcesses(options: FleetOptions): Promise<Fleet> {
       consoleSecret,
       services,
       admin: Object.fromEntries(services.map(({ name, admin }) => [name, admin])),
-      stop,
       token: (subject) => issuer.issue(subject),
       status,
       replicas,
       checkLedger,
     };
-  } catch (error) {
-    await stop().catch(() => undefined);
-    throw error;
-  }
+  });
 }
 
 /** Injects a fault into a process, or revives it. @returns false if there is no such process. */

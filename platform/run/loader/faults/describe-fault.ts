@@ -46,7 +46,7 @@ export function locate(error: unknown): string | undefined {
 
 /** Makes the paths in a text relative to the current folder. */
 export function shortenPaths(text: string): string {
-  const folder = process.cwd().replaceAll(/[^\w/]/g, '\\$&');
+  const folder = RegExp.escape(process.cwd());
   return text.replaceAll('file://', '').replaceAll(new RegExp(`(?<=^|[ '"])${folder}/`, 'g'), '');
 }
 

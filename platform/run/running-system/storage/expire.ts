@@ -8,7 +8,7 @@ import type { System } from '@tradewind/core/systems/system.ts';
 import { isBeingFilled } from '@tradewind/host/postgres/await-move.ts';
 import type { RetentionJob } from '@tradewind/upkeep/retention/job.ts';
 import { startExpiry } from '@tradewind/upkeep/retention/schedule.ts';
-import { openStoppable } from '@tradewind/chassis/close-all.ts';
+import { openStoppable } from '@tradewind/chassis/disposal.ts';
 import { openBrokers, requireDatabaseUrl } from '../brokers.ts';
 import { databasesOf } from '../databases.ts';
 import type { OwnerAccess } from '../recovery.ts';
@@ -17,22 +17,22 @@ import { openRemoved } from './removed.ts';
 
 /** Opens the job of retention for a platform that runs in other processes. It opens the personal keys only if a `closed` may need them. */
 export function openRetentionJob(system: System, accessAs: OwnerAccess, keysUrl?: string) {
-  return openStoppable(async (closing): Promise<RetentionJob> => {
+  return openStoppable(async (cleanup): Promise<RetentionJob> => {
     for (const { name, owner } of databasesOf(system))
       if (await isBeingFilled(requireDatabaseUrl(accessAs(owner).databases, name)))
         throw new Error(`nothing expires while a move is filling the database ${name}`);
     const storing = system.services.find(({ needs }) => needs.store);
     const brokers = storing && (await openBrokers(accessAs(storing.name)));
-    closing.push(async () => brokers?.close());
+    cleanup.defer(async () => brokers?.close());
     const logger = systemLogger({ level: 'warn' });
     const keys = await openKeys(system, keysUrl).catch(
       (err: unknown) => void logger.warn({ err }, 'the personal keys cannot be opened'),
     );
-    closing.push(async () => keys?.close());
+    cleanup.defer(async () => keys?.close());
     const ports = new Map<DeclaredService, ReturnType<RetentionJob['portsOf']>>();
     for (const declared of system.services) {
       const resources = createToolResources(declared.name);
-      closing.push(() => resources.close());
+      cleanup.defer(() => resources.close());
       ports.set(declared, {
         ...(await openStoredPorts({ ...declared, ports: [] }, accessAs(declared.name), {}, resources)),
         log: brokers?.log,

@@ -31,7 +31,7 @@ test('a renamed service or port is refused until its data is given up, and the w
   await host
     .openDatabases(['till', 'depot', 'brokers'])
     .then(({ till }) => sql(till, 'create table coins as select 1 as cents'))
-    .finally(() => host.close());
+    .finally(() => host.stop());
 
   await expect(run({ port: 'cash' })).rejects.toThrow(/^cash would start with an empty database.* formerly: 'till'/);
   for (let time = 0; time < 2; time += 1)

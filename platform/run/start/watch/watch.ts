@@ -93,7 +93,7 @@ class Watcher {
   async close(): Promise<void> {
     this.#stopping.abort();
     await Promise.all([this.#spare?.stop(), this.#newest?.stop(), this.#stopServing()]);
-    await this.#host?.close();
+    await this.#host?.stop();
   }
 
   #prepareSpare(): void {
