@@ -63,7 +63,7 @@ export async function openStorage(
   const { clock, logger } = resources.runtime;
   const opener = isTool ? 'tool' : 'service';
   const retry = (work: () => Promise<void>) => resources.retry('PostgreSQL', work);
-  const storage = await admit({ declared, opener, url, clock, logger, retry, servesAnyway }, () =>
+  const storage = await admit({ declared, opener, url, clock, logger, retry, servesAnyway, isAlone: embedded }, () =>
     openAdapters(declared, options, resources),
   );
   const { store } = storage;

@@ -33,6 +33,8 @@ export interface OrphanOptions {
   servesAnyway: boolean;
   /** Whether the store is to remember that this declaration has started. */
   remembers: boolean;
+  /** Whether no other process can run the service. Otherwise the last release may write further events after this check. */
+  isAlone: boolean;
 }
 
 /**
@@ -42,9 +44,9 @@ export interface OrphanOptions {
 export async function checkStoredData(
   declared: DeclaredService,
   stored: StoredData,
-  { logger, servesAnyway, remembers }: OrphanOptions,
+  { logger, servesAnyway, remembers, isAlone }: OrphanOptions,
 ): Promise<void> {
-  const ofStore = declared.needs.store ? await examineStore(declared, stored) : undefined;
+  const ofStore = declared.needs.store ? await examineStore(declared, stored, isAlone) : undefined;
   const orphans = [...(ofStore?.orphans ?? []), ...judgeViews(declared, await stored.sampleViews())];
   const harmful = orphans.find(({ harms }) => harms);
   if (harmful && !servesAnyway) throw startupErrors.error('data-orphaned', `in ${declared.name}, ${harmful.text}`);
@@ -61,18 +63,21 @@ function excuseOf(examined: { history: History } | undefined): string {
 async function examineStore(
   declared: DeclaredService,
   stored: StoredData,
+  isAlone: boolean,
 ): Promise<{ orphans: Orphan[]; history: History } | undefined> {
   const current = recordOf(declared);
   const history = parseHistory(await stored.readHistory());
   if (isSettled(history, current)) return undefined;
   const sagas = sagasOf(declared).map(storedNameOf);
+  const sample = await stored.sampleEvents([...aggregatesOf(declared).map(storedNameOf), ...sagas]);
   const orphans = judgeStore({
     declared,
     current,
     last: history?.last,
     hasRun: hasRun(history, current),
     hasRunExactly: hasRunExactly(history, current),
-    ...(await stored.sampleEvents([...aggregatesOf(declared).map(storedNameOf), ...sagas])),
+    events: sample.events,
+    isComplete: sample.isComplete && isAlone,
     openSagas: await stored.sampleOpenSagas(sagas),
   });
   return { orphans, history: withStart(history, current, orphans.length === 0) };

@@ -1,5 +1,6 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import type { Named } from '@tradewind/messages/contract.ts';
+import type { CommandType, Named } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 
 /** The customer for whom a saga acts, and the field in which an aggregate names its owner. */
@@ -8,10 +9,31 @@ export interface Owner {
   id: string;
 }
 
-/** The extension attributes of a step's command that may reach only an aggregate of the saga's owner. */
+/** The options by which a step or a reaction says whose aggregate its command may reach. */
+export interface Reach {
+  /** The field in which the aggregate must have the customer's id. */
+  owner?: string | undefined;
+  /** Says that the aggregate may be anybody's. */
+  shared?: boolean | undefined;
+}
+
+/** @throws CodedError `declaration-invalid` */
+export function checkReach(subject: string, { owner, shared }: Reach): void {
+  if (owner !== undefined && shared) refuseDeclaration(`${subject} has an owner and is shared: choose one`);
+}
+
+/** The extension attributes of a command that may reach only one customer's aggregate. */
 export interface OwnerAttributes {
   ownerfield?: string;
   ownerid?: string;
+}
+
+export function toOwnerAttributes(ownerfield: string, ownerid: unknown): OwnerAttributes | undefined {
+  return typeof ownerid === 'string' ? { ownerfield, ownerid } : undefined;
+}
+
+export function hasField({ definition }: CommandType, field: string): boolean {
+  return field in asRecord(asRecord(definition.schema)['shape']);
 }
 
 export type OwnedCommand = Named & { owner?: Owner };

@@ -2,6 +2,7 @@ import { nameOf, type CommandType, type DataOf, type EventType, type Named } fro
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { commandExchange, kebabCase, pascalCase } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
+import { checkReach, hasField } from '../commands/owner.ts';
 import { hasOwnQueue } from '../commands/queues.ts';
 import { toBeginning, type Beginning } from '../parts/beginning.ts';
 import type { Decided, NamesIn } from '../parts/own-events.ts';
@@ -24,6 +25,10 @@ interface ReactionOptions extends Pick<Beginning, 'from'> {
    * `'any'`, they may run side by side, and pass one that fails.
    */
   order?: 'stream' | 'any';
+  /** For `send`: a field of the command. The aggregate refuses the command if its state has another customer's id in that field. */
+  owner?: string;
+  /** For `send`: says that the command may reach any customer's aggregate. */
+  shared?: boolean;
 }
 
 type ToCommand<Data, Command extends CommandType> = (
@@ -52,7 +57,13 @@ interface On<Data> {
   ): Part<undefined, NamesIn<Awaited<Result>>>;
 }
 
-const OPTIONS: KnownOptions<ReactionOptions> = { name: 'plain', from: 'plain', order: 'plain' };
+const OPTIONS: KnownOptions<ReactionOptions> = {
+  name: 'plain',
+  from: 'plain',
+  order: 'plain',
+  owner: 'plain',
+  shared: 'plain',
+};
 
 /**
  * Declares a reaction to an event, which has one effect for each occurrence.
@@ -63,7 +74,8 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
   const subject = `the reaction to ${nameOf(event)}`;
   const { from = 'now', unsaid } = toBeginning(subject, options.from);
   if (options.name !== undefined) checkName(subject, options.name, MAX_NAME_LENGTH);
-  const { order = 'stream' } = options;
+  checkReach(subject, options);
+  const { order = 'stream', owner, shared } = options;
   if (order !== 'stream' && order !== 'any') refuseDeclaration(`the order of ${subject} must be 'stream' or 'any'`);
   const nameBy = (...messages: (EventType | CommandType)[]) =>
     options.name ?? messages.map(({ type, formerly = type }) => kebabCase(formerly)).join('-');
@@ -73,6 +85,8 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
     send(command, ...[toData = same]) {
       if (command?.kind !== 'command' || !hasOwnQueue(command) || typeof toData !== 'function')
         refuseDeclaration(`${subject} needs a command that has a queue, and then a function that makes its data`);
+      if (owner !== undefined && !hasField(command, owner))
+        refuseDeclaration(`${subject} has the owner ${owner}, which is not a field of ${nameOf(command)}`);
       return withWarnings(
         new Reaction<never>({
           name: nameBy(event, command),
@@ -82,12 +96,15 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
           unsaid,
           commandIn: () => command,
           toData,
+          reach: { owner, shared, declaredAt: new Error(`${subject} is declared here`) },
         }),
         doubts,
       );
     },
     run(run, workerOptions) {
       if (typeof run !== 'function') refuseDeclaration(`${subject} needs a function to run, and then its options`);
+      if (owner !== undefined)
+        refuseDeclaration(`${subject} runs a function, so its owner would guard nothing: leave it out`);
       const name = nameBy(event);
       const commandIn = (service: string) => commandFor(event, service, name);
       const own = inAnyService((service) => worker(commandIn(service), { ...workerOptions, run }));

@@ -1,5 +1,19 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { aggregate, contract, get, id, personal, post, Refusal, saga, service, system, z } from 'tradewind';
+import {
+  aggregate,
+  contract,
+  get,
+  id,
+  on,
+  personal,
+  post,
+  Refusal,
+  renamed,
+  saga,
+  service,
+  system,
+  z,
+} from 'tradewind';
 import { ending, expectLedgerToHold } from '../../../test/harness/endings.ts';
 import { SystemTestBed } from '../../../test/harness/system-test-bed.ts';
 import { assembleSystem } from '../systems/system.ts';
@@ -84,6 +98,64 @@ describe("a customer's saga", () => {
     await expectLedgerToHold(bed, guarded, declared);
   });
 
+  test.each([
+    ['ada', { owner: 'customerId' }, true],
+    ['eve', { owner: 'customerId' }, false],
+    ['eve', { shared: true }, true],
+  ])("a reaction to an event of %s with %j reaches ada's account: %s", async (customerId, options, reaches) => {
+    const toTake = (data: z.output<typeof owned>) => (data.cents === 1 ? { ...data, accountId: 'a1' } : undefined);
+    const declared = service(orders, [on(bank.Opened, options).send(bank.Take, toTake)]);
+    const atBank = await bed.start(guarded);
+    await bed.start(declared);
+    await bed.request(atBank, 'POST /accounts', { body: { accountId: 'a1', customerId: 'ada', cents: 9 } });
+    await bed.request(atBank, 'POST /accounts', { body: { accountId: 'a2', customerId, cents: 1 } });
+    await expectLedgerToHold(bed, guarded, declared);
+    expect(bed.happened('bank').includes('taken')).toBe(reaches);
+  });
+
+  test('a reaction is refused unless it says whose account it may reach', () => {
+    const services = [guarded, service(orders, [on(bank.Opened).send(bank.Take)])];
+    expect(() => assembleSystem(system('shop', { services }), services)).toThrow(
+      /the reaction opened-take sends bank.Take to any account: give it owner: 'customerId'/,
+    );
+    expect(() => on(bank.Opened, { owner: 'customerId' }).send(bank.Move)).toThrow('not a field of bank.Move');
+    expect(() => on(bank.Opened, { owner: 'customerId' }).run(() => undefined)).toThrow('would guard nothing');
+  });
+
+  test("stays kept from another's account after a release has renamed the owner's field", async () => {
+    const holder = amount.extend({ holderId: id });
+    const later = contract('bank', {
+      commands: { Open: holder, Take: holder },
+      events: { Opened: holder, Taken: amount },
+    });
+    const held = aggregate(later, 'account', {
+      id: 'accountId',
+      initial: { holderId: '' },
+      decide: { Open: later.Opened, Take: later.Taken },
+      evolve: { Opened: (_, { holderId }) => ({ holderId }) },
+    });
+    const ofBank = service(later, [held, post('/accounts', later.Open)]);
+    const atBank = await bed.start(ofBank);
+    await bed.request(atBank, 'POST /accounts', { body: { accountId: 'a1', holderId: 'ada', cents: 9 } });
+    const before = await bed.start(ordersWith(begin.wait('1m').step(bank.Take, TAKEN)));
+    await bed.request(before, 'POST /orders', {
+      body: { orderId: 'o1', accountId: 'a1', cents: 9 },
+      caller: 'customer:eve',
+    });
+    await before.stop();
+    const renamedInput = renamed(holder.extend({ orderId: id }), { holderId: 'customerId' });
+    const ordering = saga(orders, 'order', { input: renamedInput, id: 'orderId' })
+      .wait('1m')
+      .step(later.Take, { done: later.Taken, mayStay: true });
+    const after = service(orders, [get('/orders/{id}', ordering)]);
+    const atOrders = await bed.start(after);
+    await bed.clock.sleep(60_000);
+    expect(await ending(bed, atOrders, '/orders/o1')).toMatchObject({
+      detail: expect.stringMatching(/^aggregate-unknown.*holderId/),
+    });
+    await expectLedgerToHold(bed, ofBank, after);
+  });
+
   test('is not kept from an aggregate that only notes its last customer', async () => {
     const decide = { Open: bank.Opened, Take: bank.Taken, Move: bank.Taken };
     const stock = aggregate(bank, 'stock', {
@@ -153,7 +225,7 @@ describe("a customer's saga", () => {
       'an event starts it too',
       guarded,
       afterOpening.step(bank.Take, TAKEN),
-      /order starts on an event or a schedule, and its step take/,
+      /order starts on an event or a schedule, and the step take/,
     ],
   ])('is refused if %s', (...[, atBank, ordering, message]) => {
     const services = [atBank, ordersWith(ordering)];

@@ -1,6 +1,6 @@
 import type { EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import type { StepDefinition, StepFunction } from './definition.ts';
+import type { CommandStep, StepDefinition, StepFunction } from './definition.ts';
 import type { Trait } from './domain/events.ts';
 
 /** The options that make a step more than a point on a straight line, with their types removed. */
@@ -28,6 +28,15 @@ export function checkOptions(what: string, options: object, known: string): void
 /** The data of a step without `data`: the saga's input, with the fields of the item. */
 export function defaultData(input: unknown, _: unknown, { item }: { item?: unknown } = {}): unknown {
   return typeof item === 'object' ? { ...(input as object), ...item } : input;
+}
+
+/**
+ * Says who chooses the customer that a step's command names. The step's own function may name somebody else on purpose, as a
+ * transfer does. The function of a list may do that too, or pass on the items that the caller has sent, so it is unclear.
+ */
+export function chooserOf({ data, list }: Pick<CommandStep, 'data' | 'list'>): 'caller' | 'step' | 'unclear' {
+  if (data === defaultData) return 'caller';
+  return list === undefined ? 'step' : 'unclear';
 }
 
 export function functionOf(what: string, option: string, value: unknown): StepFunction<unknown> {

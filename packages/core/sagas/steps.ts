@@ -5,6 +5,7 @@ import type { CodedError } from '@tradewind/messages/errors.ts';
 import { checkFieldOfEach, checkFieldOfSome } from '@tradewind/messages/named-field.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
 import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
+import { checkReach } from '../commands/owner.ts';
 import { hasOwnQueue } from '../commands/queues.ts';
 import type { ChildStep, CommandStep, EventStep, SagaDefinition, StepDefinition, TimeStep } from './definition.ts';
 import type { Plan, StepFlow } from './domain/events.ts';
@@ -52,15 +53,11 @@ export function commandStep(saga: string, send: CommandType, options: CommandOpt
   const what = `the step ${name} of the saga ${saga}`;
   if (!(Number.isInteger(attempts) || attempts === Infinity) || attempts < 1)
     refuseDeclaration(`${what} needs one attempt or more`);
-  checkOwnership(what, options);
+  checkReach(what, options);
   const step = { reason: `${name}-rejected`, ...options, ...answersOf(what, options), name, send, attempts, data };
   const limit = { ...timeoutOf(what, timeout), declaresNoLimit: (options.attempts ?? timeout) === undefined };
   const declaredAt = new Error(`${what} is declared here`);
   return { ...step, kind: 'command', ...flowingOf(what, options), ...limit, declaredAt } as CommandStep;
-}
-
-function checkOwnership(what: string, { owner, shared }: CommandOptions): void {
-  if (owner !== undefined && shared) refuseDeclaration(`${what} has an owner and is shared: choose one`);
 }
 
 function checkCommand(saga: string, send: CommandType): void {

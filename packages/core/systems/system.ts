@@ -17,7 +17,7 @@ import type { DeclaredService } from '../services/service.ts';
 import { checkSameTenants, type Tenants } from '../tenants/tenants.ts';
 import type { StandIn } from './stand-in.ts';
 import type { Workload } from './workload.ts';
-import { checkStepOwners } from './step-owners.ts';
+import { checkSenderOwners } from './sender-owners.ts';
 
 /** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
 export interface SystemInvariant {
@@ -187,7 +187,7 @@ export function assembleSystem(
   for (const each of services) checkPartners(each, byName, external);
   checkUpstreams(declaration, [...RESERVED, ...names, ...external.keys()]);
   checkIdentify(declaration, services);
-  checkStepOwners(services);
+  checkSenderOwners(services);
   return { ...withFoldWarnings(declaration, services), services: inStartOrder(byName) };
 }
 

@@ -24,6 +24,8 @@ interface Admission {
   logger: Logger;
   /** Whether stored data that the declaration would miss is only a warning. */
   servesAnyway?: boolean;
+  /** Whether no other process can run the service meanwhile. */
+  isAlone?: boolean;
   /** Repeats `work` while the server does not answer. */
   retry(work: () => Promise<void>): Promise<void>;
 }
@@ -34,7 +36,7 @@ interface Admission {
  * @throws CodedError `database-taken` · `data-orphaned` · `server-refused` · `server-unreachable`, or what `open` throws
  */
 export async function admit<T>(admission: Admission, open: () => Promise<T>): Promise<T> {
-  const { declared, opener, clock, logger, retry, servesAnyway = false } = admission;
+  const { declared, opener, clock, logger, retry, servesAnyway = false, isAlone = false } = admission;
   if (!accessOf(declared).databases['DATABASE_URL']) return open();
   const url = admission.url('DATABASE_URL');
   const inDatabase = (work: (database: ServiceDatabase) => Promise<void>) =>
@@ -58,7 +60,7 @@ export async function admit<T>(admission: Admission, open: () => Promise<T>): Pr
       await checkRetentionStays(database);
       if (opener !== 'tool') await claimOwnership(database);
       if (opener !== 'migration')
-        await checkOrphans(database, { logger, servesAnyway, remembers: opener === 'service' });
+        await checkOrphans(database, { logger, servesAnyway, isAlone, remembers: opener === 'service' });
     }),
   );
   return opened;

@@ -31,7 +31,7 @@ export function checkAtStart(
     sampleViews: async () => listLiveRows(ports.get(viewStore) as DurableViews | undefined),
   };
   const servesAnyway = simulation.settingsOf(name, version)['ON_ORPHANED_DATA'] === 'serve';
-  return checkStoredData(declared, stored, { logger, servesAnyway, remembers: true });
+  return checkStoredData(declared, stored, { logger, servesAnyway, remembers: true, isAlone: false });
 }
 
 function toSampled({ subject, streamversion = 0, type, partitionkey, data }: Envelope): SampledEvent {

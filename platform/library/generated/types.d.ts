@@ -3193,6 +3193,10 @@ declare module 'tradewind/internal/core/reactions/on.ts' {
      * `'any'`, they may run side by side, and pass one that fails.
      */
     order?: 'stream' | 'any';
+    /** For `send`: a field of the command. The aggregate refuses the command if its state has another customer's id in that field. */
+    owner?: string;
+    /** For `send`: says that the command may reach any customer's aggregate. */
+    shared?: boolean;
   }
   type ToCommand<Data, Command extends CommandType> = (event: Data, facts: {
     time: string;
@@ -3832,12 +3836,6 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
   }, z.core.$strip>;
   /** Who has ended a step by hand, and why. */
   export type ByHand = z.infer<typeof byHandSchema>;
-  const ownerSchema: z.ZodObject<{
-    field: z.ZodString;
-    id: z.ZodString;
-  }, z.core.$strip>;
-  /** The customer for whom a saga acts, and the field that has that id. */
-  export type Owner = z.infer<typeof ownerSchema>;
   const placeSchema: z.ZodObject<{
     stream: z.ZodString;
     version: z.ZodInt;
@@ -4130,7 +4128,8 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, EarlyEvent, Owner, Parent, Place, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { Owner } from 'tradewind/internal/core/commands/owner.ts';
+  import type { ByHand, Decision, EarlyEvent, Parent, Place, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
   import type { Cancellation, DoneStep, PendingStep, Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
   export type SagaInput = 
@@ -4246,7 +4245,8 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { ByHand, Decision, EarlyEvent, Owner, Parent, Plan, Sent } from 'tradewind/internal/core/sagas/domain/events.ts';
+  import type { Owner } from 'tradewind/internal/core/commands/owner.ts';
+  import type { ByHand, Decision, EarlyEvent, Parent, Plan, Sent } from 'tradewind/internal/core/sagas/domain/events.ts';
   /**
    * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
    * name in `runtime/sagas.ts`.

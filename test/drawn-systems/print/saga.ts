@@ -139,13 +139,15 @@ class FlowPrinter {
     });
   }
 
-  /** A step must name the owner of an aggregate that only a rule guards, or if an event may have started its saga. */
+  /** A step must name the owner of an aggregate that only a rule guards, if it has a list, or if an event may have started its saga. */
   #ownership({ to, each }: Send): Options {
     const target = partNamed(this.#printer.design, to);
-    const who = target.kind === 'aggregate' ? target.access?.who : undefined;
+    if (target.kind !== 'aggregate') return { shared: this.#printer.extra('step.shared', true) };
+    const who = target.access?.who;
     const followsEvent = partsOf(this.#printer.design, 'saga').some(
       (saga) => saga.startOn ?? isScheduled(this.#printer.design, saga),
     );
+    if (each && target.id === 'customerId') return { owner: 'customerId' };
     if (who === 'rule' || (who === 'owner' && (followsEvent || each))) return { owner: 'customerId' };
     return who === 'owner' ? {} : { shared: this.#printer.extra('step.shared', true) };
   }

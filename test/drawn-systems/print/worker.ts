@@ -1,5 +1,5 @@
 import type { Calling, Reaction, Worker } from '../design/design.ts';
-import { partNamed } from '../design/lookups.ts';
+import { isPrivate, partNamed } from '../design/lookups.ts';
 import { printDenial } from './aggregate.ts';
 import { printReport } from './book.ts';
 import { code, toSource, type Options } from './code.ts';
@@ -74,13 +74,20 @@ function printQuestion(printer: Printer, { name, asks }: Worker): { declaration:
 
 export function printReaction(printer: Printer, part: Reaction): Printed {
   const { name, sends } = part;
-  const options = printer.options('on', { name: part.isNamed && name, from: part.from, order: part.order });
+  const reach = sends && reachOf(printer, sends.to);
+  const options = printer.options('on', { name: part.isNamed && name, from: part.from, order: part.order, ...reach });
   const reaction = `on(${printer.message('Did', part.on)}, ${toSource(options)})`;
   printer.used.add(sends ? 'on.send' : 'on.run');
   const effect = sends
     ? `send(${printer.message('Do', sends.to)}${sends.maps ? `, ${printMapping(name, sends.maps.skips)}` : ''})`
     : `run(async (data, context) => { ${printCall(printer, name, part)} }, ${toSource(printer.options('worker', optionsOf(printer, part)))})`;
   return { source: `const ${name} = ${reaction}.${effect};`, listed: [name] };
+}
+
+function reachOf(printer: Printer, to: string): Options {
+  const target = partNamed(printer.design, to);
+  const isOwned = target.kind === 'aggregate' && isPrivate(target.access);
+  return isOwned ? { owner: 'customerId' } : { shared: printer.extra('step.shared', true) };
 }
 
 /** Prints the function that passes an event's data on, unless it has the amount that is skipped. */

@@ -6,6 +6,7 @@ import { EventWriter } from '../../parts/own-events.ts';
 import type { PartContext } from '../../parts/part.ts';
 import type { CausedAt } from '../../retention/runtime/late-messages.ts';
 import type { BacklogAttributes, ConvertedAttribute } from '../engine-events.ts';
+import type { OwnerAttributes } from '../owner.ts';
 
 /**
  * Builds a command that no saga waits for. Its receiver handles all commands with one id once.
@@ -15,7 +16,7 @@ export function commandTask(
   context: Pick<PartContext, 'contract' | 'runtime'>,
   command: CommandType,
   data: unknown,
-  { id, attributes, ...lineage }: Lineage & { id: string; attributes?: BacklogAttributes & CausedAt },
+  { id, attributes, ...lineage }: Lineage & { id: string; attributes?: BacklogAttributes & CausedAt & OwnerAttributes },
 ): OutgoingTask {
   const message = new EventWriter(context, lineage.correlationid, lineage).message(command, data, id);
   return toTask(command, { ...message, ...attributes }, lineage.correlationid);

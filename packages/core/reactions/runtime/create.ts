@@ -1,12 +1,14 @@
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { correlationKey } from '@tradewind/log/correlation-key.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import type { BacklogAttributes } from '../../commands/engine-events.ts';
+import { toOwnerAttributes, type OwnerAttributes } from '../../commands/owner.ts';
 import type { Policy } from '../../commands/runtime/backlog/backlog.ts';
 import { streamOf, toStreamAttributes } from '../../commands/runtime/backlog/stream-place.ts';
 import { toUsualPlace, type Place, type PlacedTask } from '../../commands/runtime/backlog/turn.ts';
@@ -128,10 +130,19 @@ function commandMaker(definition: ReactionDefinition, group: string, context: Pa
     const data = checkMadeData(command, made, [event]);
     const address = addressOf(group, envelope);
     const place = findPlace(context.backlogs?.of(command.queue)?.policy, order, data, address);
-    const attributes = { ...orderOf(group, record, order, place), ...(context.retention && { causedat: time }) };
+    const owner = ownerOf(definition, data);
+    const attributes = {
+      ...orderOf(group, record, order, place),
+      ...owner,
+      ...(context.retention && { causedat: time }),
+    };
     const task = commandTask(context, sent as CommandType, data, { ...address, attributes });
     return place ? { ...task, place } : task;
   };
+}
+
+function ownerOf({ reach }: ReactionDefinition, data: unknown): OwnerAttributes | undefined {
+  return reach?.owner === undefined ? undefined : toOwnerAttributes(reach.owner, asRecord(data)[reach.owner]);
 }
 
 /**

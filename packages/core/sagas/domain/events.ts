@@ -51,9 +51,6 @@ export type ByHand = z.infer<typeof byHandSchema>;
 
 const ownerSchema = z.object({ field: z.string(), id: z.string() });
 
-/** The customer for whom a saga acts, and the field that has that id. */
-export type Owner = z.infer<typeof ownerSchema>;
-
 const placeSchema = z.object({ stream: z.string(), version: z.int() });
 
 /** Where an event stands in its stream. */

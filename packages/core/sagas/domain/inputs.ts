@@ -1,5 +1,6 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
-import type { ByHand, Decision, EarlyEvent, Owner, Parent, Place, Plan } from './events.ts';
+import type { Owner } from '../../commands/owner.ts';
+import type { ByHand, Decision, EarlyEvent, Parent, Place, Plan } from './events.ts';
 import type { Cancellation, DoneStep, PendingStep, Underway } from './state.ts';
 
 /** An input to a saga's state machine. */

@@ -30,7 +30,7 @@ export interface Evidence {
   hasRunExactly?: boolean;
   /** A sample of the events, with some of every kind of stream. Those of one stream are in order. */
   events: SampledEvent[];
-  /** Whether the sample has all events. */
+  /** Whether the sample has all events, and no process of an earlier release can add one. */
   isComplete: boolean;
   /** The first events of some sagas that have not ended. */
   openSagas: SampledEvent[];
