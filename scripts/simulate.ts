@@ -2,12 +2,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { readWholeNumber } from '@tradewind/run/os/read-whole-number.ts';
-import { scenarioNames } from '@tradewind/simulation/scenario.ts';
-import { toJson, type KeptResults } from '@tradewind/simulator/mutants/results.ts';
-import { allFound, runMutants } from '@tradewind/simulator/mutants/run-mutants.ts';
+import { toJson, type KeptResults } from '../test/planted-bugs/search/results.ts';
+import { allFound, runMutants } from '../test/planted-bugs/search/run-mutants.ts';
 import { runCommand } from '@tradewind/simulator/run-command.ts';
 import { shopFile as file } from '../services/shop/file.ts';
 import { mutants } from '../test/planted-bugs/list.ts';
+import { scenarioNames, scenarios as choices } from '../test/planted-bugs/search/scenarios.ts';
 
 /**
  * The script of `make simulate`. It exits with 0 for no breach, 1 for a breach or a planted bug that no seed found, and
@@ -52,7 +52,7 @@ try {
     if (MUTANTS) return testMutants(number('SEEDS', 800, 1));
     const { report, lines } = await runCommand({
       file,
-      scenarios,
+      scenarios: scenarios.map((name) => choices[name]),
       threads,
       seeds: SEED
         ? { seed: number('SEED', 1, 0), about: ORDER || undefined, trace: TRACE || undefined }

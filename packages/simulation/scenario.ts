@@ -59,6 +59,3 @@ export interface Scenario<P extends SeedPlan = SeedPlan> {
   /** Describes the parts of a plan other than its steps and faults. */
   describe(plan: P): string;
 }
-
-export const scenarioNames = ['platform', 'calls', 'restores'] as const;
-export type ScenarioName = (typeof scenarioNames)[number];

@@ -100,14 +100,14 @@ function findUnrepeatable(seed: number, { escapes }: SeedThread, examined: Exami
 
 async function withThreads<T>(
   count: number,
-  { file, scenarios, patches = [], release, progress }: SimulateOptions,
+  { file, scenarios, preload, release, progress }: SimulateOptions,
   work: (threads: SeedThread[]) => Promise<T>,
 ): Promise<T> {
   // V8's young generation is enlarged: the command line starts with a small one, and nearly all objects of a run are
   // short-lived.
   setFlagsFromString('--max-semi-space-size=64');
   setFlagsFromString('--min-semi-space-size=32');
-  const threads = Array.from({ length: count }, () => new SeedThread({ file, scenarios, patches, release }));
+  const threads = Array.from({ length: count }, () => new SeedThread({ file, scenarios, preload, release }));
   try {
     return await work(threads);
   } finally {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { asyncApiOf } from '@tradewind/core/systems/documents/asyncapi.ts';
 import { messageSchemasOf } from '@tradewind/core/systems/documents/message-schemas.ts';
-import type { KeptResults } from '@tradewind/simulator/mutants/results.ts';
+import type { KeptResults } from '../../test/planted-bugs/search/results.ts';
 import { mutants } from '../../test/planted-bugs/list.ts';
 import { catalogues, problems } from './catalogues.ts';
 import { configurationPage } from './configuration.ts';

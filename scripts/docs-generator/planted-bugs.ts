@@ -1,5 +1,5 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
-import { describeInvariants, type KeptResults } from '@tradewind/simulator/mutants/results.ts';
+import type { Mutant } from '../../test/planted-bugs/search/mutant.ts';
+import { describeInvariants, type KeptResults } from '../../test/planted-bugs/search/results.ts';
 import { table } from './table.ts';
 
 /** Generates docs/evidence/planted-bugs.md, which lists the bugs that the simulation has found. */

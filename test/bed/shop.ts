@@ -1,6 +1,6 @@
 import type { ComposeOptions, ComposePlatform } from '@tradewind/run/compose/platform.ts';
 import { docker } from '@tradewind/run/compose/servers/docker.ts';
-import { findFreeServerPorts } from '@tradewind/run/compose/servers/free-ports.ts';
+import { findFreeServerPorts } from '../brokers/free-ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { patchSources } from '@tradewind/simulator/threads/patch-sources.ts';
+import { patchSources } from '../planted-bugs/search/patch-sources.ts';
 import * as fc from 'fast-check';
 import { harmfulRepairs } from '../planted-bugs/repairs.ts';
 import { wrongEndings } from '../planted-bugs/retention.ts';

@@ -1,4 +1,4 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant } from './search/mutant.ts';
 
 const system = 'test/systems/club/system.ts';
 

@@ -1,4 +1,4 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant } from './search/mutant.ts';
 
 /** Returns a function that plants a bug in a file of `packages`. The ferry line finds it sooner than the shop. */
 const inFile =

@@ -1,4 +1,4 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant } from './search/mutant.ts';
 import { automationBugs } from './automation.ts';
 import { byHandBugs } from './by-hand.ts';
 import { callBugs } from './calls.ts';

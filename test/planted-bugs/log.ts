@@ -1,4 +1,4 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant } from './search/mutant.ts';
 
 /** Planted bugs in the log, which must keep each key in order and give each partition one reader. */
 export const logBugs: Mutant[] = [

@@ -1,4 +1,4 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant } from './search/mutant.ts';
 
 /** Planted bugs in message handling, which must take effect once and acknowledge only when that is safe. */
 export const messageBugs: Mutant[] = [

@@ -1,4 +1,4 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant } from './search/mutant.ts';
 
 const relay = 'packages/event-store/relay/worker.ts';
 const passes = 'packages/event-store/relay/passes.ts';

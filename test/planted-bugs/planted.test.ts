@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { applyPatch } from '@tradewind/simulator/mutants/apply-patch.ts';
+import { applyPatch } from './search/apply-patch.ts';
 import { shopFile as file } from '../../services/shop/file.ts';
 import { mutants } from './list.ts';
 import { harmfulRepairs } from './repairs.ts';
-import { allFound, runMutants } from '@tradewind/simulator/mutants/run-mutants.ts';
+import { allFound, runMutants } from './search/run-mutants.ts';
 
 const root = new URL('../../', import.meta.url);
 

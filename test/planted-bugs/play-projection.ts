@@ -1,4 +1,4 @@
-import { patchSources } from '@tradewind/simulator/threads/patch-sources.ts';
+import { patchSources } from './search/patch-sources.ts';
 import { projectionBugs } from './tables.ts';
 
 // Plays the bookshop's projection from the log of seed 1, with the planted bug that the argument names.

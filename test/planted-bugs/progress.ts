@@ -1,4 +1,4 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant } from './search/mutant.ts';
 
 const hotel = 'examples/hotel/system.ts';
 const pier = 'test/systems/pier/system.ts';

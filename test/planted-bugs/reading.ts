@@ -1,4 +1,4 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant } from './search/mutant.ts';
 
 const reads = 'services/order-history/http/read-order.ts';
 /** The shop's views give the same rows if events come twice. The ferry line has one that counts. */

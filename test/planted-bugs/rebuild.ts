@@ -1,4 +1,4 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant } from './search/mutant.ts';
 
 const rebuildState = 'packages/core/views/rebuild/state.ts';
 const generations = 'packages/core/views/rebuild/generations.ts';

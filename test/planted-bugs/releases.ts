@@ -1,8 +1,8 @@
 import { cpSync, mkdtempSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { applyPatch } from '@tradewind/simulator/mutants/apply-patch.ts';
-import type { Patch } from '@tradewind/simulator/mutants/mutant.ts';
+import { applyPatch } from './search/apply-patch.ts';
+import type { Patch } from './search/mutant.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const patch = (file: string, find: string, replace: string): Patch => ({ file, find, replace });

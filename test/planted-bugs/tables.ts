@@ -1,4 +1,4 @@
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant } from './search/mutant.ts';
 
 /** Planted bugs in the commit of a step that writes the user's tables. */
 export const stepBugs: Mutant[] = [

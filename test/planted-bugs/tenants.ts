@@ -1,4 +1,4 @@
-import type { Mutant, Patch } from '@tradewind/simulator/mutants/mutant.ts';
+import type { Mutant, Patch } from './search/mutant.ts';
 
 const leak = (name: string, description: string, ...patches: Patch[]): Mutant => ({
   name,

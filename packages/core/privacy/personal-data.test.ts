@@ -9,6 +9,7 @@ import { createPlan } from '@tradewind/simulation/plan/plan.ts';
 import { runSimulation } from '@tradewind/simulation/run-simulation.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
 import { runCommand } from '@tradewind/simulator/run-command.ts';
+import { planting } from '../../../test/planted-bugs/search/patch-sources.ts';
 import { check } from '@tradewind/upkeep/ledger/check.ts';
 import { memorySources } from '@tradewind/upkeep/ledger/memory/sources.ts';
 import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
@@ -358,9 +359,9 @@ test('the simulation finds a planted bug: a process that learns of an erasure ke
   const { lines } = await runCommand({
     file: path.join(import.meta.dirname, '../../../test/systems/sample-clinic.ts'),
     scenarios: ['platform'],
-    patches: [
+    preload: planting([
       { file: 'packages/core/privacy/keyring.ts', find: 'if (!this.#erased.has(subject)) this.forget();', replace: '' },
-    ],
+    ]),
     seeds: { from: 1, count: 5 },
     threads: 1,
     progress: createProgress({ write: () => undefined }),

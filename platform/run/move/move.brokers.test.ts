@@ -17,7 +17,7 @@ import { POISON } from '../../../test/systems/sample-clinic.ts';
 import { composeProjectOf, startCompose, withComposeServers } from '../compose/platform.ts';
 import type { ComposeOptions, ComposePlatform } from '../compose/platform.ts';
 import { composeDown } from '../compose/servers/docker.ts';
-import { findFreeServerPorts } from '../compose/servers/free-ports.ts';
+import { findFreeServerPorts } from '../../../test/brokers/free-ports.ts';
 import { composeOwnerAccess } from '../compose/servers/owner-access.ts';
 import { findFreePorts } from '../os/ports.ts';
 import { databasesOf } from '../running-system/databases.ts';

@@ -32,12 +32,12 @@ export class SeedSummary {
 
   add(results: ScenarioResult[]): void {
     this.seeds += 1;
-    for (const { scenario, outcome, cpuMs } of results) {
+    for (const { scenario, outcome, cpuMs, playsSystem } of results) {
       const { counts, faults, simulatedMs, drainedMs, hash } = outcome;
       outcome.warnings?.forEach((warning) => this.warnings.add(warning));
       this.stoodInFor ??= outcome.stoodInFor;
       outcome.unplayed?.forEach((code) => this.unplayed.add(code));
-      if (scenario !== 'calls') this.#cpuMs += cpuMs;
+      if (playsSystem) this.#cpuMs += cpuMs;
       for (const [what, count] of Object.entries({ ...counts, [`${scenario} faults`]: sum(Object.values(faults)) }))
         append(this.#counts, what, count);
       for (const [kind, times] of Object.entries(faults)) append(this.#byKind, kind, times);

@@ -1,24 +1,27 @@
 import { describeFault, DescribedFault } from '@tradewind/run/loader/faults/describe-fault.ts';
 import type { LoadOptions } from '@tradewind/run/loader/load-system.ts';
-import type { Scenario, ScenarioName } from '@tradewind/simulation/scenario.ts';
+import type { Scenario } from '@tradewind/simulation/scenario.ts';
 import type { SimulatedSystem } from '@tradewind/simulation/simulated-system.ts';
 import { acceptOldVersion, withNewPaths, type OldVersion } from '../old-version.ts';
-import type { Release } from './messages.ts';
+import type { Release, ScenarioChoice } from './messages.ts';
 
 export interface LoadedScenario {
-  name: ScenarioName;
+  name: string;
   scenario: Scenario;
   system?: SimulatedSystem;
   old?: OldVersion;
 }
 
 /**
- * Loads a scenario and its modules lazily, so that a thread can patch the sources first.
+ * Loads a scenario and its modules lazily, so that a thread can run its preload first.
  * @throws Error in one line, with file and line where they are known.
  */
-export async function loadScenario(name: ScenarioName, file: string, release?: Release): Promise<LoadedScenario> {
-  if (name === 'calls')
-    return { name, scenario: (await import('@tradewind/simulation/calls/run-calls.ts')).callsScenario };
+export async function loadScenario(choice: ScenarioChoice, file: string, release?: Release): Promise<LoadedScenario> {
+  if (typeof choice === 'object') {
+    const { scenario } = (await import(choice.url)) as { scenario: Scenario };
+    return { name: choice.name, scenario };
+  }
+  const name = choice;
   if (release) {
     const { releaseScenario } = await import('@tradewind/simulation/releases/scenario.ts');
     const { old, ...rules } = release;

@@ -1,9 +1,8 @@
 import type { OutlastedOutage } from '@tradewind/core/sagas/outages.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import type { ReleaseRules } from '@tradewind/simulation/releases/plan.ts';
-import type { ScenarioName, SeedOutcome } from '@tradewind/simulation/scenario.ts';
+import type { SeedOutcome } from '@tradewind/simulation/scenario.ts';
 import type { StoryLine } from '@tradewind/simulation/story/story.ts';
-import type { Patch } from '../mutants/mutant.ts';
 import type { OldVersion } from '../old-version.ts';
 import type { Escape } from './real-world.ts';
 
@@ -12,27 +11,37 @@ export interface Release extends ReleaseRules {
   old: OldVersion;
 }
 
+/** A scenario of the declared system, or one that needs no system: the export `scenario` of the module at `url`. */
+export type ScenarioChoice = 'platform' | 'restores' | { name: string; url: string };
+
+/** A module whose export `preload` a thread calls with `data`, before the thread loads its scenarios. */
+export interface Preload {
+  url: string;
+  data: unknown;
+}
+
 /** The data that a simulation thread is started with. */
 export interface ThreadSetup {
   /** The file that declares the system. */
   file: string;
   /** The scenarios that the thread plays for each seed. */
-  scenarios: readonly ScenarioName[];
-  /** The patches of a planted bug, applied to the sources before they are loaded. */
-  patches?: readonly Patch[];
+  scenarios: readonly ScenarioChoice[];
+  preload?: Preload | undefined;
   release?: Release | undefined;
 }
 
 /** A thread's result for one scenario of a seed. */
 export interface ScenarioResult {
-  scenario: ScenarioName;
+  scenario: string;
   outcome: SeedOutcome;
   cpuMs: number;
+  /** False for a scenario that needs no system. */
+  playsSystem: boolean;
 }
 
 /** One scenario of a seed, played twice with its trace. */
 export interface Examined {
-  scenario: ScenarioName;
+  scenario: string;
   outcome: SeedOutcome;
   /** The first line at which the two runs' stories differ, as each run has it. */
   differs?: [string, string];

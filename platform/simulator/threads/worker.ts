@@ -4,17 +4,16 @@ import { describeFault } from '@tradewind/run/loader/faults/describe-fault.ts';
 import { acceptUserModules } from '@tradewind/run/loader/user-modules.ts';
 import type { SeedOutcome, SeedPlan } from '@tradewind/simulation/scenario.ts';
 import type { LoadedScenario } from './load-scenario.ts';
-import type { JobRequest, Jobs, ThreadMessage, ThreadSetup } from './messages.ts';
-import { patchSources } from './patch-sources.ts';
+import type { JobRequest, Jobs, Preload, ThreadMessage, ThreadSetup } from './messages.ts';
 import { RealWorld } from './real-world.ts';
 
 const STACK_FRAMES = 20;
-const { file, scenarios, patches = [], release } = workerData as ThreadSetup;
+const { file, scenarios, preload, release } = workerData as ThreadSetup;
 const post = (message: ThreadMessage): void => parentPort?.postMessage(message);
 const unhandled: unknown[] = [];
 
 acceptUserModules();
-const checkPatches = patchSources(patches);
+const afterLoading = preload && (await runPreload(preload));
 const world = new RealWorld();
 const { loadScenario } = await import('./load-scenario.ts');
 const loaded: LoadedScenario[] = [];
@@ -32,7 +31,12 @@ const jobs: Jobs = {
       const before = process.threadCpuUsage();
       const outcome = await run(each, each.scenario.createPlan(seed));
       const { user, system } = process.threadCpuUsage(before);
-      results.push({ scenario: each.name, outcome, cpuMs: (user + system) / 1_000 });
+      results.push({
+        scenario: each.name,
+        outcome,
+        cpuMs: (user + system) / 1_000,
+        playsSystem: each.system !== undefined,
+      });
     }
     return results;
   },
@@ -55,8 +59,8 @@ const jobs: Jobs = {
 };
 
 try {
-  for (const name of scenarios) loaded.push(await loadScenario(name, file, release));
-  checkPatches();
+  for (const choice of scenarios) loaded.push(await loadScenario(choice, file, release));
+  afterLoading?.();
   world.isLoading = false;
   process.on('unhandledRejection', (error) => unhandled.push(error));
   parentPort?.on('message', ({ job, input }: JobRequest) => {
@@ -67,6 +71,12 @@ try {
   });
 } catch (error) {
   post({ type: 'refused', message: (error as Error).message });
+}
+
+/** @returns the preload's own check, which runs once the scenarios are loaded */
+async function runPreload({ url, data }: Preload): Promise<() => void> {
+  const module = (await import(url)) as { preload(data: unknown): () => void };
+  return module.preload(data);
 }
 
 async function run(

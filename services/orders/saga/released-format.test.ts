@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { everyStep, sagaStep } from '@tradewind/contracts/saga-events.ts';
-import { engine, firstInput, type SagaEvent } from '@tradewind/core/sagas/domain/events.ts';
+import { engine, type SagaEvent } from '@tradewind/core/sagas/domain/events.ts';
 import { toReleasedReason } from '../domain/cancel-reason.ts';
 import { releasedFormat } from './released-format.ts';
 import { orderSaga } from './saga.ts';
@@ -9,6 +9,7 @@ import { orderSaga } from './saga.ts';
 const orderId = 'o1';
 const total = { amount: 1000, currency: 'EUR' };
 const terms = { orderId, customerId: 'c1', paymentMethod: 'card', total, lines: [{ productId: 'p1', quantity: 2 }] };
+const input = { type: 'tradewind.engine.saga-input.v1', data: terms };
 const plan = {
   steps: [['reserve-credit'], ['reserve-stock'], ['take-payment']],
   afterwards: [['use-credit', 'sell-stock']],
@@ -17,7 +18,7 @@ const plan = {
 const step = 'refund-payment';
 
 test.each<[SagaEvent, ReturnType<(typeof orders.events)[keyof typeof orders.events]>]>([
-  [engine.SagaStarted({ input: firstInput(terms), plan }), orders.SagaStarted(terms)],
+  [engine.SagaStarted({ input, plan }), orders.SagaStarted(terms)],
   [engine.SagaStepDone({ step }), orders.SagaStepDone({ orderId, step })],
   [engine.SagaStepResent({ step, attempt: 2 }), orders.SagaStepResent({ orderId, step, attempt: 2 })],
   [
@@ -40,7 +41,7 @@ test('the saga knows every released step, in the order by which order-history te
 });
 
 test('another step is stored in the events of the engine, beside released ones that fit their schemas', () => {
-  const started = engine.SagaStarted({ input: firstInput(terms), plan: { ...plan, steps: [['wrap'], ...plan.steps] } });
+  const started = engine.SagaStarted({ input, plan: { ...plan, steps: [['wrap'], ...plan.steps] } });
   const done = engine.SagaStepDone({ step: 'wrap' });
   const compensating = engine.SagaCompensating({ reason: 'fraud', steps: ['release-credit', 'unwrap'] });
   expect([started, done, compensating].map((event) => releasedFormat.write(event, orderId))).toEqual([

@@ -10,7 +10,7 @@ import type { Log } from '@tradewind/log/port.ts';
 import { startCompose, type ComposePlatform } from '@tradewind/run/compose/platform.ts';
 import { createServerAccess, type ServerAccess } from '@tradewind/run/compose/servers/access.ts';
 import { docker } from '@tradewind/run/compose/servers/docker.ts';
-import { findFreeServerPorts } from '@tradewind/run/compose/servers/free-ports.ts';
+import { findFreeServerPorts } from '../../../test/brokers/free-ports.ts';
 import { generateServerFiles } from '@tradewind/run/compose/servers/generate.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';

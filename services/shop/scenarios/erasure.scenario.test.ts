@@ -10,7 +10,7 @@ import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts
 import { startCompose, type ComposePlatform } from '@tradewind/run/compose/platform.ts';
 import { createServerAccess } from '@tradewind/run/compose/servers/access.ts';
 import { openPasswords } from '@tradewind/run/compose/servers/accounts.ts';
-import { findFreeServerPorts } from '@tradewind/run/compose/servers/free-ports.ts';
+import { findFreeServerPorts } from '../../../test/brokers/free-ports.ts';
 import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
 import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
 import type { Platform } from '@tradewind/run/running-system/platform.ts';

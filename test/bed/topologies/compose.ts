@@ -10,7 +10,7 @@ import {
   type ComposeProject,
   type ServerPorts,
 } from '@tradewind/run/compose/servers/docker.ts';
-import { findFreeServerPorts } from '@tradewind/run/compose/servers/free-ports.ts';
+import { findFreeServerPorts } from '../../brokers/free-ports.ts';
 import type { Launched } from '@tradewind/run/os/launch.ts';
 import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { isProcessAlive } from '@tradewind/run/os/process-alive.ts';

@@ -179,8 +179,3 @@ export function endedByHand({ type, data }: EngineEvent): (ByHand & { step: stri
 export function isKeptEvent({ type }: { type: string }): boolean {
   return type.startsWith(`${engine.events.SagaEventKept.definition.type}.`);
 }
-
-/** Wraps data as version 1 of a saga's input, for a custom format that reads it from its own event. */
-export function firstInput(data: unknown): z.infer<typeof wireMessage> {
-  return { type: 'tradewind.engine.saga-input.v1', data };
-}

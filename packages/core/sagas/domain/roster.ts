@@ -36,11 +36,6 @@ export function isInputKnown(roster: Roster, saga: string, version: number): boo
   return abilitiesIn(roster, saga).every(({ inputVersion }) => inputVersion >= version);
 }
 
-/** Whether every process that has a saga knows this step of it. */
-export function isStepKnown(roster: Roster, saga: string, step: string): boolean {
-  return abilitiesIn(roster, saga).every(({ knows }) => knows.includes(step));
-}
-
 /** Returns the steps of a plan, and their compensations. */
 export function stepsOf({ steps, afterwards, undo }: Plan): string[] {
   return ([] as string[]).concat(...steps, ...afterwards, Object.values(undo));

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { fold } from '@tradewind/messages/decider.ts';
 import { needsInbox } from './duplicates.ts';
-import { engine, firstInput, type Plan, type EngineEvent } from './events.ts';
+import { engine, type Plan, type EngineEvent } from './events.ts';
 import { absent, evolve, pendingSteps, underway, type PendingStep, type SagaState } from './state.ts';
 import { transition, type SagaInput, type StepRule, type Transition } from './transition.ts';
 
@@ -23,7 +23,8 @@ const rules: Record<string, StepRule> = {
 const ruleOf = (step: string) => rules[step] ?? command(step);
 const trip: Plan = { steps: [['flight'], ['room', 'car'], ['check'], ['pay']], afterwards: [['ticket', 'mail']], undo };
 
-const start = (plan = trip): SagaInput => ({ type: 'start', input: firstInput({}), plan });
+const input = { type: 'tradewind.engine.saga-input.v1', data: {} };
+const start = (plan = trip): SagaInput => ({ type: 'start', input, plan });
 const done = (...steps: string[]): SagaInput[] => steps.map((step) => ({ type: 'done', step }));
 const rejected = (step: string, resumed?: number): SagaInput => ({ type: 'rejected', step, detail: 'no', resumed });
 const expire = (steps: PendingStep[]): SagaInput => ({
@@ -292,7 +293,7 @@ function answerTo(answers: PendingStep, kind: string): Message {
 }
 
 const anyEvent: fc.Arbitrary<EngineEvent> = fc.oneof(
-  anyPlan.map((plan) => engine.SagaStarted({ input: firstInput({}), plan })),
+  anyPlan.map((plan) => engine.SagaStarted({ input, plan })),
   anyStep.map((step) => engine.SagaStepDone({ step })),
   anyStep.map((step) => engine.SagaStepResent({ step, attempt: 2 })),
   fc.array(anyStep, { maxLength: 3 }).map((steps) => engine.SagaCompensating({ reason: 'x', steps })),

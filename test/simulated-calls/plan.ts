@@ -1,7 +1,7 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { strategyNames, type StrategyName } from '@tradewind/balancer/strategies/strategy.ts';
-import { between, chance, oneOf, shuffle, swarm, weighted } from '../plan/draw.ts';
+import { between, chance, oneOf, shuffle, swarm, weighted } from '@tradewind/simulation/plan/draw.ts';
 
 /** A burst of calls that one process makes without waiting for the responses. */
 export interface CallBurst {

@@ -1,9 +1,10 @@
 import path from 'node:path';
 import { forEachConcurrently } from '@tradewind/client/for-each-concurrently.ts';
-import { scenarioNames, type ScenarioName } from '@tradewind/simulation/scenario.ts';
-import { SEED_TIMEOUT_MS, SeedThread } from '../threads/seed-thread.ts';
+import { SEED_TIMEOUT_MS, SeedThread } from '@tradewind/simulator/threads/seed-thread.ts';
 import type { Mutant } from './mutant.ts';
+import { planting } from './patch-sources.ts';
 import { describeInvariants, type MutantResult } from './results.ts';
+import { scenarioNames, scenarios as choices, type ScenarioName } from './scenarios.ts';
 
 const ROOT = path.join(import.meta.dirname, '../../..');
 
@@ -115,7 +116,10 @@ async function testMutant(
     old: { file: path.join(ROOT, mutant.release.old), root: ROOT, newRoot: ROOT },
     order: [],
   };
-  const thread = new SeedThread({ file: played, patches, release, scenarios: [scenarioOf(mutant)] }, timeoutMs);
+  const thread = new SeedThread(
+    { file: played, preload: planting(patches), release, scenarios: [choices[scenarioOf(mutant)]] },
+    timeoutMs,
+  );
   try {
     for (let seed = first; seed <= last; seed += 1) {
       const breaches = (await thread.play(seed)).flatMap(({ outcome }) => outcome.breaches);

@@ -1,4 +1,4 @@
-import type { ScenarioName } from '@tradewind/simulation/scenario.ts';
+import type { ScenarioName } from './scenarios.ts';
 
 /** A text replacement in a real source file, which plants a bug. */
 export interface Patch {

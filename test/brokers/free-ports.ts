@@ -1,5 +1,5 @@
-import { findFreePorts } from '../../os/ports.ts';
-import type { ServerPorts } from './docker.ts';
+import { findFreePorts } from '@tradewind/run/os/ports.ts';
+import type { ServerPorts } from '@tradewind/run/compose/servers/docker.ts';
 
 /** Ports that were free a moment ago, to run several projects side by side. */
 export async function findFreeServerPorts(): Promise<ServerPorts> {

@@ -1,4 +1,4 @@
-import type { CallRule, ObservedCall } from './observed.ts';
+import type { CallRule, ObservedCall } from '@tradewind/simulation/checks/calls/observed.ts';
 
 export interface BreakerRuleOptions {
   windowMs: number;

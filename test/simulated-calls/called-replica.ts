@@ -1,7 +1,7 @@
 import { withHealth } from '@tradewind/chassis/http/health.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
-import type { Host } from '../network/exchange.ts';
-import { SimulatedProcess, type Machine, type ProcessEnvironment } from '../runtime/process.ts';
+import type { Host } from '@tradewind/simulation/network/exchange.ts';
+import { SimulatedProcess, type Machine, type ProcessEnvironment } from '@tradewind/simulation/runtime/process.ts';
 import type { CallFault } from './plan.ts';
 
 /** How long a replica keeps serving after it was told to stop, while it reports that it is not ready. */

@@ -1,11 +1,11 @@
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
-import type { Breach } from '../checks/breach.ts';
-import { ActiveFaults } from '../faults/active-faults.ts';
-import type { Scenario, SeedOutcome } from '../scenario.ts';
-import { SimulatedProcess, type ProcessEnvironment } from '../runtime/process.ts';
-import { faultSource, Trace } from '../runtime/trace.ts';
-import { Scheduler } from '../time/scheduler.ts';
+import type { Breach } from '@tradewind/simulation/checks/breach.ts';
+import { ActiveFaults } from '@tradewind/simulation/faults/active-faults.ts';
+import type { Scenario, SeedOutcome } from '@tradewind/simulation/scenario.ts';
+import { SimulatedProcess, type ProcessEnvironment } from '@tradewind/simulation/runtime/process.ts';
+import { faultSource, Trace } from '@tradewind/simulation/runtime/trace.ts';
+import { Scheduler } from '@tradewind/simulation/time/scheduler.ts';
 import { CalledReplica } from './called-replica.ts';
 import { openCaller } from './caller.ts';
 import { createCallsPlan, type CallBurst, type CallsPlan } from './plan.ts';
@@ -14,7 +14,7 @@ import { createCallsPlan, type CallBurst, type CallsPlan } from './plan.ts';
 const END_MS = 20_000;
 
 /** A simulation of only the callers and replicas of one service, without the rest of the platform. */
-export const callsScenario: Scenario<CallsPlan> = {
+export const scenario: Scenario<CallsPlan> = {
   createPlan: createCallsPlan,
   run: runCalls,
   describe: ({ replicas, callers, strategy, limit }) => JSON.stringify({ replicas, callers, strategy, limit }),

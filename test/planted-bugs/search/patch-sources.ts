@@ -1,8 +1,16 @@
 import { registerHooks } from 'node:module';
-import type { Patch } from '../mutants/mutant.ts';
-import { applyPatch } from '../mutants/apply-patch.ts';
+import type { Preload } from '@tradewind/simulator/threads/messages.ts';
+import type { Patch } from './mutant.ts';
+import { applyPatch } from './apply-patch.ts';
 
 const root = new URL('../../../', import.meta.url);
+
+/** Returns the preload with which a simulation thread loads patched sources. */
+export function planting(patches: readonly Patch[]): Preload {
+  return { url: import.meta.url, data: patches };
+}
+
+export { patchSources as preload };
 
 /**
  * Makes this thread load patched sources from now on. Modules that it has loaded before stay unpatched.

@@ -2,11 +2,12 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { createProgress } from '@tradewind/client/progress.ts';
-import type { ScenarioName } from '@tradewind/simulation/scenario.ts';
 import { tellStory } from '@tradewind/simulation/story/story.ts';
-import type { Patch } from './mutants/mutant.ts';
-import { runCommand } from './run-command.ts';
-import { loadScenario } from './threads/load-scenario.ts';
+import type { Patch } from './search/mutant.ts';
+import { runCommand } from '@tradewind/simulator/run-command.ts';
+import { loadScenario } from '@tradewind/simulator/threads/load-scenario.ts';
+import type { ScenarioChoice } from '@tradewind/simulator/threads/messages.ts';
+import { planting } from './search/patch-sources.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const inFile = (name: string) => (find: string, replace: string) => ({ file: `examples/hotel/${name}`, find, replace });
@@ -18,11 +19,11 @@ const TELLS_ALL = process.env['STORIES'] === '1';
 const CHARGE = 'const accepted = await use(bank).charge({ key, bookingId, card });';
 const PAYS_ONCE = 'a guest pays once for a confirmed booking, and for no other';
 
-async function simulateHotel(patches: Patch[], count: number, scenario: ScenarioName = 'platform') {
+async function simulateHotel(patches: Patch[], count: number, scenario: ScenarioChoice = 'platform') {
   const { report, lines } = await runCommand({
     file: path.join(ROOT, 'examples/hotel/system.ts'),
     scenarios: [scenario],
-    patches,
+    preload: planting(patches),
     seeds: { from: 1, count },
     threads: 1,
     progress: createProgress({ write: () => undefined }),
