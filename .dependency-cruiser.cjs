@@ -41,9 +41,6 @@ const RUN = [
 ].map((name) => `platform/run/${name}`);
 const UPKEEP = ['evolution', 'ledger', 'recovery', 'retention'].map((name) => `packages/upkeep/${name}`);
 
-/** The list of what runs each kind of part, and the file through which the declarations call that code. */
-const JOINT = '^packages/core/(services/runtime|parts)/engine\\.ts$';
-
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 
 /** Makes a rule for each folder of a list: its source must not import a later one. A test may. */
@@ -53,7 +50,7 @@ function forbidUpwards(name, folders, to = {}) {
     .map((folder, index) =>
       forbid(
         name,
-        { path: `^${folder}/`, pathNot: [TESTS, TEMPLATE, JOINT] },
+        { path: `^${folder}/`, pathNot: [TESTS, TEMPLATE] },
         { path: `^(${folders.slice(index + 1).join('|')})/`, ...to },
       ),
     );
@@ -75,12 +72,12 @@ function listBorrowedByPackages() {
  */
 module.exports = {
   forbidden: [
-    forbid('no-circles', {}, { circular: true, viaOnly: { pathNot: JOINT } }),
-    // So `import 'tradewind'` loads no runtime.
+    forbid('no-circles', {}, { circular: true }),
+    // So `import 'tradewind'` loads no runtime. A port may import its adapter when it is opened.
     forbid(
       'declarations-import-no-runtime',
-      { path: '^packages/core/[^/]+/[^/]+$', pathNot: [TESTS, JOINT, '^packages/core/feed/'] },
-      { path: '^packages/core/.*/runtime/', dependencyTypesNot: ['type-only'] },
+      { path: '^packages/core/[^/]+/[^/]+$', pathNot: [TESTS, '^packages/core/feed/'] },
+      { path: '^packages/core/.*/runtime/', dependencyTypesNot: ['type-only', 'dynamic-import'] },
     ),
     ...forbidUpwards('workspaces-have-an-order', WORKSPACES),
     ...forbidUpwards('folders-have-an-order', CORE, { dependencyTypesNot: ['type-only'] }),

@@ -5,7 +5,7 @@ import { listenErrors } from '@tradewind/chassis/http/express/listen.ts';
 import { generalProblems, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { moveErrors } from '@tradewind/core/commands/runtime/moved-steps.ts';
 import { privacyErrors } from '@tradewind/core/privacy/errors.ts';
-import { programErrors } from '@tradewind/core/programs/runtime/errors.ts';
+import { programErrors } from '@tradewind/core/programs/reading/errors.ts';
 import { questionErrors } from '@tradewind/core/questions/runtime/errors.ts';
 import { sagaErrors } from '@tradewind/core/sagas/errors.ts';
 import { sagaProblems } from '@tradewind/core/sagas/routes/problems.ts';

@@ -60,16 +60,16 @@ test("a plain node loads the shop's services, which a system names by their sour
   expect(evaluate('shop.mjs', program)).toBe(6);
 });
 
-test("the import loads no engine, and a part's create loads it when it is called", () => {
+test('the import and a declaration load no runtime', () => {
   const program = `
     const loaded = [];
     require('node:module').registerHooks({ load: (url, context, next) => (loaded.push(url), next(url, context)) });
-    const hasEngine = () => loaded.some((url) => /packages.core.[a-z]+.runtime./.test(url));
+    const hasRuntime = () => loaded.some((url) => /packages.core.[a-z]+.runtime./.test(url));
     const { answer, contract, z } = require('tradewind');
     const { Price } = contract('shows', { questions: { Price: { question: z.object({}), answer: z.int() } } });
     const part = answer(Price, { run: () => 1 });
-    console.log(JSON.stringify([hasEngine(), part.create({}).routes[0].path, hasEngine()]));`;
-  expect(evaluate('create.cjs', program)).toEqual([false, '/questions/shows.Price', true]);
+    console.log(JSON.stringify([part.kind, hasRuntime()]));`;
+  expect(evaluate('create.cjs', program)).toEqual(['answer', false]);
 });
 
 test.each([

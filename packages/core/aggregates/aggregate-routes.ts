@@ -3,9 +3,9 @@ import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
 import type { RunningAggregate } from '../commands/execution.ts';
 import { checkExposure } from '../http/exposure.ts';
 import { checkOwner, type RouteSpec } from '../http/route.ts';
+import type { Served } from '../http/served.ts';
 import { checkShown } from '../http/shown-fields.ts';
 import { idParam } from '../http/write-request.ts';
-import { engine } from '../parts/engine.ts';
 import type { Part } from '../parts/part.ts';
 import type { AggregateRules } from '../state/fold.ts';
 
@@ -14,8 +14,22 @@ export interface AggregatePart extends Part<RunningAggregate> {
   readonly commands: readonly CommandType[];
 }
 
+export interface StateRoutePart extends Part<undefined, never> {
+  readonly kind: 'state-route';
+  readonly aggregate: AggregatePart;
+  readonly route: RouteSpec;
+  readonly param: ReturnType<typeof idParam>;
+  /** The fields of the aggregate's initial state. */
+  readonly fields: string[];
+}
+
+export interface CommandRoutePart extends Part<undefined, never> {
+  readonly kind: 'command-route';
+  readonly serves: Served<CommandType>;
+}
+
 /** Declares the `GET` route that returns an aggregate's current state from its store. */
-export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): Part<undefined, never> {
+export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): StateRoutePart {
   const { name } = aggregate.rules;
   const param = idParam(route);
   checkOwner(route, ...ownedFieldsOf(aggregate.rules));
@@ -23,15 +37,18 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
   checkShown(route, fields, `the initial state of a ${name}`);
   checkExposure(route, { method: 'GET', reach: `every ${name}`, shows: fields });
   return {
-    kind: 'route',
+    kind: 'state-route',
     uses: [aggregate],
     readsOwned: route.owner,
-    create: (context) => engine().createStateRoute({ aggregate, route, param, fields }, context),
+    aggregate,
+    route,
+    param,
+    fields,
   };
 }
 
 /** Declares the `POST` route that hands a command to its aggregate, and responds with the resulting events. */
-export function commandRoute(command: CommandType, route: RouteSpec): Part<undefined, never> {
+export function commandRoute(command: CommandType, route: RouteSpec): CommandRoutePart {
   const takes = Object.keys(asRecord(asRecord(command.definition.schema)['shape']));
   const reach = `whatever ${nameOf(command)} names`;
   checkExposure(route, {
@@ -42,9 +59,8 @@ export function commandRoute(command: CommandType, route: RouteSpec): Part<undef
     shownOf: `the events that ${nameOf(command)} causes`,
   });
   return {
-    kind: 'route',
+    kind: 'command-route',
     serves: { action: 'send', target: command, route },
-    create: (context) => engine().createCommandRoute(command, route, context),
   };
 }
 

@@ -8,7 +8,6 @@ import type { RunningAggregate } from '../commands/execution.ts';
 import { CommandKept } from '../commands/engine-events.ts';
 import { toHandling } from '../commands/handling.ts';
 import type { Readable } from '../http/route.ts';
-import { engine } from '../parts/engine.ts';
 import type { Decided, NamesIn } from '../parts/own-events.ts';
 import type { Part } from '../parts/part.ts';
 import { toStoredName, type Renamable } from '../parts/stored-names.ts';
@@ -178,7 +177,6 @@ export function aggregate<
     uses: queued.length > 0 ? [dispatcher] : [],
     needs: () => ({ handles: queued, streams: storedAs, publishes: queued.length > 0 ? [CommandKept] : [] }),
     warnings: () => [...doubts, ...[describeUnstorable(rules, rules.initial) ?? []].flat()],
-    create: (context) => engine().createAggregate<State>(declared, context),
     get: (route) => readAggregateRoute(declared, route),
   };
   return declared;

@@ -1,12 +1,10 @@
-import { engine } from '../parts/engine.ts';
 import type { Part } from '../parts/part.ts';
 import { CommandAnswered } from './engine-events.ts';
 import { commandSettings } from './handler.ts';
 
 /** The part that all aggregates, workers and webhooks of a service share. It gives each command one effect. */
 export const dispatcher: Part<unknown, never> = {
-  kind: 'guard', // Stored records of parts have this name.
+  kind: 'guard',
   uses: [commandSettings],
   needs: () => ({ store: true, publishes: [CommandAnswered] }),
-  create: (context) => engine().createDispatcher(context),
 };

@@ -6,10 +6,7 @@ import { messageErrors } from '@tradewind/messages/errors.ts';
 import { reviewOptions } from '@tradewind/messages/options.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { describeUnknownField, findUnknownField } from '@tradewind/messages/unknown-field.ts';
-import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
 import { CommandKept, type ConvertedAttribute } from '../commands/engine-events.ts';
-import type { Withdrawal } from '../commands/withdrawal.ts';
-import { engine } from '../parts/engine.ts';
 import type { Part, PartContext } from '../parts/part.ts';
 import { settings } from '../parts/settings.ts';
 
@@ -38,6 +35,13 @@ export type Handle<Command extends CommandType> = (
   envelope: Envelope,
 ) => Promise<unknown>;
 
+export interface HandlerPart<Command extends CommandType = CommandType> extends Part<undefined> {
+  readonly kind: 'handler';
+  readonly commands: readonly Command[];
+  /** The user's option `create`. */
+  createHandle(context: PartContext): Handle<Command>;
+}
+
 /**
  * Declares a hand-written command handler. Unlike an aggregate or a worker, it must itself handle duplicate commands,
  * and commands that arrive after their compensation.
@@ -47,33 +51,15 @@ export function handler<Command extends CommandType>(
   { uses = [], create, ...others }: { uses?: readonly Part[]; create(context: PartContext): Handle<Command> },
 ): Part<undefined> {
   const doubts = reviewOptions('a handler', others, { uses: 'plain', create: 'plain' });
-  return {
+  const part: HandlerPart<Command> = {
     kind: 'handler',
     uses: [commandSettings, ...uses],
     needs: () => ({ handles: commands, publishes: [CommandKept] }),
     warnings: () => doubts,
-    create(context) {
-      const handle = create(context);
-      return {
-        start: () => consumeCommands(context, commands, handle),
-        // A recovered event has its command's id but not its type, so the id is marked as handled on every queue.
-        recovery: {
-          implied: (_, { commandId: messageId }) =>
-            messageId === undefined ? {} : { inbox: commands.map(({ queue }) => ({ consumer: queue, messageId })) },
-        },
-      };
-    },
+    commands,
+    createHandle: create,
   };
-}
-
-/** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
-export function consumeCommands<Command extends CommandType>(
-  context: PartContext,
-  commands: readonly Command[],
-  handle: Handle<Command>,
-  withdrawals?: { record?(withdrawal: Withdrawal): Promise<void>; covers?(delivery: Delivery): Promise<boolean> },
-): Promise<Consumer[]> {
-  return engine().consumeCommands(context, commands, handle, withdrawals);
+  return part;
 }
 
 /**

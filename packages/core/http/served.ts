@@ -4,10 +4,10 @@ import type { RouteSpec } from './spec.ts';
 export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals' | 'query';
 
 /** Says what a declared route serves. */
-export interface Served {
+export interface Served<Target extends object = object> {
   action: RouteAction;
   /** The saga, command, query, view or totals. */
-  target: object;
+  target: Target;
   route: RouteSpec;
   /** For `get`: the path parameter that holds the row's key. */
   keyParam?: string | undefined;

@@ -1,7 +1,6 @@
 import { mayNameHeader } from '@tradewind/chassis/http/named-headers.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
-import { engine } from '../parts/engine.ts';
 import type { Part } from '../parts/part.ts';
 import type { Lookups, Usable } from '../routes/own-route-types.ts';
 import { partsOf, unplayedIn } from '../routes/own-route.ts';
@@ -72,7 +71,6 @@ export function identify<
     uses: uses.flatMap(partsOf),
     unplayed: unplayedIn(uses),
     warnings: () => doubts,
-    create: (context) => engine().createIdentify(definition, context),
   };
 }
 

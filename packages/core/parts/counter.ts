@@ -3,7 +3,6 @@ import { nameOf, type DataOf, type EventType } from '@tradewind/messages/contrac
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions } from '@tradewind/messages/options.ts';
 import { refuseAndGoOn } from '@tradewind/messages/refusals.ts';
-import { engine } from './engine.ts';
 import type { Part } from './part.ts';
 
 export interface CounterDefinition {
@@ -12,6 +11,11 @@ export interface CounterDefinition {
   help: string;
   /** The label, and each value that it can have. */
   label: { name: string; values: string[] } | undefined;
+}
+
+export interface CounterPart extends Part<undefined, never> {
+  readonly kind: 'counter';
+  readonly definition: CounterDefinition;
 }
 
 const METRIC_NAME = /^[a-z][a-z0-9_]*$/i;
@@ -34,7 +38,7 @@ export function counter<Event extends EventType>(
   const doubts = reviewOptions(subject, options, { help: 'plain', by: 'plain' });
   const { help = `Events ${nameOf(event)}.`, by } = options;
   const label = by === undefined ? undefined : { name: by, values: valuesOf(subject, event, by) };
-  return {
+  const part: CounterPart = {
     kind: 'counter',
     name,
     needs: ({ service }) =>
@@ -42,8 +46,9 @@ export function counter<Event extends EventType>(
         ? {}
         : refuseDeclaration(`${subject} belongs into ${event.service}, which has its event`),
     warnings: () => doubts,
-    create: (context) => engine().createCounter({ name, event, help, label }, context),
+    definition: { name, event, help, label },
   };
+  return part;
 }
 
 /** Each value of a label is a time series of its own, so there must be few. */

@@ -26,6 +26,7 @@ import type { Folds } from '../retention/expires-with.ts';
 import type { Expiries } from '../retention/history.ts';
 import type { Tenants } from '../tenants/tenants.ts';
 import type { WatchCall } from '../workers/limits.ts';
+import type { DeclaredKind, HandWrittenKind } from './kinds.ts';
 import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
 import type { NearStore, SagaDirectory } from './runtime/saga-directory.ts';
@@ -104,8 +105,8 @@ export const NEEDS: KnownOptions<Needs> = {
  * `Value` is what other parts get from `context.use`. `Emits` names the events of the contract that it can publish.
  */
 export interface Part<Value = unknown, Emits extends string = string> {
-  /** The kind of part, such as `saga`, for tools. A hand-written part has `custom`. */
-  readonly kind: string;
+  /** The kind of part, such as `saga`. The runtime chooses the code that runs the part by it. */
+  readonly kind: DeclaredKind | HandWrittenKind;
   /** The part's name, unique among the service's parts of the same kind. */
   readonly name?: string;
   /** The name in the part's streams, rows or database, if that is not `name`. The option `formerly` sets it. */
@@ -139,8 +140,10 @@ export interface Part<Value = unknown, Emits extends string = string> {
   readonly unplayed?: string | undefined;
   /** Describes a saga, view, schedule or reaction for the console's diagrams. */
   outline?(contract: Contract): PartOutline;
-  /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
-  create(context: PartContext): CreatedPart<Value>;
+  /** Instantiates a hand-written part, once in each process. It must not do I/O: that begins in `start`. */
+  create?(context: PartContext): CreatedPart<Value>;
+  /** A phantom field that is never set. It only carries the type `Value`. */
+  readonly provides?: Value;
   /** A phantom field that is never set. It only carries the type `Emits`. */
   readonly emits?: Emits;
 }

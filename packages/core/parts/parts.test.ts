@@ -89,7 +89,7 @@ test.each<[string, (options: object) => Part, object]>([
   for (const roles of [['customer'], ['operator', 'clerk'], []]) {
     expect(() => declare({ roles, ...fields })).toThrow(`shared: true if each caller may reach ${reach}`);
     expect(() => declare({ roles, shared: 'no', ...fields })).toThrow('whose data it reaches');
-    expect(declare({ roles, shared: true, ...fields }).kind).toBe('route');
+    expect(declare({ roles, shared: true, ...fields }).kind).toMatch(/-route$/);
   }
   for (const option of Object.keys(fields))
     expect(() => declare({ owner: 'riderId', ...fields, [option]: undefined })).toThrow(`, or ${option}: 'all'`);

@@ -34,7 +34,6 @@ export function port<Adapter>(name: string, definition: PortDefinition<Adapter>)
     storedAs: toStoredName('port', name, definition),
     simulate: (context) => definition.simulate({ ...context, deliver: context?.deliver ?? noGateway }),
     warnings: () => doubts,
-    create: () => ({}),
   };
 }
 

@@ -5,7 +5,6 @@ import { checkFieldOfSome, mayHaveField } from '@tradewind/messages/named-field.
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { hasOwnQueue } from '../commands/queues.ts';
 import { toHandling } from '../commands/handling.ts';
-import { engine } from '../parts/engine.ts';
 import type { Part } from '../parts/part.ts';
 import { port } from '../parts/port.ts';
 import { settings } from '../parts/settings.ts';
@@ -16,6 +15,7 @@ import { webhook } from '../webhooks/webhook.ts';
 import { worker } from '../workers/worker.ts';
 import { PROGRAM_OPTIONS, programSettings, toProgram, type Program, type ProgramOptions } from './program.ts';
 import { eventsPathOf, isSignature, sign, SIGNATURE_HEADER, type RemoteClient } from './protocol.ts';
+import { readOwnEvent } from './reading/events.ts';
 
 type RemoteOptions = ProgramOptions &
   Remote['calls'] &
@@ -58,7 +58,10 @@ export function remote(contract: Contract, options: RemoteOptions = {}): Declare
   const variables = settings(programSettings(program));
   const client = port<RemoteClient>(name, {
     uses: [variables],
-    open: ({ use, runtime }) => engine().openRemote(contract, program, use(variables), runtime),
+    async open({ use, runtime }) {
+      const { openRemote } = await import('./runtime/open.ts');
+      return openRemote(contract, program, use(variables), runtime);
+    },
     simulate: () => ({ perform: needsStandIn, ask: needsStandIn }),
   });
   const parts: Part[] = [
@@ -98,7 +101,7 @@ function ownEvents(contract: Contract, program: Program, rules: { key: string; h
       const secret = use(variables)[program.secretVariable];
       if (!secret || !isSignature(headers[SIGNATURE_HEADER], sign(secret, body)))
         throw new Error(`the body is not signed with ${program.secretVariable}`);
-      return engine().readOwnEvent(contract, body, rules);
+      return readOwnEvent(contract, body, rules);
     },
     id: ({ id }) => id,
     tenant: ({ tenant }) => tenant ?? '',

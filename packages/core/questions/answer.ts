@@ -4,7 +4,6 @@ import { reviewOptions } from '@tradewind/messages/options.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
 import { z } from 'zod';
 import { isAggregate, type Aggregate } from '../aggregates/aggregate.ts';
-import { engine } from '../parts/engine.ts';
 import type { Part, PartContext } from '../parts/part.ts';
 import { readStreamId } from '../parts/stream-id.ts';
 import { isolate } from '../state/isolation.ts';
@@ -14,6 +13,12 @@ interface AnswerDefinition<Question, Answer> {
   uses?: readonly Part[];
   /** Returns the answer, or throws a `Refusal`. It may run several times for one question, so it must change nothing. */
   run(question: Question, context: Pick<PartContext, 'use' | 'runtime'>): Answer | Promise<Answer>;
+}
+
+export interface AnswerPart extends Part<undefined, never> {
+  readonly kind: 'answer';
+  readonly asked: QuestionType;
+  readonly run: AnswerDefinition<unknown, unknown>['run'];
 }
 
 type FromState = (state: unknown, question: unknown) => unknown;
@@ -36,7 +41,7 @@ export function answer(
   asked: QuestionType,
   source: AnswerDefinition<unknown, unknown> | Aggregate,
   fromState?: FromState,
-): Part<undefined> {
+): AnswerPart {
   if (asked?.kind !== 'question') refuseDeclaration('answer needs a question of a contract first');
   const {
     uses = [],
@@ -50,9 +55,8 @@ export function answer(
     uses,
     needs: () => ({ answers: [asked] }),
     warnings: () => doubts,
-    create: ({ use, runtime }) => ({
-      routes: [engine().createAnswerRoute(asked, (question) => run(question, { use, runtime }))],
-    }),
+    asked,
+    run,
   };
 }
 

@@ -3,8 +3,16 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import { reviewOptions } from '@tradewind/messages/options.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
-import { engine } from '../parts/engine.ts';
 import type { Part } from '../parts/part.ts';
+
+export interface AskPart<Question = unknown, Answer = unknown> extends Part<
+  (question: Question) => Promise<Answer>,
+  never
+> {
+  readonly kind: 'ask';
+  readonly asked: QuestionType<Question, Answer>;
+  readonly timeoutMs: number;
+}
 
 /**
  * Declares that a service asks a question of another. A part that `uses` the result gets the function that asks. That
@@ -20,14 +28,16 @@ export function ask<Question, Answer>(
   if (asked?.kind !== 'question') refuseDeclaration('ask needs a question of a contract, as in ask(shows.Price)');
   const timeoutMs = toMilliseconds(timeout, `the timeout of the question ${nameOf(asked)}`);
   const doubts = reviewOptions(`the question ${nameOf(asked)}`, others, { timeout: 'plain' });
-  return {
-    kind: 'question',
+  const part: AskPart<Question, Answer> = {
+    kind: 'ask',
     needs({ service }) {
       if (service === asked.service)
         refuseDeclaration(`${service} asks its own ${asked.type}: use the part that answers this question directly`);
       return { asks: [asked], calls: [{ service: asked.service }] };
     },
     warnings: () => doubts,
-    create: (context) => ({ value: (question) => engine().sendQuestion(context, asked, question, timeoutMs) }),
+    asked,
+    timeoutMs,
   };
+  return part;
 }

@@ -8,7 +8,7 @@ import { toBeginning, type Beginning } from '../parts/beginning.ts';
 import type { Decided, NamesIn } from '../parts/own-events.ts';
 import type { Part } from '../parts/part.ts';
 import { withWarnings } from '../parts/with-warnings.ts';
-import { worker, type WorkContext } from '../workers/worker.ts';
+import { declareWorker, type WorkerDefinition, type WorkerPart, type WorkContext } from '../workers/worker.ts';
 import { Reaction } from './reaction.ts';
 
 /** A default name joins the names of two messages. */
@@ -37,7 +37,7 @@ type ToCommand<Data, Command extends CommandType> = (
 ) => DataOf<Command> | undefined;
 
 type Worked = Decided<Named> | void;
-type WorkerOptions<Data> = Omit<Parameters<typeof worker<CommandType<string, Data>, void>>[1], 'run'>;
+type WorkerOptions<Data> = Omit<WorkerDefinition<CommandType<string, Data>, void>, 'run'>;
 
 interface On<Data> {
   /**
@@ -107,7 +107,7 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
         refuseDeclaration(`${subject} runs a function, so its owner would guard nothing: leave it out`);
       const name = nameBy(event);
       const commandIn = (service: string) => commandFor(event, service, name);
-      const own = inAnyService((service) => worker(commandIn(service), { ...workerOptions, run }));
+      const own = inAnyService((service) => declareWorker(commandIn(service), { ...workerOptions, run }));
       return withWarnings(
         new Reaction({ name, event, from, order, unsaid, commandIn, toData: same, worker: own }),
         doubts,
@@ -130,10 +130,10 @@ function commandFor({ definition }: EventType, service: string, name: string): C
 }
 
 /** Makes a part from a function of its service's name, which is known only once a service lists the part. */
-function inAnyService(partIn: (service: string) => Part): Part {
+function inAnyService(partIn: (service: string) => WorkerPart): WorkerPart {
   return {
     ...partIn('engine'),
     needs: (contract) => partIn(contract.service).needs?.(contract) ?? {},
-    create: (context) => partIn(context.contract.service).create(context),
+    declaredIn: (service) => partIn(service).declaredIn(service),
   };
 }

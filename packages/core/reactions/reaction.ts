@@ -1,10 +1,9 @@
 import { nameOf, type CommandType, type Contract, type EventType } from '@tradewind/messages/contract.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { Reach } from '../commands/owner.ts';
-import { engine } from '../parts/engine.ts';
 import type { ReactionOutline } from '../parts/outline-types.ts';
 import { PartAdded } from '../parts/part-added.ts';
-import type { CreatedPart, Needs, Part, PartContext } from '../parts/part.ts';
+import type { Needs, Part } from '../parts/part.ts';
 
 export interface ReactionDefinition {
   name: string;
@@ -33,6 +32,7 @@ export class Reaction<Emits extends string = string> implements Part<undefined, 
   readonly name: string;
   readonly uses: readonly Part[];
   readonly definition: ReactionDefinition;
+  declare readonly provides?: undefined;
   declare readonly emits?: Emits;
 
   constructor(definition: ReactionDefinition) {
@@ -56,10 +56,6 @@ export class Reaction<Emits extends string = string> implements Part<undefined, 
     const { name, event, worker, commandIn } = this.definition;
     const sends = worker ? {} : { sends: nameOf(commandIn(service)) };
     return { kind: 'reaction', service, name, on: nameOf(event), ...sends };
-  }
-
-  create(context: PartContext): CreatedPart<undefined> {
-    return engine().createReaction(this.definition, this.groupIn(context.contract.service), context);
   }
 }
 

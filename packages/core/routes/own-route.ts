@@ -10,7 +10,6 @@ import type { OwnOffering } from '../http/endpoint.ts';
 import { checkExposure, ONLY_OWNER, OWN_CHECK } from '../http/exposure.ts';
 import { findDefault, findDefaultOfPartial, findUnsendable } from '../http/json-schemas.ts';
 import { operationIdOf, toRouteSpec, type RouteSpec } from '../http/route.ts';
-import { engine } from '../parts/engine.ts';
 import type { Part } from '../parts/part.ts';
 import type {
   Answers,
@@ -128,17 +127,17 @@ export function route(method: Method, path: string, definition: OwnRouteOptions)
     uses: uses.flatMap(partsOf),
     unplayed: unplayedIn(uses),
     warnings: () => doubts,
-    create: (context) => engine().createOwnRoute(declared, context),
   };
   return part;
 }
 
 export interface OwnRoutePart extends Part {
+  readonly kind: 'route';
   readonly route: OwnRoute;
 }
 
 export function isOwnRoute(part: { kind: string }): part is OwnRoutePart {
-  return part.kind === 'route' && 'route' in part;
+  return part.kind === 'route';
 }
 
 /** A route that uses only settings reaches no data. One that uses only ports or questions can have no `owner`. */

@@ -1,4 +1,3 @@
-import { engine } from '../parts/engine.ts';
 import type { Part } from '../parts/part.ts';
 import type { SagaDefinition, SagaSubject } from './definition.ts';
 import type { Sagas } from './runtime/sagas.ts';
@@ -17,5 +16,4 @@ export const sagaHost: Part<SagaHost, never> = {
   kind: 'saga-host',
   uses: [sagaSettings],
   needs: () => ({ store: true }),
-  create: (context) => engine().createSagaHost(context),
 };

@@ -16,10 +16,9 @@ import type { Versioned } from '@tradewind/messages/versions.ts';
 import type { z } from 'zod';
 import type { Readable, RouteSpec, Writable } from '../http/route.ts';
 import { toBeginning, type Beginning } from '../parts/beginning.ts';
-import { engine } from '../parts/engine.ts';
 import type { SagaOutline } from '../parts/outline-types.ts';
 import type { Decided, NamesIn } from '../parts/own-events.ts';
-import type { CreatedPart, Needs, Part, PartContext } from '../parts/part.ts';
+import type { Needs, Part } from '../parts/part.ts';
 import { toStoredName, type Renamable } from '../parts/stored-names.ts';
 import type { TextField } from '../parts/stream-id.ts';
 import { addBranch, addCheck, addRepeat, type Block } from './blocks.ts';
@@ -109,6 +108,7 @@ export class Saga<
   readonly expires: Part['expires'];
   readonly uses: readonly Part[];
   readonly definition: Draft;
+  declare readonly provides?: Sagas;
   declare readonly emits?: Emits;
   declare readonly thing?: Input;
   /** These types exist for the saga's parent and its blocks, and have no value. */
@@ -311,10 +311,6 @@ export class Saga<
 
   outline(): SagaOutline {
     return sagaOutline(this.definition);
-  }
-
-  create(context: PartContext): CreatedPart<Sagas> {
-    return engine().createSaga(this.definition, context);
   }
 
   /** Returns the definition with the warnings about a wait's options. The other steps refuse every unknown option. */

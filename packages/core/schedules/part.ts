@@ -1,9 +1,8 @@
 import { nameOf, type Contract, type EventType } from '@tradewind/messages/contract.ts';
 import { topicsOfEvents } from '@tradewind/messages/names.ts';
-import { engine } from '../parts/engine.ts';
 import type { ScheduleOutline } from '../parts/outline-types.ts';
 import { PartAdded } from '../parts/part-added.ts';
-import type { CreatedPart, Needs, Part, PartContext } from '../parts/part.ts';
+import type { Needs, Part } from '../parts/part.ts';
 import { sagaHost } from '../sagas/host.ts';
 import type { ScheduleDefinition } from './definition.ts';
 import { scheduleEvents } from './events.ts';
@@ -15,6 +14,7 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
   readonly name: string;
   readonly uses: readonly Part[];
   readonly definition: ScheduleDefinition;
+  declare readonly provides?: undefined;
   declare readonly emits?: Emits;
 
   constructor(definition: ScheduleDefinition) {
@@ -52,10 +52,6 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
       ...('send' in target ? { sends: nameOf(target.send) } : { starts: target.start.name }),
       ...(each && { each: { key: each.key, startsOn: nameOf(each.startOn), endsOn: each.endOn.map(nameOf) } }),
     };
-  }
-
-  create(context: PartContext): CreatedPart<undefined> {
-    return engine().createSchedule(this.definition, context);
   }
 }
 

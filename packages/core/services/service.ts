@@ -9,6 +9,7 @@ import { hasOwnQueue } from '../commands/queues.ts';
 import type { Handling } from '../commands/handling.ts';
 import type { Endpoints } from '../http/endpoint.ts';
 import { checkConversions } from '../parts/guessed-conversions.ts';
+import { isDeclaredKind } from '../parts/kinds.ts';
 import type { Needs, Part, Port } from '../parts/part.ts';
 import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
@@ -187,7 +188,8 @@ function tenantNeeds(contract: Contract, ofParts: Needs[], { tenants }: ServiceO
 function withUsedParts(name: string, listed: readonly Part[]): Part[] {
   const all = new Set<Part>();
   const add = (each: Part): void => {
-    if (typeof each?.create !== 'function') refuseDeclaration(`${name} lists ${describeStranger(each)}`);
+    if (!isDeclaredKind(each?.kind) && typeof each?.create !== 'function')
+      refuseDeclaration(`${name} lists ${describeStranger(each)}`);
     if (all.has(each)) return;
     for (const used of each.uses ?? []) add(used);
     all.add(each);
@@ -196,7 +198,7 @@ function withUsedParts(name: string, listed: readonly Part[]): Part[] {
   return [...all];
 }
 
-function describeStranger(listed: Part | undefined): string {
+function describeStranger(listed: { kind: string; name?: string } | undefined): string {
   return listed?.kind === 'query'
     ? `the query ${listed.name} as a part or in "uses", but only a route can use it: get(path, query), or "uses" of route(…)`
     : 'something that is not a part of a service';

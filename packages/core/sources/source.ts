@@ -1,14 +1,13 @@
 import { kafkaConfig } from '@tradewind/log/kafka/config.ts';
-import type { Contract } from '@tradewind/messages/contract.ts';
+import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { checkFieldOfSome } from '@tradewind/messages/named-field.ts';
 import { toVariable } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { z } from 'zod';
 import { dispatcher } from '../commands/dispatcher.ts';
-import { engine } from '../parts/engine.ts';
 import type { Decided, NamesIn } from '../parts/own-events.ts';
-import type { Part, PartContext } from '../parts/part.ts';
+import type { Part, PartContext, Settings } from '../parts/part.ts';
 import { settings } from '../parts/settings.ts';
 import { toStoredName, type Renamable } from '../parts/stored-names.ts';
 import type { WebhookMessage } from '../webhooks/webhook.ts';
@@ -53,6 +52,16 @@ export interface Source {
   group: string;
   /** The variable with the brokers of the topic's cluster. Without it, the topic is on the system's own Kafka. */
   brokersVariable: string;
+}
+
+export interface SourcePart<Item = unknown> extends Part<undefined, never> {
+  readonly kind: 'source';
+  readonly storedAs: string;
+  readonly source: Source;
+  readonly contract: Contract;
+  readonly definition: SourceDefinition<Item, string, Decided<Named>>;
+  /** The settings of the source's cluster, and those with the variable that renames its consumer group. */
+  readonly variables: { cluster: Settings; naming: Part<Record<string, string | undefined>>; groupVariable: string };
 }
 
 const OPTIONS: KnownOptions<SourceDefinition<unknown, unknown, unknown>> = {
@@ -103,7 +112,7 @@ export function source<
   const naming = settings({
     [groupVariable]: z.string().optional().describe(`The consumer group of the source ${name}, if not \`${group}\``),
   });
-  return {
+  const part: SourcePart<Item> = {
     kind: 'source',
     name,
     storedAs,
@@ -114,12 +123,11 @@ export function source<
       service === contract.service
         ? { groups: [{ name: group, parks: true, topics: [topic] }] }
         : refuseDeclaration(`${service} lists the source ${name}, which belongs to ${contract.service}`),
-    create(context) {
-      const hasCluster = context.use(cluster)[listed.brokersVariable] !== undefined;
-      const kafkaGroup = context.use(naming)[groupVariable] || group;
-      return engine().createSource({ ...listed, storedAs, hasCluster, kafkaGroup, contract }, definition, context);
-    },
+    contract,
+    definition,
+    variables: { cluster, naming, groupVariable },
   };
+  return part;
 }
 
 function checkDefinition(

@@ -1,9 +1,7 @@
-import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type pg from 'pg';
-import { engine } from '../parts/engine.ts';
 import { port } from '../parts/port.ts';
 import type { StepWork, Uncommitted } from '../workers/transactional.ts';
 import { storeOf, type Tables, type TablesDefinition } from './definition.ts';
@@ -58,13 +56,6 @@ export function tables(definition: TablesDefinition): Tables {
         await import('./postgres/migrating/prepare.ts')
       ).prepareTables(definition, { ...waiting, url, tenants })),
     warnings: () => doubts,
-    create: (context) => ({
-      routes: context.personal ? [engine().remnantsRoute(declared, context)] : [],
-      async unreadyReasons() {
-        const store = storeOf(context, declared);
-        return store ? storeUnreadyReasons(store) : [];
-      },
-    }),
     begin(context, work) {
       const store = storeOf(context, declared);
       return store

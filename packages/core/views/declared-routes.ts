@@ -2,18 +2,29 @@ import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration
 import { z } from 'zod';
 import { checkExposure, ONLY_OWNER } from '../http/exposure.ts';
 import { checkOwner, refuseFieldOptions, type RouteSpec } from '../http/route.ts';
+import type { Served } from '../http/served.ts';
 import { checkShown } from '../http/shown-fields.ts';
-import { engine } from '../parts/engine.ts';
 import type { Part } from '../parts/part.ts';
-import type { View } from './declared-view.ts';
+import type { View, ViewTotals } from './declared-view.ts';
 import type { Grouping } from './indexes/indexes.ts';
+
+export interface ViewRoutePart extends Part<undefined, never> {
+  readonly kind: 'view-route';
+  readonly serves: Served<View>;
+}
+
+export interface TotalsRoutePart extends Part<undefined, never> {
+  readonly kind: 'totals-route';
+  readonly view: View;
+  readonly serves: Served<ViewTotals>;
+}
 
 /**
  * Declares a view's `GET` route. A path parameter that is listed in `by` filters the rows. Any other parameter at the
  * end of the path is the key of one row; without such a parameter, the route returns a list.
  * @throws CodedError `declaration-invalid`
  */
-export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
+export function readRoute(view: View, spec: RouteSpec): ViewRoutePart {
   const keyParam = findKeyParam(view, spec);
   checkOwner(spec, Object.keys(view.row.shape), `the view ${view.name}`);
   checkShown(spec, Object.keys(view.row.shape), `the view ${view.name}`);
@@ -25,10 +36,9 @@ export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
     ...(keyParam === undefined && { guards: ONLY_OWNER }),
   });
   return {
-    kind: 'route',
+    kind: 'view-route',
     uses: [view],
     serves: { action: keyParam ? 'get' : 'list', target: view, route: spec, keyParam },
-    create: (context) => ({ routes: [engine().createViewRoute(view, spec, context.use(view), keyParam)] }),
   };
 }
 
@@ -40,7 +50,7 @@ export function declareTotals(view: View, grouping: Grouping): View['totals'][st
     name,
     by: grouping.by.map(({ field }) => field),
     item: totalSchema(view, grouping),
-    get(spec) {
+    get(spec): TotalsRoutePart {
       refuseRule(spec);
       refuseFieldOptions(spec, ['shows'], 'the declaration of the totals chooses their fields');
       const fixed = [...new Set([...(spec.owner === undefined ? [] : [spec.owner]), ...spec.params])];
@@ -50,10 +60,10 @@ export function declareTotals(view: View, grouping: Grouping): View['totals'][st
         );
       checkExposure(spec, { method: 'GET', reach: `the totals ${name} of the view ${view.name}`, guards: ONLY_OWNER });
       return {
-        kind: 'route',
+        kind: 'totals-route',
         uses: [view],
         serves: { action: 'totals', target: totals, route: spec },
-        create: (context) => ({ routes: [engine().createTotalsRoute(view, totals, spec, context.use(view))] }),
+        view,
       };
     },
   };

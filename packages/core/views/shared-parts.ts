@@ -1,5 +1,4 @@
 import { count } from '@tradewind/chassis/config.ts';
-import { engine } from '../parts/engine.ts';
 import type { Part } from '../parts/part.ts';
 import { settings } from '../parts/settings.ts';
 import { orphansConfig } from '../parts/stored-names.ts';
@@ -15,5 +14,4 @@ export const viewSettings = settings({
 export const viewMetrics: Part<ViewMetrics, never> = {
   kind: 'metrics',
   name: 'views',
-  create: ({ runtime }) => ({ value: new (engine().ViewMetrics)(runtime) }),
 };

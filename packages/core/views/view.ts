@@ -2,7 +2,6 @@ import type { Contract } from '@tradewind/messages/contract.ts';
 import { checkNoGuess, withoutConversions } from '@tradewind/messages/conversions.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { z } from 'zod';
-import { engine } from '../parts/engine.ts';
 import { namedSchemaOf } from '../parts/guessed-conversions.ts';
 import type { EventName } from '../parts/handled-events.ts';
 import { toStoredName } from '../parts/stored-names.ts';
@@ -121,7 +120,6 @@ export function view(name: string, definition: AnyDefinition): View {
     },
     warnings: () => doubts,
     outline: ({ service }) => viewOutline(service, declared),
-    create: (context) => engine().createView(declared, context),
     get: (route) => readRoute(declared, route),
   };
   for (const grouping of indexes.totals) totals[grouping.name] = declareTotals(declared, grouping);

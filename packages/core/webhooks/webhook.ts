@@ -1,10 +1,9 @@
-import type { Contract, EventIn } from '@tradewind/messages/contract.ts';
+import type { Contract, EventIn, Named } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { checkFieldOfSome } from '@tradewind/messages/named-field.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { dispatcher } from '../commands/dispatcher.ts';
-import { toRouteSpec } from '../http/route.ts';
-import { engine } from '../parts/engine.ts';
+import { toRouteSpec, type RouteSpec } from '../http/route.ts';
 import type { Decided, NamesIn } from '../parts/own-events.ts';
 import type { Part } from '../parts/part.ts';
 import { toStoredName, type Renamable } from '../parts/stored-names.ts';
@@ -42,6 +41,19 @@ export interface WebhookDefinition<Header extends string, Delivery, Key, Result,
 export interface WebhookInlet {
   /** Verifies and takes a delivery that has come without HTTP, as over a provider's socket. It throws where the route would refuse. */
   deliver(body: string | Uint8Array, headers?: Record<string, string>): Promise<void>;
+}
+
+export interface WebhookPart<
+  Header extends string = string,
+  Delivery extends object = object,
+  Item = unknown,
+> extends Part<WebhookInlet, never> {
+  readonly kind: 'webhook';
+  readonly name: string;
+  readonly storedAs: string;
+  readonly route: RouteSpec;
+  readonly contract: Contract;
+  readonly definition: WebhookDefinition<Header, Delivery, string, Decided<Named>, Item>;
 }
 
 const OPTIONS: KnownOptions<WebhookDefinition<string, unknown, unknown, unknown, unknown>> = {
@@ -87,7 +99,7 @@ export function webhook<
   const route = toRouteSpec('post', path, { roles: [], ...(bodyLimit !== undefined && { bodyLimit }) });
   if (route.params.length > 0) refuseDeclaration(`the path ${path} of the webhook ${name} cannot have parameters`);
   const storedAs = toStoredName('webhook', name, definition);
-  return {
+  const part: WebhookPart<Header, Delivery, Item> = {
     kind: 'webhook',
     name,
     storedAs,
@@ -97,8 +109,11 @@ export function webhook<
       service === contract.service
         ? {}
         : refuseDeclaration(`${service} lists the webhook ${name}, which belongs to ${contract.service}`),
-    create: (context) => engine().createWebhook({ name, storedAs, route, contract }, definition, context),
+    route,
+    contract,
+    definition,
   };
+  return part;
 }
 
 function checkChallenge(webhook: string, challenge: object | undefined): void {

@@ -36,7 +36,7 @@ export interface Confinable {
 }
 
 /** The kinds of parts through which a worker can only read. Any other kind may have an effect. */
-const READ_ONLY = new Set(['settings', 'view', 'question', 'aggregate']);
+const READ_ONLY = new Set(['settings', 'view', 'ask', 'aggregate']);
 
 /** Whether a worker has no effect outside of its transaction by using a part. */
 export function staysConfined({ transaction }: Confinable, part: Part): boolean {

@@ -9,7 +9,6 @@ import { dispatcher } from '../commands/dispatcher.ts';
 import { CommandKept } from '../commands/engine-events.ts';
 import { commandSettings } from '../commands/handler.ts';
 import { toHandling } from '../commands/handling.ts';
-import { engine } from '../parts/engine.ts';
 import type { Decided, NamesIn } from '../parts/own-events.ts';
 import type { Part, PartContext } from '../parts/part.ts';
 import { checkLimits, type Bounds, type Limits } from '../workers/limits.ts';
@@ -90,6 +89,15 @@ export interface DeclaredWorker<Command extends CommandType, Db, StandIn> {
   retry: RetryPolicy | undefined;
 }
 
+export interface WorkerPart<Command extends CommandType = CommandType, Db = unknown, StandIn = unknown> extends Part<
+  undefined,
+  never
+> {
+  readonly kind: 'worker';
+  /** Returns the worker as a part of this service. The command of a reaction's worker is named after its service. */
+  declaredIn(service: string): DeclaredWorker<Command, Db, StandIn>;
+}
+
 const OPTIONS: KnownOptions<WorkerDefinition<CommandType, unknown>> = {
   uses: 'plain',
   queue: 'plain',
@@ -121,6 +129,14 @@ export function worker<
   command: Command,
   definition: WorkerDefinition<Command, Result, Db, StandIn>,
 ): Part<undefined, NamesIn<Awaited<Result>>> {
+  return declareWorker(command, definition);
+}
+
+/** Checks the options of a worker, and returns its part with the data that the runtime reads. */
+export function declareWorker<Command extends CommandType, Db, StandIn>(
+  command: Command,
+  definition: DeclaredWorker<Command, Db, StandIn>['definition'],
+): WorkerPart<Command, Db, StandIn> {
   const { uses = [], deadline, limits, retries, run } = definition;
   if (command?.kind !== 'command' || typeof run !== 'function')
     refuseDeclaration('a worker needs a command of a contract first, then an object with the function run');
@@ -143,8 +159,7 @@ export function worker<
     ...withTables(name, definition, [dispatcher, commandSettings, ...uses]),
     needs: () => ({ ...needs, publishes: [CommandKept] }),
     warnings: () => doubts,
-    create: (context) =>
-      engine().createWorker({ name, storedAs, command: queued, definition, deadlineMs, keyIn, retry }, context),
+    declaredIn: () => ({ name, storedAs, command: queued, definition, deadlineMs, keyIn, retry }),
   };
 }
 

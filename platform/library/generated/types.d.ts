@@ -2034,10 +2034,10 @@ declare module 'tradewind/internal/core/http/served.ts' {
   /** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`), query or view (`get`, `list`, `totals`). */
   export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals' | 'query';
   /** Says what a declared route serves. */
-  export interface Served {
+  export interface Served<Target extends object = object> {
     action: RouteAction;
     /** The saga, command, query, view or totals. */
-    target: object;
+    target: Target;
     route: RouteSpec;
     /** For `get`: the path parameter that holds the row's key. */
     keyParam?: string | undefined;
@@ -2228,6 +2228,15 @@ declare module 'tradewind/internal/core/parts/handled-events.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/core/parts/kinds.ts' {
+  /** The kinds of parts that are only data. `services/runtime/create-part.ts` has the code that runs each of them. */
+  const DECLARED_KINDS: readonly ["settings", "port", "counter", "guard", "handler", "aggregate", "state-route", "command-route", "worker", "ask", "answer", "webhook", "source", "saga-host", "saga", "saga-route", "reaction", "schedule", "metrics", "view", "view-route", "totals-route", "projection", "exports", "query-route", "route", "identify"];
+  export type DeclaredKind = (typeof DECLARED_KINDS)[number];
+  /** The kinds of parts that bring their own `create`. A user's `part(…)` is `custom`. */
+  export type HandWrittenKind = 'custom' | 'router' | 'saga-starts';
+  export {};
+}
+
 declare module 'tradewind/internal/core/parts/outline-types.ts' {
   export type PartOutline = SagaOutline | ViewOutline | ScheduleOutline | ReactionOutline;
   export interface ScheduleOutline {
@@ -2373,6 +2382,7 @@ declare module 'tradewind/internal/core/parts/part.ts' {
   import type { Expiries } from 'tradewind/internal/core/retention/history.ts';
   import type { Tenants } from 'tradewind/internal/core/tenants/tenants.ts';
   import type { WatchCall } from 'tradewind/internal/core/workers/limits.ts';
+  import type { DeclaredKind, HandWrittenKind } from 'tradewind/internal/core/parts/kinds.ts';
   import type { PartOutline } from 'tradewind/internal/core/parts/outline-types.ts';
   import type { PartRecovery } from 'tradewind/internal/core/parts/recovery.ts';
   import type { NearStore, SagaDirectory } from 'tradewind/internal/core/parts/runtime/saga-directory.ts';
@@ -2444,8 +2454,8 @@ declare module 'tradewind/internal/core/parts/part.ts' {
    * `Value` is what other parts get from `context.use`. `Emits` names the events of the contract that it can publish.
    */
   export interface Part<Value = unknown, Emits extends string = string> {
-    /** The kind of part, such as `saga`, for tools. A hand-written part has `custom`. */
-    readonly kind: string;
+    /** The kind of part, such as `saga`. The runtime chooses the code that runs the part by it. */
+    readonly kind: DeclaredKind | HandWrittenKind;
     /** The part's name, unique among the service's parts of the same kind. */
     readonly name?: string;
     /** The name in the part's streams, rows or database, if that is not `name`. The option `formerly` sets it. */
@@ -2482,8 +2492,10 @@ declare module 'tradewind/internal/core/parts/part.ts' {
     readonly unplayed?: string | undefined;
     /** Describes a saga, view, schedule or reaction for the console's diagrams. */
     outline?(contract: Contract): PartOutline;
-    /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
-    create(context: PartContext): CreatedPart<Value>;
+    /** Instantiates a hand-written part, once in each process. It must not do I/O: that begins in `start`. */
+    create?(context: PartContext): CreatedPart<Value>;
+    /** A phantom field that is never set. It only carries the type `Value`. */
+    readonly provides?: Value;
     /** A phantom field that is never set. It only carries the type `Emits`. */
     readonly emits?: Emits;
   }
@@ -3181,7 +3193,7 @@ declare module 'tradewind/internal/core/reactions/on.ts' {
   import { type Beginning } from 'tradewind/internal/core/parts/beginning.ts';
   import type { Decided, NamesIn } from 'tradewind/internal/core/parts/own-events.ts';
   import type { Part } from 'tradewind/internal/core/parts/part.ts';
-  import { worker, type WorkContext } from 'tradewind/internal/core/workers/worker.ts';
+  import { type WorkerDefinition, type WorkContext } from 'tradewind/internal/core/workers/worker.ts';
   interface ReactionOptions extends Pick<Beginning, 'from'> {
     /**
      * Names the reaction's consumer group and commands. With another name it is a new reaction. Default: the name of the
@@ -3202,7 +3214,7 @@ declare module 'tradewind/internal/core/reactions/on.ts' {
     time: string;
   }) => DataOf<Command> | undefined;
   type Worked = Decided<Named> | void;
-  type WorkerOptions<Data> = Omit<Parameters<typeof worker<CommandType<string, Data>, void>>[1], 'run'>;
+  type WorkerOptions<Data> = Omit<WorkerDefinition<CommandType<string, Data>, void>, 'run'>;
   interface On<Data> {
     /**
      * Sends a command for each event. `toData` makes its data, or returns undefined to leave the event out. It is required
@@ -3550,6 +3562,7 @@ declare module 'tradewind/internal/core/routes/own-route.ts' {
     answers: Given;
   }>;
   export interface OwnRoutePart extends Part {
+    readonly kind: 'route';
     readonly route: OwnRoute;
   }
   export {};
@@ -4852,7 +4865,7 @@ declare module 'tradewind/internal/core/sagas/saga.ts' {
   import { type Beginning } from 'tradewind/internal/core/parts/beginning.ts';
   import type { SagaOutline } from 'tradewind/internal/core/parts/outline-types.ts';
   import type { Decided, NamesIn } from 'tradewind/internal/core/parts/own-events.ts';
-  import type { CreatedPart, Needs, Part, PartContext } from 'tradewind/internal/core/parts/part.ts';
+  import type { Needs, Part } from 'tradewind/internal/core/parts/part.ts';
   import { type Renamable } from 'tradewind/internal/core/parts/stored-names.ts';
   import type { TextField } from 'tradewind/internal/core/parts/stream-id.ts';
   import type { SagaFormat, SagaSubject } from 'tradewind/internal/core/sagas/definition.ts';
@@ -4896,6 +4909,7 @@ declare module 'tradewind/internal/core/sagas/saga.ts' {
     readonly expires: Part['expires'];
     readonly uses: readonly Part[];
     readonly definition: Draft;
+    readonly provides?: Sagas;
     readonly emits?: Emits;
     readonly thing?: Input;
     /** These types exist for the saga's parent and its blocks, and have no value. */
@@ -4966,7 +4980,6 @@ declare module 'tradewind/internal/core/sagas/saga.ts' {
     needs(contract: Contract): Needs;
     warnings(): string[];
     outline(): SagaOutline;
-    create(context: PartContext): CreatedPart<Sagas>;
   }
   /**
    * Declares a saga of a service. Its steps follow as calls of its methods, such as `step` and `undo`.

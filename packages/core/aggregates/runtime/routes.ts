@@ -27,12 +27,11 @@ import {
   toRefusalResponse,
   WriteRequest,
   writtenSchema,
-  type idParam,
 } from '../../http/write-request.ts';
 import { encodeWrite } from '../../http/write-token.ts';
 import type { PartContext, CreatedPart } from '../../parts/part.ts';
 import { toShownState } from '../../state/snapshot.ts';
-import { ownedFieldsOf, type AggregatePart } from '../aggregate-routes.ts';
+import { ownedFieldsOf, type AggregatePart, type StateRoutePart } from '../aggregate-routes.ts';
 import { aggregateUnknown, checkOwned, commitCommand, exists } from './commit-command.ts';
 
 export const aggregateProblems: ProblemKinds = {
@@ -49,12 +48,7 @@ const handledSchema = writtenSchema.extend({
 });
 
 export function createStateRoute(
-  {
-    aggregate,
-    route,
-    param,
-    fields,
-  }: { aggregate: AggregatePart; route: RouteSpec; param: ReturnType<typeof idParam>; fields: string[] },
+  { aggregate, route, param, fields }: StateRoutePart,
   context: PartContext,
 ): CreatedPart<undefined> {
   const { name, id: idField } = aggregate.rules;

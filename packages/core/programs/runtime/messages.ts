@@ -1,23 +1,15 @@
-import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
-import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { Decoder, parseWireType, wireType } from '@tradewind/messages/codec.ts';
 import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
-import { describeIssues } from '@tradewind/messages/describe-issues.ts';
 import { CONTENT_TYPE } from '@tradewind/messages/envelope.ts';
-import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import { z } from 'zod';
-import { checkEvents } from '../../parts/own-events.ts';
-import { readStreamId } from '../../parts/stream-id.ts';
 import { RetryAfter } from '../../workers/retries.ts';
 import { RetryAfterOutage } from '../../workers/runtime/errors.ts';
-import { eventAttributes, isSignature, refusal, sign, SIGNATURE_HEADER } from '../protocol.ts';
-import { fitTo, fromDialect } from './dialects.ts';
-import { programErrors } from './errors.ts';
+import { isSignature, refusal, sign, SIGNATURE_HEADER } from '../protocol.ts';
+import { programErrors } from '../reading/errors.ts';
+import { decodeEvent, message, parseBody } from '../reading/events.ts';
 import { reasonIn } from './reason.ts';
 
-const message = z.object({ type: z.string(), data: z.unknown() });
 /** Many languages write null for an empty list, and for a field that is not set. */
 const answerBody = z.object({
   events: z.array(message).nullish(),
@@ -25,7 +17,6 @@ const answerBody = z.object({
   // Go writes a struct that is not set with empty fields.
   refusal: refusal.nullish().or(z.object({ code: z.literal('') }).transform(() => undefined)),
 });
-const ownEvent = eventAttributes.extend(message.shape);
 
 /** With these statuses a program asks for the same request later. A 409 says that another call has the key. */
 const LATER = [409, 429, 503];
@@ -66,7 +57,7 @@ export function readAnswer(
       'program-unproven',
       "the answer's header Tradewind-Signature is not the HMAC of the request's signature followed by the answer's body",
     );
-  const answer = parse(answerBody, body);
+  const answer = parseBody(answerBody, body);
   if (!answer.refusal) return answer;
   if (answer.events?.length) throw programErrors.error('program-answer-invalid', 'the answer has events and a refusal');
   throw new Refusal(answer.refusal.code, answer.refusal.detail ?? '');
@@ -94,37 +85,5 @@ function checkStatus(path: string, { status, headers, body }: HttpResponse, find
 export function eventsIn(contract: Contract, { events }: z.infer<typeof answerBody>): Named[] {
   if (events === undefined)
     throw programErrors.error('program-answer-invalid', 'the answer has neither "events" nor "refusal"');
-  return (events ?? []).map((event) => decode(contract, event));
-}
-
-/** Reads an event that a program publishes by itself. @throws Problem `request-invalid` */
-export function readOwnEvent(contract: Contract, body: Buffer, rules: { key: string; hasTenants: boolean }) {
-  try {
-    const { id, tenant, ...written } = parse(ownEvent, body);
-    if (rules.hasTenants && !tenant) throw new Error('the event has no tenant');
-    const event = decode(contract, written);
-    for (const { data } of checkEvents(contract, event)) readStreamId(data, rules.key);
-    return { id, tenant, event };
-  } catch (error) {
-    throw new Problem('request-invalid', errorMessage(error).replaceAll(/\s+/g, ' '));
-  }
-}
-
-function decode({ service, events }: Contract, written: z.infer<typeof message>): Named {
-  const decoder = new Decoder(Object.values(events));
-  const versions = decoder.find(written)?.definition.versions;
-  if (versions)
-    return decoder.decode({ ...written, data: fitTo(versions[parseWireType(written.type).version - 1], written.data) });
-  const known = Object.values(events).map(({ definition }) => wireType(definition));
-  const fault = `${service} has no event of the type ${written.type.slice(0, 100)}, only ${known.join(', ')}`;
-  throw programErrors.error('program-answer-invalid', fault);
-}
-
-function parse<Body>(schema: z.ZodType<Body>, body: Buffer): Body {
-  try {
-    return schema.parse(fromDialect(schema, parseExactJson(body.toString().replace(/^\uFEFF/, ''))));
-  } catch (error) {
-    const [fault = 'the body is not JSON'] = error instanceof z.ZodError ? describeIssues(error) : [];
-    throw programErrors.error('program-answer-invalid', fault);
-  }
+  return (events ?? []).map((event) => decodeEvent(contract, event));
 }

@@ -10,8 +10,8 @@ import { LONGEST_WAIT_MS, RetryAfter } from '../../workers/retries.ts';
 import { afterEffect } from '../../workers/runtime/errors.ts';
 import type { Program } from '../program.ts';
 import { COMMANDS_PATH, QUESTIONS_PATH, toCommandEvent, type CommandCall, type RemoteClient } from '../protocol.ts';
-import { fitTo } from './dialects.ts';
-import { programErrors } from './errors.ts';
+import { fitTo } from '../reading/dialects.ts';
+import { programErrors } from '../reading/errors.ts';
 import { eventsIn, readAnswer, toRequest } from './messages.ts';
 import { SlowFailures } from './slow-failures.ts';
 

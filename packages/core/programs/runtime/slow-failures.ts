@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { CommandCall } from '../protocol.ts';
-import { programErrors } from './errors.ts';
+import { programErrors } from '../reading/errors.ts';
 
 const SLOW_FROM_MS = 1_000;
 /** This is a quarter of the slots that a queue has by default. */

@@ -3,10 +3,16 @@ import { nameOf } from '@tradewind/messages/contract.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
 import { z } from 'zod';
 import { answerRefusals } from '../../http/write-request.ts';
+import type { CreatedPart, PartContext } from '../../parts/part.ts';
+import type { AnswerPart } from '../answer.ts';
 import { questionErrors } from './errors.ts';
 import { bodiesOf, pathOf } from './protocol.ts';
 
-export function createAnswerRoute(asked: QuestionType, run: (question: unknown) => unknown): Route {
+export function createAnswer({ asked, run }: AnswerPart, { use, runtime }: PartContext): CreatedPart<undefined> {
+  return { routes: [createAnswerRoute(asked, (question) => run(question, { use, runtime }))] };
+}
+
+function createAnswerRoute(asked: QuestionType, run: (question: unknown) => unknown): Route {
   const { request: body, response: schema } = bodiesOf(asked);
   const respond = async (question: unknown) => {
     // Parsing also leaves out the fields that the contract does not promise.

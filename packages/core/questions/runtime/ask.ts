@@ -5,11 +5,16 @@ import { nameOf } from '@tradewind/messages/contract.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
-import type { PartContext } from '../../parts/part.ts';
+import type { CreatedPart, PartContext } from '../../parts/part.ts';
+import type { AskPart } from '../ask.ts';
 import { questionErrors } from './errors.ts';
 import { pathOf, readAnswer } from './protocol.ts';
 
-export async function sendQuestion<Answer>(
+export function createAsk({ asked, timeoutMs }: AskPart, context: PartContext): CreatedPart<AskPart['provides']> {
+  return { value: (question) => sendQuestion(context, asked, question, timeoutMs) };
+}
+
+async function sendQuestion<Answer>(
   { contract, http, runtime }: PartContext,
   asked: QuestionType<unknown, Answer>,
   question: unknown,

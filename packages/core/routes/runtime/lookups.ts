@@ -91,7 +91,7 @@ function readerOf(used: Usable, scope: Scope): object | undefined {
   if (isSaga(used)) return readSaga(used, scope);
   if (isView(used)) return readView(scope.context.use(used), scope);
   if (used.kind === 'query') return readQuery(used as Query, scope);
-  return used.kind === 'question' ? scope.context.use(used as Part<Lookup>) : undefined;
+  return used.kind === 'ask' ? scope.context.use(used as Part<Lookup>) : undefined;
 }
 
 function readAggregate(aggregate: Aggregate, { context, caller, owner }: Scope): AggregateReader {

@@ -6,8 +6,10 @@ import type { RouteSpec } from '../../http/route.ts';
 import { checkAllowed, toLineage, WriteRequest } from '../../http/write-request.ts';
 import type { Part, PartContext } from '../../parts/part.ts';
 import type { DeclaredService } from '../../services/service.ts';
+import { isStartRoute } from '../declared-routes.ts';
 import { acceptOnce, checkAbsent } from '../routes/accept.ts';
 import { createStartCheck } from '../routes/check-start.ts';
+import { createSagaRoute } from '../routes/saga-routes.ts';
 import { isSaga, type Saga } from '../saga.ts';
 import { startsConsumer } from './consumer.ts';
 import { encodeStart, startsQueueOf } from './message.ts';
@@ -37,18 +39,19 @@ export function preferDeferral(deferral: Deferral, secret: string): string {
  * @param secret if given, those routes also answer the requests of `preferDeferral`.
  */
 export function withDeferredStarts(declared: DeclaredService, secret?: string): DeclaredService {
-  if (!declared.parts.some(({ serves }) => serves?.action === 'start')) return declared;
+  if (!declared.parts.some(isStartRoute)) return declared;
   const parts = declared.parts.map((part) => (secret === undefined ? part : deferring(part, secret)));
   return { ...declared, parts: [...parts, startsConsumer(declared.parts.filter(isSaga))] };
 }
 
 function deferring(part: Part, secret: string): Part {
+  if (!isStartRoute(part)) return part;
   const { serves } = part;
-  if (serves?.action !== 'start') return part;
   return {
     ...part,
+    kind: 'saga-starts',
     create(context) {
-      const created = part.create(context);
+      const created = createSagaRoute(part, context);
       const { prepare, look } = createDeferrals(context, serves.target as Saga, serves.route);
       const byHeader = new Map([
         [preferDeferral('prepare', secret), prepare],

@@ -20,7 +20,9 @@ import {
   writtenSchema,
   type WriteRequest,
 } from '../../http/write-request.ts';
-import type { PartContext } from '../../parts/part.ts';
+import type { CreatedPart, PartContext } from '../../parts/part.ts';
+import type { SagaRoutePart } from '../declared-routes.ts';
+import { sagaProblems } from './problems.ts';
 import { cancellationOf, isHeld, outcomeOf, sentPivotOf, stepsAt, type SagaState } from '../domain/state.ts';
 import { pivotsOf } from '../lasting-effects.ts';
 import type { Sagas } from '../runtime/sagas.ts';
@@ -41,7 +43,7 @@ const progressSchema = z.strictObject({
   input: z.unknown(),
 });
 
-export function createStartRoute(context: PartContext, sagas: Sagas, route: RouteSpec, reader: WriteRequest): Route {
+function createStartRoute(context: PartContext, sagas: Sagas, route: RouteSpec, reader: WriteRequest): Route {
   const { title: name, id: idField } = sagas.definition;
   const start = startOnce(context, sagas);
   const checkStart = createStartCheck(context, sagas.definition);
@@ -77,7 +79,7 @@ export function createStartRoute(context: PartContext, sagas: Sagas, route: Rout
   });
 }
 
-export function createCancelRoute(
+function createCancelRoute(
   context: PartContext,
   sagas: Sagas,
   route: RouteSpec,
@@ -103,7 +105,7 @@ export function createCancelRoute(
   });
 }
 
-export function createProgressRoute(context: PartContext, sagas: Sagas, route: RouteSpec): Route {
+function createProgressRoute(context: PartContext, sagas: Sagas, route: RouteSpec): Route {
   const param = idParam(route);
   const input = withoutConversions(sagas.definition.input.definition.schema);
   const fields = input instanceof z.ZodObject ? input.shape : {};
@@ -149,4 +151,21 @@ export function checkCancellable(sagas: Sagas, state: SagaState, caller: Caller,
 function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: Guards): void {
   if (state.status === 'absent' || !isVisible(caller, route, sagas.inputOf(state)))
     throw new Problem('saga-unknown', `There is no such ${sagas.definition.title}.`);
+}
+
+/** Creates the route that starts, cancels or reads a saga. */
+export function createSagaRoute(part: SagaRoutePart, context: PartContext): CreatedPart<undefined> {
+  return { routes: [routeOf(part, context)], problems: sagaProblems };
+}
+
+function routeOf({ serves: { target, route }, operation }: SagaRoutePart, context: PartContext): Route {
+  const sagas = context.use(target);
+  switch (operation.action) {
+    case 'start':
+      return createStartRoute(context, sagas, route, operation.reader);
+    case 'cancel':
+      return createCancelRoute(context, sagas, route, operation.param);
+    case 'progress':
+      return createProgressRoute(context, sagas, route);
+  }
 }

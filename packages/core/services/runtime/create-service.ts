@@ -19,7 +19,6 @@ import { createFeed } from '../../feed/route.ts';
 import { attributeRoute } from '../../http/runtime/attribution.ts';
 import { recognizeUnfitRepeats } from '../../http/runtime/unfit-repeats.ts';
 import { createChangesRoute } from '../../http/runtime/live/changes-route.ts';
-import { joinEngine } from '../../parts/engine.ts';
 import type { CreatedPart, Part, PartContext } from '../../parts/part.ts';
 import { isPort } from '../../parts/port.ts';
 import { isSettings } from '../../parts/settings.ts';
@@ -35,14 +34,12 @@ import { startTenants } from '../../tenants/runtime/stored-data.ts';
 import { createWorkerStates } from '../../workers/runtime/routes.ts';
 import { taskTopologyOf, topicsOf } from '../access.ts';
 import { warningsIn, type DeclaredService } from '../service.ts';
+import { createPart } from './create-part.ts';
 import { createDeadLetters } from './dead-letters.ts';
-import { partsEngine } from './engine.ts';
 import type { PausableService } from './pausable-service.ts';
 import { checkHandWritten, completeRoute, reviewRoute } from './review-route.ts';
 import { defaultsOf, type ServicePorts, type SettingValues } from './service-ports.ts';
 import { wrapPorts } from './wrap-ports.ts';
-
-joinEngine(partsEngine);
 
 /**
  * Parses a service's settings from environment variables.
@@ -290,7 +287,7 @@ function createPartsOn(
       return (isSettings(part) ? settings : isPort(part) ? ports.adapters?.get(part) : value) as Value;
     },
   };
-  for (const part of parts) created.set(part, part.create(context));
+  for (const part of parts) created.set(part, createPart(part, context));
   for (const [part, each] of created) {
     if (part.kind === 'custom') checkHandWritten(each);
     addHooksOf(each);

@@ -5,14 +5,12 @@ import { startRedriver } from '@tradewind/log/parking/redriver.ts';
 import { parkingProblems, parkingRoutes } from '@tradewind/log/parking/routes.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { traceHandling } from '@tradewind/log/trace-handling.ts';
-import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import { answerRefusals } from '../../http/write-request.ts';
-import type { Decided } from '../../parts/own-events.ts';
 import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { Deliveries, OUTCOMES } from '../../webhooks/runtime/deliveries.ts';
-import type { RecordFacts, Source, SourceDefinition } from '../source.ts';
+import type { RecordFacts, Source, SourcePart } from '../source.ts';
 import { SourceReader } from './reader.ts';
 import { checkRecord, readRecord } from './records.ts';
 
@@ -29,12 +27,12 @@ type Take<Item> = (
 ) => ReturnType<Deliveries['take']>;
 
 /** Creates the consumer of a source. Each record is taken as a webhook's delivery is, or parked as an event is. */
-export function createSource<Item>(
-  source: Source & { storedAs: string; hasCluster: boolean; kafkaGroup: string; contract: Contract },
-  definition: SourceDefinition<Item, string, Decided<Named>>,
-  context: PartContext,
-): CreatedPart<undefined> {
-  const { name, storedAs, group } = source;
+export function createSource<Item>(part: SourcePart<Item>, context: PartContext): CreatedPart<undefined> {
+  const { definition, storedAs, contract, variables } = part;
+  const hasCluster = context.use(variables.cluster)[part.source.brokersVariable] !== undefined;
+  const kafkaGroup = context.use(variables.naming)[variables.groupVariable] || part.source.group;
+  const source = { ...part.source, hasCluster, kafkaGroup };
+  const { name, group } = source;
   const { lot, runtime, use } = context;
   const { tracer } = runtime;
   const deliveries = new Deliveries(context, {
@@ -42,7 +40,7 @@ export function createSource<Item>(
     kind: 'source',
     name,
     storedAs,
-    commands: source.contract.commands,
+    commands: contract.commands,
   });
   const take: Take<Item> = (item, facts, traceparent, sent) => {
     const entry = {

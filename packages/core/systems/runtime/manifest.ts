@@ -11,6 +11,7 @@ import { toPublicRoute, type PublicRoute } from '../../http/public-route.ts';
 import { checkRoles } from '../../http/roles.ts';
 import { identificationOf } from '../../identify/identify.ts';
 import type { Identification } from '../../identify/protocol.ts';
+import type { Part } from '../../parts/part.ts';
 import { programsOf, type Program } from '../../programs/program.ts';
 import { accessOf, taskTopologyOf, type ServiceAccess } from '../../services/access.ts';
 import { createParts, createService } from '../../services/runtime/create-service.ts';
@@ -120,13 +121,17 @@ export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'rout
   return createService(declared, ...withoutWorld(declared), {});
 }
 
-/** The kinds of parts whose routes are the user's. The others bring the platform's routes for operators. */
-const WITH_OWN_ROUTES = ['route', 'webhook', 'router', 'custom'];
+/** Tells whether the routes of a part are the user's. The other parts bring the platform's routes for operators. */
+function hasOwnRoutes(part: Part | undefined): boolean {
+  return (
+    part?.serves !== undefined || ['state-route', 'route', 'webhook', 'router', 'custom'].includes(part?.kind ?? '')
+  );
+}
 
 /** Lists the public routes that the user has declared or written. */
 export function listOwnRoutes(declared: DeclaredService): Route[] {
   return createParts(declared, ...withoutWorld(declared), defaultsOf(declared))
-    .flatMap(({ routes = [] }, at) => (WITH_OWN_ROUTES.includes(declared.parts[at]?.kind ?? '') ? routes : []))
+    .flatMap(({ routes = [] }, at) => (hasOwnRoutes(declared.parts[at]) ? routes : []))
     .filter(({ audience }) => audience === 'public');
 }
 

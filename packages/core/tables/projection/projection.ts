@@ -2,7 +2,6 @@ import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
-import { engine } from '../../parts/engine.ts';
 import { handledEvents, type EventName } from '../../parts/handled-events.ts';
 import { expiringOf, readExpiresWith, type Folds } from '../../retention/expires-with.ts';
 import { findFaultOfFold } from '../../views/check-definition.ts';
@@ -69,7 +68,6 @@ export function projection(name: string, definition: AnyDefinition): Projection 
       reads: reads.map(nameOf),
       tables: [...fills],
     }),
-    create: (context) => engine().createProjection(declared, context),
   };
   return declared;
 }

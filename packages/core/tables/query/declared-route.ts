@@ -1,22 +1,26 @@
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { checkExposure, ONLY_OWNER } from '../../http/exposure.ts';
 import { checkOwner, refuseFieldOptions, type RouteSpec } from '../../http/route.ts';
-import { engine } from '../../parts/engine.ts';
+import type { Served } from '../../http/served.ts';
 import type { Part } from '../../parts/part.ts';
 import { refuseRule } from '../../views/declared-routes.ts';
 import type { Query } from './definition.ts';
 import type { Exports } from './export.ts';
 
+export interface QueryRoutePart extends Part<unknown, never> {
+  readonly kind: 'query-route';
+  readonly serves: Served<Query>;
+}
+
 export const csvExports: Part<Exports, never> = {
   kind: 'exports',
-  create: (context) => engine().createExports(context),
 };
 
 /**
  * Declares the `GET` route of a query.
  * @throws CodedError `declaration-invalid`
  */
-export function queryRoute(query: Query, spec: RouteSpec, doubts: string[]): Part<unknown, never> {
+export function queryRoute(query: Query, spec: RouteSpec, doubts: string[]): QueryRoutePart {
   const subject = `the query ${query.name}`;
   const stray = spec.params.find((param) => !(param in query.input.shape));
   if (stray) refuseDeclaration(`GET ${spec.path} has the parameter ${stray}: add it to the "input" of ${subject}`);
@@ -32,11 +36,10 @@ export function queryRoute(query: Query, spec: RouteSpec, doubts: string[]): Par
     ...(!query.single && { guards: ONLY_OWNER }),
   });
   return {
-    kind: 'route',
+    kind: 'query-route',
     uses: [query.tables, ...query.projections, csvExports],
     serves: { action: 'query', target: query, route: spec },
     warnings: () => doubts,
     unplayed: subject,
-    create: (context) => engine().createQueryRoute(query, spec, context),
   };
 }

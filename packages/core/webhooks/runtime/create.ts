@@ -1,20 +1,17 @@
 import { actAs } from '@tradewind/chassis/acting.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
-import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
 import { describeRoute } from '../../http/describe-route.ts';
-import { toRouteSpec, type RouteSpec } from '../../http/route.ts';
+import { toRouteSpec } from '../../http/route.ts';
 import { answerRefusals } from '../../http/write-request.ts';
-import type { Decided } from '../../parts/own-events.ts';
 import type { PartContext, CreatedPart } from '../../parts/part.ts';
-import type { WebhookDefinition, WebhookInlet } from '../webhook.ts';
+import type { WebhookInlet, WebhookPart } from '../webhook.ts';
 import { Deliveries, OUTCOMES, type Entry } from './deliveries.ts';
 import { Verifier, type Received } from './verifier.ts';
 
 /** Creates the routes of a webhook, which answer challenges, verify a delivery and take its messages. */
 export function createWebhook<Header extends string, Delivery extends object, Item>(
-  { name, storedAs, route, contract }: { name: string; storedAs: string; route: RouteSpec; contract: Contract },
-  definition: WebhookDefinition<Header, Delivery, string, Decided<Named>, Item>,
+  { name, storedAs, route, contract, definition }: WebhookPart<Header, Delivery, Item>,
   context: PartContext,
 ): CreatedPart<WebhookInlet> {
   const { headers, key, bodyLimit, summary = `The webhook ${name}.` } = definition;

@@ -1,22 +1,34 @@
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Consumer } from '@tradewind/tasks/port.ts';
-import type { Handle } from '../../commands/handler.ts';
+import type { Handle, HandlerPart } from '../../commands/handler.ts';
 import { hasOwnQueue } from '../../commands/queues.ts';
 import { mayCall, waitFor } from '../../commands/runtime/backlog/turn.ts';
 import { startConsumers, type HandleInTurn, type Keeper } from '../../commands/runtime/consume.ts';
 import { retryByAge } from '../../commands/runtime/retry-by-age.ts';
 import { Withdrawals } from '../../commands/runtime/withdrawals.ts';
-import type { PartContext } from '../../parts/part.ts';
+import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { HandlerReceipts } from './handler-receipts.ts';
 import { obeyProvider, withHold } from './retries.ts';
 
+export function createHandler({ commands, createHandle }: HandlerPart, context: PartContext): CreatedPart<undefined> {
+  const handle = createHandle(context);
+  return {
+    start: () => consumeCommands(context, commands, handle),
+    // A recovered event has its command's id but not its type, so the id is marked as handled on every queue.
+    recovery: {
+      implied: (_, { commandId: messageId }) =>
+        messageId === undefined ? {} : { inbox: commands.map(({ queue }) => ({ consumer: queue, messageId })) },
+    },
+  };
+}
+
 /** Starts the consumers of a hand-written handler. Its commands wait, and are paused and probed, like those of a worker. */
-export function consumeCommands<Command extends CommandType>(
+function consumeCommands<Command extends CommandType>(
   context: PartContext,
   commands: readonly Command[],
   handle: Handle<Command>,
-  withdrawals: Keeper = receiptsOfHandler(context),
 ): Promise<Consumer[]> {
+  const withdrawals = receiptsOfHandler(context);
   const { runtime, backlogs } = context;
   const queues = commands.filter(hasOwnQueue).map(({ queue }) => queue);
   for (const queue of hasStore(context) ? queues : []) backlogs?.open(queue);

@@ -48,7 +48,8 @@ export function consumersOf(
     if (part.kind === 'source') return [];
     const { groups = [], reads = needs.reads, sends = [] } = part.needs?.(contract) ?? {};
     const topics = [...new Set(reads.map((event) => topicOf(event.service)))];
-    const effectsIn = { reaction: sends.map((command) => command.service), schedule: [service] }[part.kind] ?? [];
+    const receivers = part.kind === 'reaction' ? sends.map((command) => command.service) : [];
+    const effectsIn = part.kind === 'schedule' ? [service] : receivers;
     return groups.map(({ name: group, parks }) => {
       const positions = stored.find((each) => each.group === group);
       const ownsCauses = part.kind === 'custom' && !positions && byOffsets.length === 1;

@@ -5,7 +5,7 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { checkEvents } from '@tradewind/core/parts/own-events.ts';
 import { COMMANDS_PATH, sign, SIGNATURE_HEADER, toCommandEvent } from '@tradewind/core/programs/protocol.ts';
-import { programErrors } from '@tradewind/core/programs/runtime/errors.ts';
+import { programErrors } from '@tradewind/core/programs/reading/errors.ts';
 import { eventsIn, readAnswer, toRequest } from '@tradewind/core/programs/runtime/messages.ts';
 import { answersTo } from '@tradewind/core/sagas/needs.ts';
 import { RetryAfter } from '@tradewind/core/workers/retries.ts';
