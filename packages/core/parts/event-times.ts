@@ -1,16 +1,20 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 
-// Topics are read independently, so an event can be read before the one that starts its saga or makes its row. Sagas, views and
-// projections keep an event that finds nothing to act on, and tell by these functions whether it has followed that cause.
+// Topics are read independently, so an event can be read before the one that starts its saga or makes its row. Such an event is kept.
+// Sagas and views tell by `earliestTimeOf` and `causedUntil` whether a kept event may have followed its cause. Projections share only
+// the lanes and `KEPT_MS`: they compare the writers' times without a margin, in tables/projection/kept-keys.ts.
 
 /** How long an event is kept that has found nothing to act on. */
 export const KEPT_MS = 7 * 86_400_000;
 
-/** The most that the clocks of two writers may differ, if the log's clock does not correct them. */
-export const CLOCK_MARGIN_MS = 1_000;
+/** Two events that are closer in time than this may have happened in either order. */
+const CLOCK_MARGIN_MS = 1_000;
 
 /** A record that the log got later than this was published late, or copied, so the log's time says nothing about its event. */
 const TRUSTED_MS = 600_000;
+
+/** How far a writer's clock is taken to be wrong, in either direction, if the log's time cannot correct it. */
+const UNCORRECTED_SKEW_MS = 30_000;
 
 /** An event, with the time at which the log got it, if it comes from the log. */
 export interface TimedEvent {
@@ -18,14 +22,14 @@ export interface TimedEvent {
   at?: number | undefined;
 }
 
-/** An event as a view or a projection keeps it. */
+/** An event as a view keeps it. */
 export interface KeptEvent extends TimedEvent {
   topic: string;
   envelope: Envelope;
 }
 
 /** Names the events that are read in their true order: those of one key of one topic. */
-export function laneOf({ topic, envelope }: KeptEvent): string {
+export function laneOf({ topic, envelope }: Pick<KeptEvent, 'topic' | 'envelope'>): string {
   return `${topic} ${envelope.tenant ?? ''} ${envelope.partitionkey}`;
 }
 
@@ -60,7 +64,10 @@ export function causedUntil(event: TimedEvent): number {
   return Math.max(...clocksOf(event)) + CLOCK_MARGIN_MS;
 }
 
+/** Returns the times between which an event has happened. */
 function clocksOf({ envelope, at }: TimedEvent): number[] {
   const written = Date.parse(envelope.time);
-  return at !== undefined && Math.abs(at - written) <= TRUSTED_MS ? [written, at] : [written];
+  if (at === undefined) return [written];
+  if (Math.abs(at - written) <= TRUSTED_MS) return [written, at];
+  return [written - UNCORRECTED_SKEW_MS, written + UNCORRECTED_SKEW_MS];
 }

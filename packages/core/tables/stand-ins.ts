@@ -1,3 +1,4 @@
+import { unlessThrown } from '@tradewind/chassis/unless-thrown.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { Uncommitted } from '../workers/transactional.ts';
 import { tableErrors } from './errors.ts';
@@ -37,13 +38,5 @@ export class StandIns<StandIn> {
       this.#committed.set(tenant, last.draft);
     };
     return { result: first.result, transaction: { commit, end: async () => void (isOpen = false) } };
-  }
-}
-
-function unlessThrown<Result>(work: () => Result): Result | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
   }
 }

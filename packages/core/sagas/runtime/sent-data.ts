@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { unlessThrown } from '@tradewind/chassis/unless-thrown.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import { innerSchemas } from '@tradewind/messages/conversions.ts';
@@ -142,12 +143,4 @@ function hasDefault(schema: z.ZodType, seen: Set<z.ZodType>): boolean {
 /** Upcasts stored data. @returns undefined if there is none, or if this release does not know its command or version */
 function read({ send }: CommandStep, stored: WireMessage | undefined): unknown {
   return stored && unlessThrown(() => new Decoder([send]).decode(structuredClone(stored)).data);
-}
-
-function unlessThrown<Result>(work: () => Result): Result | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
-  }
 }

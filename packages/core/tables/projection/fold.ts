@@ -1,5 +1,4 @@
 import type { LogRecord } from '@tradewind/log/port.ts';
-import type { KeptEvent } from '../../parts/event-times.ts';
 import type { Personal } from '../../privacy/personal-data.ts';
 import type { CheckTenants } from '../../views/consumer/deleted-tenants.ts';
 import { parkingKey } from '../../views/consumer/fold-or-park.ts';
@@ -8,6 +7,7 @@ import type { Progress, TableStore, TableTransaction } from '../port.ts';
 import type { Projection } from './definition.ts';
 import { isErasure, type Effect, type Effects, type Expired } from './effects.ts';
 import { KeptEvents, type Keeping } from './kept-events.ts';
+import type { TopicEvent } from './kept-keys.ts';
 import { UserCalls } from './user-calls.ts';
 
 export interface Folding {
@@ -27,7 +27,7 @@ export interface Folded {
   duplicates: number;
 }
 
-export interface Event extends KeptEvent {
+export interface Event extends TopicEvent {
   /** In a rebuild: what the event names, and has expired since. Its handler may bring those rows back, so they are removed again. */
   outlived?: Expired[];
 }
@@ -66,7 +66,7 @@ async function runEffects(folding: Folding, transaction: TableTransaction, due: 
   const progress = store.progressOf(projection.name, transaction);
   const calls = await UserCalls.open(folding, transaction);
   await calls.lookUpErasures(due.map(({ effect }) => effect));
-  const effectOf = new Map<KeptEvent, Effect>(due.map(({ event, effect }) => [event, effect]));
+  const effectOf = new Map<TopicEvent, Effect>(due.map(({ event, effect }) => [event, effect]));
   // A projection without `erase` reads no personal value.
   const sealer = projection.definition.erase && personal;
   const keeping: Keeping = {

@@ -98,6 +98,13 @@ test('a value that all events share leads to few retries, and the id still finds
   expect([rows[0], payments]).toEqual([row({ paid: 1 }), 10]);
 });
 
+test('a kept event is stored with its topic and its envelope, and nothing else of its record', async () => {
+  const record = { ...at(10, 'bill', 'Paid'), at: 10_500, offset: 7 };
+  await fold([[record]]);
+  const keys = await bed.sql('select json_object_keys(event) as key from projections.kept');
+  expect(keys).toEqual([{ key: 'topic' }, { key: 'envelope' }]);
+});
+
 test('kept events go by their age', async () => {
   await fold([[at(10, 'bill', 'Paid'), at(20, 'bill', 'Paid')]]);
   const { kept } = bed.store.progressOf('board');

@@ -1,7 +1,15 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import type { KeptEvent } from '../../parts/event-times.ts';
 import type { KeptStore, StoredWaiting } from '../port.ts';
-import { afterVainRetry, keysOf, sharedKeys, storedLaneOf, timeOf, toMaker, type Maker } from './kept-keys.ts';
+import {
+  afterVainRetry,
+  keysOf,
+  sharedKeys,
+  storedLaneOf,
+  timeOf,
+  toMaker,
+  type Maker,
+  type TopicEvent,
+} from './kept-keys.ts';
 
 /** What a handler has done. It has `missed` if it has sent statements, and none of them has written a row. */
 export type Handled = 'inserted' | 'changed' | 'missed' | 'skipped';
@@ -9,7 +17,7 @@ export type Handled = 'inserted' | 'changed' | 'missed' | 'skipped';
 export interface Keeping {
   store: KeptStore;
   /** Runs the handler of an event. */
-  handle(event: KeptEvent): Promise<Handled>;
+  handle(event: TopicEvent): Promise<Handled>;
   blank(envelope: Envelope): Envelope;
   /** Converts an event to the form in which it may be stored, and back. */
   conceal(envelope: Envelope): Promise<Envelope>;
@@ -27,7 +35,7 @@ export class KeptEvents {
   /** No kept event can have been caused after this time. */
   #until: number;
 
-  static async open(keeping: Keeping, events: readonly KeptEvent[]): Promise<KeptEvents> {
+  static async open(keeping: Keeping, events: readonly TopicEvent[]): Promise<KeptEvents> {
     return new KeptEvents(keeping, await keeping.store.survey([...new Set(events.map(storedLaneOf))]));
   }
 
@@ -37,14 +45,14 @@ export class KeptEvents {
     this.#until = until;
   }
 
-  async handle(event: KeptEvent): Promise<void> {
+  async handle(event: TopicEvent): Promise<void> {
     const handled = await this.#keeping.handle(event);
     if (handled === 'missed') await this.#keep(event);
     else if (handled !== 'skipped') await this.#afterWrite(event, handled);
   }
 
   /** @param number is given for an event that was kept. */
-  async #afterWrite(event: KeptEvent, handled: Handled, number?: number): Promise<void> {
+  async #afterWrite(event: TopicEvent, handled: Handled, number?: number): Promise<void> {
     const lane = storedLaneOf(event);
     if (number !== undefined || this.#lanes.has(lane))
       await this.#keeping.store.supersede(lane, this.#keysOf(event), number);
@@ -72,18 +80,18 @@ export class KeptEvents {
     else await this.#afterWrite(event, handled, waiting.number);
   }
 
-  async #keep(event: KeptEvent): Promise<void> {
-    const { topic, envelope, at } = event;
+  async #keep(event: TopicEvent): Promise<void> {
+    const { topic, envelope } = event;
     const waiting = { lane: storedLaneOf(event), until: timeOf(event), keys: this.#keysOf(event), vain: [] };
     await this.#keeping.store.add({
       ...waiting,
-      event: { topic, at, envelope: await this.#keeping.conceal(envelope) },
+      event: { topic, envelope: await this.#keeping.conceal(envelope) },
     });
     this.#lanes.add(waiting.lane);
     this.#until = Math.max(this.#until, waiting.until);
   }
 
-  #keysOf({ envelope }: KeptEvent): number[] {
+  #keysOf({ envelope }: TopicEvent): number[] {
     return keysOf(this.#keeping.blank(envelope));
   }
 }

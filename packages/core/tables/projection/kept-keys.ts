@@ -1,14 +1,20 @@
 import { crc32 } from 'node:zlib';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { laneOf, type KeptEvent } from '../../parts/event-times.ts';
+import { laneOf } from '../../parts/event-times.ts';
 import { storableName } from '../../views/fold/terms.ts';
 
 /** A key that has led to so many vain retries of an event is a common value, such as a currency. It leads to no further one. */
 const MAX_VAIN_RETRIES = 8;
 
+/** An event as a projection keeps it. The time at which the log got it plays no part. */
+export interface TopicEvent {
+  topic: string;
+  envelope: Envelope;
+}
+
 /** An event whose handler has found nothing to write, and that is kept until an older event may have made its row. */
 export interface WaitingEvent {
-  event: KeptEvent;
+  event: TopicEvent;
   lane: string;
   /** The time up to which another event may be its cause. */
   until: number;
@@ -38,16 +44,16 @@ function valuesIn(data: unknown): (string | number)[] {
   return typeof data === 'object' && data !== null ? Object.values(data).flatMap(valuesIn) : [];
 }
 
-export function storedLaneOf(event: KeptEvent): string {
+export function storedLaneOf(event: TopicEvent): string {
   return storableName(laneOf(event));
 }
 
 /** A statement may hit any row, so clocks get no margin here: in doubt, an event is not tried again. */
-export function timeOf({ envelope }: KeptEvent): number {
+export function timeOf({ envelope }: TopicEvent): number {
   return Date.parse(envelope.time);
 }
 
-export function toMaker(event: KeptEvent, keys: number[]): Maker {
+export function toMaker(event: TopicEvent, keys: number[]): Maker {
   return { lane: storedLaneOf(event), since: timeOf(event), keys };
 }
 

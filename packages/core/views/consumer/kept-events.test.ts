@@ -99,6 +99,19 @@ describe.each(['memory', 'PostgreSQL'])('on %s', (adapter) => {
     expect(await marksOf('o')).toEqual([1]);
   });
 
+  test.each([
+    ['20 s later', 20_000, [1, 0]],
+    ['two minutes later', 120_000, [1]],
+  ])(
+    'after a long outage of the log, a kept event counts unless its row was surely made after it: %s',
+    async (_, apartMs, marks) => {
+      const events = (['Noted', 'Opened'] as const).map((type, lane) => ({ lane, type, orderId: 'o' }));
+      const { write, marksOf } = await open();
+      for (const record of recordsOf(events, undefined, apartMs)) await write([{ ...record, at: 3 * 3_600_000 }]);
+      expect(await marksOf('o')).toEqual(marks);
+    },
+  );
+
   test('of two streams that each make the row after an event that needs it, the older one makes it', async () => {
     const types = ['Noted', 'Opened', 'Noted', 'Opened'] as const;
     const events = types.map((type, at) => ({ lane: Math.floor(at / 2), type, orderId: 'o' }));

@@ -1,3 +1,4 @@
+import { unlessThrown } from '@tradewind/chassis/unless-thrown.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { causedUntil, earliestTimeOf, followersOf, type KeptEvent } from '../../parts/event-times.ts';
 import type { Step } from './step.ts';
@@ -61,13 +62,9 @@ function mayBeOvertaken({ event, step }: StepOfEvent, head: KeptHead | undefined
   return head !== undefined && head.until >= earliestTimeOf(event) && makesRow(step);
 }
 
+/** A handler that fails without a row does not make one. */
 function makesRow(step: Step | undefined): boolean {
-  try {
-    return step?.apply(undefined) !== undefined;
-  } catch {
-    // A handler that fails without a row does not make one.
-    return false;
-  }
+  return unlessThrown(() => step?.apply(undefined)) !== undefined;
 }
 
 /** The events that are kept under one key, while a batch is folded. */
