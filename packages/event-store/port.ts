@@ -237,7 +237,7 @@ export interface OutgoingTask {
   routingKey: string;
   envelope: Envelope;
   /** Marks a command that the engine hands to a worker of this process. A store never gets such a command. */
-  isKept?: true;
+  isHandedOver?: true;
 }
 
 export interface StoredResponse {

@@ -164,7 +164,7 @@ function sharePorts<Opened extends OpenedService>(
   };
   const sharedProcess = new SharedProcess({ isDebugged: form.type === 'embedded' && form.isDebugged, replaceProcess });
   if (form.type === 'pod')
-    // A canary leaves its failures to other replicas, so it keeps no command.
+    // A canary leaves its failures to other replicas, so no command is handed over to it.
     return (opened) =>
       form.isCanary
         ? asCanary({ ...opened.ports, wakeup, sharedProcess }, clock)

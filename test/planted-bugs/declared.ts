@@ -22,10 +22,10 @@ export const declaredBugs: Mutant[] = [
     'levels: [level]',
     "levels: [{ ...level, expected: 'any' as const }]",
   ),
-  inFile('core/commands/runtime/receipt-protocol.ts')(
+  inFile('core/commands/runtime/handle-command.ts')(
     'receipt-after-the-events',
     "a command's receipt is a second commit, after its events",
-    'await commitStep(context, step);',
+    'await commitStep(service.context, step);',
     'await step.store.append(step.writes).then(() => commitStep({}, { ...step, writes: [] }));',
   ),
   inReceipt(
@@ -58,11 +58,11 @@ export const declaredBugs: Mutant[] = [
     "if (begun) return { type: 'finish', command: begun };",
     '',
   ),
-  inFile('core/commands/runtime/receipt-protocol.ts')(
+  inFile('core/commands/runtime/life-cycle.ts')(
     'compensation-overtakes-call',
     'a compensation does not wait for a call that runs past its deadline',
-    'compensation && (await mayBeRunning(service, delivered, stored))',
-    'false',
+    'if (reading.mayBeRunning)',
+    'if (false)',
   ),
   inExecutor(
     'aggregate-version-unchecked',

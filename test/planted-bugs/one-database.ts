@@ -13,7 +13,7 @@ const inHotel = planted('examples/hotel/system.ts');
 const inRush = planted('test/systems/rush/system.ts');
 const sharing = 'core/commands/runtime/shared-commits/shared-commits.ts';
 
-/** Planted bugs in claims, shared commits, kept commands, batches and the signals between pods. */
+/** Planted bugs in claims, shared commits, hand-overs, batches and the signals between pods. */
 export const oneDatabaseBugs: Mutant[] = [
   inShop(
     'claim-without-a-lease',
@@ -61,17 +61,17 @@ export const oneDatabaseBugs: Mutant[] = [
   inFerry(
     'early-begin-unrecorded',
     "a worker is called without a receipt, as if its sender's commit had stored one",
-    'core/workers/runtime/early-begins.ts',
+    'core/workers/runtime/hand-over/noted-calls.ts',
     'committed: () => settle({ revision: 1, receipt }),',
     'effects: {}, committed: () => settle({ revision: 0, receipt }),',
   ),
   inHotel(
     'kept-before-the-commit',
     'a pod calls its own worker although the commit that sends the command is refused',
-    'core/workers/runtime/own-commands.ts',
-    'if (kept.length === 0) return store.append(writes, effects);',
-    `if (kept.length === 0) return store.append(writes, effects);
-    for (const task of kept) void lines.get(task.routingKey)?.keep(task, enqueue);`,
+    'core/workers/runtime/hand-over/in-memory.ts',
+    'if (own.length === 0) return append(writes, effects);',
+    `if (own.length === 0) return append(writes, effects);
+    for (const task of own) this.#handOver(task);`,
   ),
   inFerry(
     'batch-on-one-state',

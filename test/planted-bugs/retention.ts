@@ -18,7 +18,7 @@ export const retentionBugs: Mutant[] = [
   bug(
     'late-command-runs',
     'a command from before the horizon is taken for new',
-    'core/commands/runtime/find-receipt.ts',
+    'core/commands/runtime/read-receipt.ts',
     ['oldSince && stored.revision === 0', 'false'],
   ),
   bug('id-revived', 'a saga leaves no tombstone', 'upkeep/retention/remove.ts', [

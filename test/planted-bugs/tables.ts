@@ -8,10 +8,10 @@ export const stepBugs: Mutant[] = [
     system: 'packages/core/tables/conformance/bookshop.ts',
     patches: [
       {
-        file: 'packages/core/commands/runtime/receipt-protocol.ts',
-        find: 'await commitStep(context, step)',
+        file: 'packages/core/commands/runtime/handle-command.ts',
+        find: 'await commitStep(service.context, step)',
         replace:
-          'await Promise.resolve(step.effects.transaction?.commit()).then(() => commitStep(context, { ...step, effects: { ...step.effects, transaction: undefined } }))',
+          'await Promise.resolve(step.effects.transaction?.commit()).then(() => commitStep(service.context, { ...step, effects: { ...step.effects, transaction: undefined } }))',
       },
     ],
   },

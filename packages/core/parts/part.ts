@@ -197,13 +197,15 @@ export interface PartContext {
   readonly contract: Contract;
   /** Clock, randomness, logger, metrics and tracer. */
   readonly runtime: ServiceRuntime;
+  /** Each append passes the stages `APPEND` of ../services/runtime/stages.ts. */
   readonly store: EventStore;
-  /** The event log. Its subscriptions are instrumented with metrics. */
+  /** The event log. Each batch passes the stages `DELIVER_EVENTS`. */
   readonly log: Log;
   /** Opens the Kafka cluster that the variables of a source name. A simulation has none. */
   readonly openKafka?: ((source: string) => Promise<Log>) | undefined;
   /** Tells the service's database from its copies. */
   readonly continuity?: Pick<Continuity, 'identify'> | undefined;
+  /** The work queue. Each command passes the stages `PUBLISH` and `DELIVER_COMMAND`. */
   readonly tasks: Tasks;
   readonly lot: ParkingLot;
   /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */

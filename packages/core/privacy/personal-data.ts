@@ -4,13 +4,10 @@ import { hideTexts } from '@tradewind/chassis/private-texts.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import type { ParkingLot } from '@tradewind/log/parking/port.ts';
-import type { Log } from '@tradewind/log/port.ts';
 import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Contract, EventType } from '@tradewind/messages/contract.ts';
 import { replacePersonal, type PersonalField } from '@tradewind/messages/personal.ts';
 import { scopedText, tenantField } from '@tradewind/messages/tenant.ts';
-import type { Tasks } from '@tradewind/tasks/port.ts';
 import { isSealedBox } from './cipher.ts';
 import { ErasureJournal } from './erasure-journal.ts';
 import { privacyErrors, privacyProblems } from './errors.ts';
@@ -20,7 +17,7 @@ import { KEYS_VARIABLE, type KeyStore } from './keys/port.ts';
 import { textsIn } from './mentions.ts';
 import { marksOf, PersonalMessages, valuesOf } from './personal-messages.ts';
 import { SealedBrokers } from './ports/brokers.ts';
-import { sealedStore } from './ports/store.ts';
+import { sealStore } from './ports/store.ts';
 import { personalDataRoutes } from './routes.ts';
 import type { FindOpenSaga } from './search.ts';
 import { Sealer } from './sealer.ts';
@@ -28,12 +25,9 @@ import { replaceSealed } from './sealed-values.ts';
 import { isSealing } from './settings.ts';
 import { systemKeysOf, type SystemKeys } from './system-keys.ts';
 
-/** The ports that may store personal data, and the key store. */
+/** The event store, as it is beneath the sealing, and the key store. */
 interface Ports {
   store?: EventStore | undefined;
-  log?: Log | undefined;
-  tasks?: Tasks | undefined;
-  lot?: ParkingLot | undefined;
   keys?: KeyStore | undefined;
 }
 
@@ -95,12 +89,14 @@ interface PersonalDataOptions {
   settings: Record<string, unknown>;
 }
 
+export type Sealing = ReturnType<typeof createPersonalData>;
+
 /**
  * Sets up the encryption of personal data for one process of a service. It does no I/O.
- * @returns the decorated `ports` and `personal` for the service's parts, and a `part` with the admin routes
+ * @returns the stages of the `store` and the `brokers`, `personal` for the service's parts, and a `part` with the admin routes
  */
 export function createPersonalData({ contract, messages, ports, runtime, settings }: PersonalDataOptions) {
-  const { store, log, tasks, lot, keys } = ports;
+  const { store, keys } = ports;
   const seals = (field: PersonalField) => isSealing(field, settings);
   const isOn = messages.fields.some(seals);
   const journal = store && new ErasureJournal(store, contract.service, runtime);
@@ -111,12 +107,8 @@ export function createPersonalData({ contract, messages, ports, runtime, setting
   return {
     /** Gets a function for each saga of the service, once the parts exist. */
     sagaFinders,
-    ports: {
-      store: store && sealedStore(store, messages, sealer),
-      log: log && brokers.log(log),
-      tasks: tasks && brokers.tasks(tasks),
-      lot: lot && brokers.lot(lot),
-    },
+    store: store && sealStore(store, messages, sealer),
+    brokers,
     /** Takes personal values out of error texts. */
     known: sealer.known,
     keyring,

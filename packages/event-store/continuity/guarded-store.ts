@@ -11,17 +11,14 @@ type Store = EventStore & Outbox;
  * reason, such as `store-behind-log`.
  */
 export function guardStore(store: Store, guard: ContinuityGuard): Store {
-  const guarded = redirect(store, async (call, method, args) => {
-    for (let { session } = guard; ;) {
-      try {
-        if (session) return await callIn(session, guard, call);
-      } catch (error) {
-        if (!storeErrors.is(error, 'store-unchecked')) throw error;
-      }
-      session = await guard.admit();
+  const guarded = redirect(store, (call, method, args) => {
+    const waitAndCall = async (): Promise<unknown> => {
+      const session = await guard.admit();
       if (method === 'append' && restsOnEarlierReads(...(args as Parameters<Store['append']>)))
         throw storeErrors.error('stream-conflict', 'the database was restarted or replaced');
-    }
+      return callIn(session, guard, call, waitAndCall);
+    };
+    return guard.session ? callIn(guard.session, guard, call, waitAndCall) : waitAndCall();
   });
   const isHeld = () => isMismatch(guard.hold);
   return {
@@ -45,19 +42,30 @@ function restsOnEarlierReads(writes: StreamWrite[], effects?: AppendEffects): bo
 
 /** Returns an outbox that works during one session only, since a restored database may reuse the ids of rows. */
 export function outboxOf(session: Session, guard: ContinuityGuard): Outbox {
-  return redirect(session.store, (call) => callIn(session, guard, call));
+  const refuse = () => Promise.reject(storeErrors.error('store-unchecked'));
+  return redirect(session.store, (call) => callIn(session, guard, call, refuse));
 }
 
-/** @throws CodedError `store-unchecked` if the call had no effect · `store-unavailable` if its session ended meanwhile */
-async function callIn(session: Session, guard: ContinuityGuard, call: StoreCall): Promise<unknown> {
-  if (guard.session !== session) throw storeErrors.error('store-unchecked');
-  let result: unknown;
-  try {
-    result = await call(session.store);
-  } catch (error) {
-    if (storeErrors.is(error, 'store-unchecked')) guard.end(session);
-    throw error;
-  }
-  if (guard.session === session) return result;
-  throw storeErrors.error('store-unavailable', 'the answer came from a database that is no longer in use');
+/**
+ * @param ifUnchecked takes over if the session is over, and the call has had no effect
+ * @throws CodedError `store-unavailable` if the session has ended during the call
+ */
+function callIn(
+  session: Session,
+  guard: ContinuityGuard,
+  call: StoreCall,
+  ifUnchecked: () => Promise<unknown>,
+): Promise<unknown> {
+  if (guard.session !== session) return ifUnchecked();
+  return call(session.store).then(
+    (result) => {
+      if (guard.session === session) return result;
+      throw storeErrors.error('store-unavailable', 'the answer came from a database that is no longer in use');
+    },
+    (error: unknown) => {
+      if (!storeErrors.is(error, 'store-unchecked')) throw error;
+      guard.end(session);
+      return ifUnchecked();
+    },
+  );
 }

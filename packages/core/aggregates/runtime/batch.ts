@@ -2,9 +2,9 @@ import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { toExecutedStep } from '../../commands/runtime/answers.ts';
 import type { Delivered, DispatchContext } from '../../commands/runtime/delivered.ts';
-import { commit } from '../../commands/runtime/receipt-protocol.ts';
 import { NO_RECEIPT, receiptLevels } from '../../commands/runtime/receipt-store.ts';
 import { Draft } from '../../commands/runtime/shared-commits/draft.ts';
+import { commitStep } from '../../commands/runtime/shared-commits/shared-commits.ts';
 import type { AggregateDecider } from './decider.ts';
 
 /**
@@ -31,7 +31,10 @@ export async function handleBatch(
     const draft = await decideInRow(service, decider, repeated < 0 ? waiting : waiting.slice(0, repeated), fresh);
     const [append] = draft.toAppends();
     if (append)
-      await commit(service, { ...append, committed: () => draft.steps.forEach((step) => step.committed?.()) });
+      await commitStep(service.context, {
+        ...append,
+        committed: () => draft.steps.forEach((step) => step.committed?.()),
+      });
     return draft.steps.length;
   };
   return Number(await retryOnConflict(runtime, attempt));
@@ -45,7 +48,7 @@ async function decideInRow(service: DispatchContext, decider: AggregateDecider, 
     const loaded = await decider.loadFor(command, { lineage, fresh }, latest);
     // A command whose decision throws does so again when it is handled alone, and is reported then.
     const execution = await decider.decide(command, loaded, lineage).catch(() => undefined);
-    if (!execution || !draft.add(toExecutedStep(service, delivered, NO_RECEIPT, execution))) break;
+    if (!execution || !draft.add(toExecutedStep(service, delivered, { stored: NO_RECEIPT }, execution))) break;
     latest = execution.after ?? execution.before;
   }
   return draft;

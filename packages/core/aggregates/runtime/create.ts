@@ -7,7 +7,7 @@ import { foldOf } from '../../state/fold.ts';
 import { UniqueValues } from '../../unique/runtime/unique-values.ts';
 import type { AggregatePart } from '../aggregate-routes.ts';
 import { AggregateDecider } from './decider.ts';
-import { createExecutor } from './handle-command.ts';
+import { createExecutor } from './executor.ts';
 import { pastStateRoute } from './past-state.ts';
 import { createReceiver } from './receiver.ts';
 import { aggregateProblems } from './routes.ts';

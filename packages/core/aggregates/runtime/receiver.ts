@@ -38,7 +38,7 @@ export function createReceiver(parts: DispatchContext, decider: AggregateDecider
     const step = toExecutedStep(
       parts,
       { wire: envelope, executor: decider, handling, lineage, receiptId: envelope.id },
-      NO_RECEIPT,
+      { stored: NO_RECEIPT },
       execution,
     );
     return { ...step, committed: () => (step.committed?.(), span.end(), void (tallies.done.value += 1)) };

@@ -30,49 +30,56 @@ type Failed = { delivery: Delivery; outcome: Exclude<DeliveryOutcome, { type: 'd
 
 export const failureLevels = new TypedLevels<Failure | undefined>('failure', undefined);
 
+interface Options {
+  store: EventStore;
+  /** The service's command queues. */
+  queues: string[];
+  runtime: ServiceRuntime;
+  gate: TenantGate | undefined;
+}
+
 /**
- * Wraps a service's work queue so that the last error of a command that goes on failing is kept in the event store, and
- * that of each queue in a metric. A command has one dead letter at most: the copies that its saga sends later get one try each.
- * @param queues the service's command queues
+ * Keeps the last error of a command that goes on failing in the event store, and that of each queue in a metric. A command has
+ * one dead letter at most: the copies that its saga sends later get one try each.
  */
-export function keepFailures<Ports extends { store?: EventStore | undefined; tasks?: Tasks | undefined }>(
-  ports: Ports,
-  queues: string[],
-  runtime: ServiceRuntime,
-  gate?: TenantGate,
-): Ports {
-  const { store, tasks } = ports;
-  if (!store || !tasks || queues.length === 0) return ports;
-  const { clock, logger, metrics } = runtime;
-  const lastByQueue = new Map<string, Failure>();
-  registerLastFailures(metrics, lastByQueue);
+export class FailureRecorder {
+  readonly #options: Options;
+  readonly #lastByQueue = new Map<string, Failure>();
+
+  constructor(options: Options) {
+    this.#options = options;
+    registerLastFailures(options.runtime.metrics, this.#lastByQueue);
+  }
+
+  watch(consume: Tasks['consume']): Tasks['consume'] {
+    return (queue, options, handle) => {
+      const watched = (delivery: Delivery) => handle(delivery).then((outcome) => this.#take(delivery, outcome));
+      return consume(queue, options, this.#options.queues.includes(queue) ? watched : handle);
+    };
+  }
+
+  #take(delivery: Delivery, outcome: DeliveryOutcome): Promise<DeliveryOutcome> | DeliveryOutcome {
+    if (outcome.type === 'done' || (outcome.type === 'retry' && outcome.postponed)) return outcome;
+    const lasts = isLasting(delivery, outcome, this.#options.runtime.clock.now());
+    if (!lasts && isSentOnce(delivery.envelope.id)) return outcome;
+    return this.#note({ delivery, outcome, lasts }).then((isSurplus) => (isSurplus ? { type: 'done' } : outcome));
+  }
+
   /** @returns whether the failed copy is to be dropped. */
-  const note = async (failed: Failed): Promise<boolean> => {
+  async #note(failed: Failed): Promise<boolean> {
+    const { store, runtime, gate } = this.#options;
     const { queue, envelope } = failed.delivery;
     if (gate) await gate.refresh();
     if (gate?.hides(envelope)) return false;
     const error = toDetail(failed.outcome.reason);
-    const failure = { error, at: clock.now(), ...(gate && { tenant: envelope.tenant ?? '.' }) };
-    if (failed.lasts) lastByQueue.set(queue, failure);
+    const failure = { error, at: runtime.clock.now(), ...(gate && { tenant: envelope.tenant ?? '.' }) };
+    if (failed.lasts) this.#lastByQueue.set(queue, failure);
     if (error.startsWith('store-')) return false;
     const isSurplus = await retryOnConflict(runtime, () => record(store, failed, failure)).catch((cause: unknown) =>
-      logger.debug({ cause: errorMessage(cause) }, 'the last error of a command was not recorded'),
+      runtime.logger.debug({ cause: errorMessage(cause) }, 'the last error of a command was not recorded'),
     );
     return isSurplus === true;
-  };
-  const keep = async (delivery: Delivery, outcome: DeliveryOutcome): Promise<DeliveryOutcome> => {
-    if (outcome.type === 'done' || (outcome.type === 'retry' && outcome.postponed)) return outcome;
-    const lasts = isLasting(delivery, outcome, clock.now());
-    if (!lasts && isSentOnce(delivery.envelope.id)) return outcome;
-    return (await note({ delivery, outcome, lasts })) ? { type: 'done' } : outcome;
-  };
-  const consume: Tasks['consume'] = (queue, options, handle) =>
-    tasks.consume(
-      queue,
-      options,
-      queues.includes(queue) ? (each) => handle(each).then((outcome) => keep(each, outcome)) : handle,
-    );
-  return { ...ports, tasks: { ...tasks, consume } };
+  }
 }
 
 /** Whether the queue makes a dead letter of a delivery with this outcome. Command queues have the default policy. */

@@ -9,50 +9,54 @@ import { recordAnswer, type Answer, type RecordedAnswer } from './receipt.ts';
 import { withoutEndedCalls } from './runners.ts';
 import type { Step } from './shared-commits/draft.ts';
 
-type Answered = Pick<
-  Delivered,
-  'wire' | 'executor' | 'lineage' | 'receiptId' | 'compensation' | 'handling' | 'inbox' | 'isInInbox'
->;
+type Answered = Pick<Delivered, 'wire' | 'executor' | 'lineage' | 'receiptId' | 'compensation' | 'handling' | 'inbox'>;
+
+/** The receipt that an answer replaces, and whether the message has its inbox row already. */
+interface Before {
+  stored: StoredReceipt;
+  isInInbox?: boolean;
+}
 
 /** Returns the step that gives an answer which follows from the receipt, such as that to a repeated command. */
 export async function toRecordedStep(
   service: DispatchContext,
   answered: Answered,
-  stored: StoredReceipt,
+  before: Before,
   answer: RecordedAnswer,
 ): Promise<Step> {
   const whole = await service.receipts.toAnswer(answered.lineage.causationid, answer);
-  return toStep(service, answered, stored, { answer, writes: [answerWrite(service, answered, whole)] });
+  return toStep(service, answered, before, { answer, writes: [answerWrite(service, answered, whole)] });
 }
 
 /** Returns the step that stores the events of an execution. One without events is answered by an event of the engine. */
 export function toExecutedStep(
   service: DispatchContext,
   answered: Answered,
-  found: StoredReceipt,
+  { stored: found, isInInbox = false }: Before,
   execution: Execution,
 ): Step {
   const { compensation, handling: by } = answered;
   const stored = compensation ? found : { ...found, receipt: { ...found.receipt, by } };
   const { write, levels, committed, transaction } = execution;
+  const before = { stored, isInInbox };
   const complete = (step: Step): Step => ({
     ...step,
     ...(transaction && { effects: { ...step.effects, transaction } }),
     committed,
   });
   if (write?.events.length) {
-    const step = toStep(service, answered, stored, { answer: service.receipts.toRecorded(write), writes: [write] });
+    const step = toStep(service, answered, before, { answer: service.receipts.toRecorded(write), writes: [write] });
     return complete(withLevels(step, levels));
   }
   const answer = toEventlessAnswer(service, answered, execution);
   const writes = [...(write ? [write] : []), answerWrite(service, answered, answer)];
-  return complete(toStep(service, answered, stored, { answer, writes }));
+  return complete(toStep(service, answered, before, { answer, writes }));
 }
 
 function toStep(
   service: DispatchContext,
-  { receiptId, compensation, inbox, isInInbox }: Answered,
-  stored: StoredReceipt,
+  { receiptId, compensation, inbox }: Answered,
+  { stored, isInInbox }: Before,
   { answer, writes }: { answer: RecordedAnswer; writes: StreamWrite[] },
 ): Step {
   const receipt = withoutEndedCalls(service, receiptId, recordAnswer(stored.receipt, answer, compensation));

@@ -6,7 +6,6 @@ import { withOwner, type OwnerAttributes } from '../owner.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { isOld, type CausedAt } from '../../retention/runtime/late-messages.ts';
 import type { BacklogAttributes, UndoAttributes } from '../engine-events.ts';
-import type { Execution } from '../execution.ts';
 import { replacesHandler, type Handling } from '../handling.ts';
 import type { Turn } from './backlog/turn.ts';
 import type { Copy } from './deaths.ts';
@@ -16,36 +15,31 @@ import type { Compensation } from './receipt.ts';
 
 export type InboxRow = NonNullable<AppendEffects['inbox']>;
 
-/** A command on its way from its queue to its answer. */
+/** What is known of a command when it is delivered. None of this changes: life-cycle.ts has the states. */
 export interface Delivered {
-  command: Named;
-  wire: WireMessage;
-  executor: ExecutorTraits;
+  readonly command: Named;
+  readonly wire: WireMessage;
+  readonly executor: ExecutorTraits;
   /** Names the executor's part, unless that is written by hand. */
-  handling?: Handling | undefined;
-  /** For a part that replaces a handler: the message's inbox row, and whether that was found. */
-  inbox?: InboxRow;
-  isInInbox?: boolean;
-  lineage: Lineage;
+  readonly handling?: Handling | undefined;
+  /** For a part that replaces a handler: the message's inbox row. */
+  readonly inbox?: InboxRow;
+  readonly lineage: Lineage;
   /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
-  receiptId: string;
-  compensation?: Compensation;
+  readonly receiptId: string;
+  readonly compensation?: Compensation;
   /** For a compensation, the wire type and the sender of the command that it undoes. */
-  undone?: { type: string; source: string };
+  readonly undone?: { type: string; source: string };
   /** Set for a redriven command whose key has gone on without it. */
-  isLate?: boolean | undefined;
+  readonly isLate?: boolean | undefined;
   /** What the backlog of a worker allows this delivery. */
-  turn?: Turn | undefined;
-  /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
-  executed?: Execution;
-  /** Whether the call for `executed` was confined, so that its result can still be rolled back whole. */
-  confined?: boolean;
+  readonly turn?: Turn | undefined;
   /** When the delivered message was sent. */
-  time: string;
+  readonly time: string;
   /** The time by which retention judges the message, if it is so old that its receipt may be gone. */
-  oldSince?: string | undefined;
+  readonly oldSince?: string | undefined;
   /** The delivered message and its queue. For a command that runs only to be undone, those are its compensation's. */
-  copy: Copy & { queue: string };
+  readonly copy: Copy & { queue: string };
 }
 
 /** Takes the commands of one aggregate or worker to their answers. */
@@ -68,7 +62,7 @@ export interface Workers {
     mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean>;
   };
   /** Takes back the record of a call that has not begun, so that a command is not run only to be undone. */
-  withdrawEarlyBegin(commandId: string): Promise<void>;
+  withdrawHandOver(commandId: string): Promise<void>;
   start(): void;
   /** Sends the commands back to their queues whose calls have not begun. */
   stopWaiting(): void;

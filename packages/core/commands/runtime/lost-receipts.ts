@@ -25,12 +25,14 @@ const BACKLOG_MS = 300_000;
 /**
  * Takes a worker's command for done if its compensation finds no trace of it soon after a restore, and comes from another
  * release. Otherwise a charge whose commit was lost would never be refunded.
+ * @param wasCalled whether the compensation's worker has run already
  * @throws CodedError `worker-unavailable` while the command itself may still come
  */
 export async function assumeLostReceipt(
   service: DispatchContext,
   delivered: Delivered,
   receipt: Receipt,
+  wasCalled: boolean,
 ): Promise<Receipt> {
   const { context } = service;
   const command = isUntouched(receipt) && findOutsideCommand(service, delivered);
@@ -38,7 +40,7 @@ export async function assumeLostReceipt(
   const { at, except } = (await lostReceiptsLevel.read(context.store)).data;
   const isKnown = except.some((name) => sourceOf(name) === delivered.undone?.source);
   if (isKnown || context.runtime.clock.now() - at > IN_DOUBT_FOR_MS) return receipt;
-  if (!delivered.executed && (await mayStillCome(service, command, Date.parse(delivered.time), at)))
+  if (!wasCalled && (await mayStillCome(service, command, Date.parse(delivered.time), at)))
     throw workerErrors.error('worker-unavailable', `the compensation waits for ${delivered.receiptId}`);
   return { ...receipt, answer: { outcome: 'accepted' } };
 }

@@ -1,6 +1,7 @@
 import { storeErrors } from '@tradewind/event-store/port.ts';
 import { BY_HANDLER, replacesHandler, type Handling } from '../handling.ts';
 import { inboxRowOf, type Delivered, type DispatchContext, type InboxRow } from './delivered.ts';
+import type { Reading } from './life-cycle.ts';
 import type { StoredReceipt } from './receipt-store.ts';
 import { OVERTAKEN, type Receipt, type RecordedAnswer } from './receipt.ts';
 
@@ -11,18 +12,16 @@ import { OVERTAKEN, type Receipt, type RecordedAnswer } from './receipt.ts';
 const UNTRACED: Handling = { part: 'hand-written handler', replaces: BY_HANDLER.part };
 const ACCEPTED: RecordedAnswer = { outcome: 'accepted' };
 
-/**
- * Whether a handler has taken this message, so that its events were the answer. It also notes if the inbox row exists, since
- * the commit that answers a repeated message must not write that again.
- */
-export async function isTakenByHandler(service: DispatchContext, delivered: Delivered, { receipt }: StoredReceipt) {
-  const { inbox, compensation } = delivered;
-  if (!inbox) return false;
-  delivered.isInInbox = await isInInbox(service, inbox);
+/** Whether a handler has taken this message, so that its events were the answer. */
+export async function isTakenByHandler(
+  service: DispatchContext,
+  { compensation }: Delivered,
+  { stored: { receipt }, isInInbox }: Pick<Reading, 'stored' | 'isInInbox'>,
+): Promise<boolean> {
   const answer = compensation ? receipt.undone?.[compensation.id] : receipt.answer;
   // A compensation waits until its begun command has an answer in the receipt.
   if (answer || (!compensation && receipt.awaitedBy)) return false;
-  if (delivered.isInInbox) return true;
+  if (isInInbox) return true;
   // If an operator has skipped a handler's compensation, the notice is in a receipt of the compensation's own.
   return compensation !== undefined && (await service.receipts.find(compensation.id)).receipt.answer !== undefined;
 }

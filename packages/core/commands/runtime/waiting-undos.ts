@@ -1,7 +1,7 @@
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { waitFor } from './backlog/turn.ts';
 import { begunCommandOf, type Delivered, type DispatchContext } from './delivered.ts';
-import type { Ending } from './receipt-protocol.ts';
+import type { Ending } from './life-cycle.ts';
 import { pollByAge } from './retry-by-age.ts';
 
 // A compensation cannot undo a command whose outcome is unknown. So it waits, and the end of that command wakes it.
@@ -16,9 +16,9 @@ export async function afterItsCommand(
   delivered: Delivered,
   handle: () => Promise<Ending>,
 ): Promise<void> {
-  for (let ending = await handle(); ending.type !== 'handled'; ending = await handle()) {
+  for (let ending = await handle(); ending.name === 'blocked'; ending = await handle()) {
     const isOldest = await noteWaiting(service, delivered);
-    const begun = ending.type === 'finish' && begunCommandOf(service, delivered, ending.command);
+    const begun = ending.unfinished && begunCommandOf(service, delivered, ending.unfinished);
     if (begun && (await begun.executor.finish(begun))) continue;
     // The queue of an aggregate has no backlog, in which the copies of a compensation would be one row.
     if (!isOldest && !delivered.turn) return;

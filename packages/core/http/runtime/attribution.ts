@@ -7,51 +7,33 @@ import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import { principalOf, SYSTEM } from '@tradewind/messages/principal.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 
-interface Ports {
-  store?: Pick<EventStore, 'append'> | undefined;
-  log?: Log | undefined;
-  tasks?: Tasks | undefined;
-}
-
 /** Wraps a route so that the events and commands that it writes name the request's caller as their principal. */
 export function attributeRoute(route: Route): Route {
   return { ...route, handle: (request) => actAs(toPrincipal(request.caller), () => route.handle(request)) };
 }
 
-/**
- * Wraps a service's ports so that each new event and command names its principal: the user or service that caused it.
- * What a command handler writes gets the principal of the command. What a log consumer writes always gets the principal
- * `system`.
- */
-export function attributePorts<Given extends Ports>(ports: Given): Given {
-  const { store, log, tasks } = ports;
-  return {
-    ...ports,
-    store: store && { ...store, append: attributeAppend(store) },
-    log: log && { ...log, subscribe: attributeSubscribe(log) },
-    tasks: tasks && attributeTasks(tasks),
-  };
-}
-
-function attributeAppend(store: Pick<EventStore, 'append'>): EventStore['append'] {
+/** Lets each new event and command name its principal: the user or service that has caused it. */
+export function attributeAppend(append: EventStore['append']): EventStore['append'] {
   return (writes, effects) =>
-    store.append(
+    append(
       writes.map((write) => ({ ...write, events: write.events.map(stamp) })),
       effects?.tasks?.length ? { ...effects, tasks: effects.tasks.map(stampTask) } : effects,
     );
 }
 
-function attributeSubscribe(log: Log): Log['subscribe'] {
-  return (options, handle) => log.subscribe(options, (...batch) => actAs(SYSTEM, () => handle(...batch)));
+export function attributePublish(publish: Tasks['publish']): Tasks['publish'] {
+  return (messages) => publish(messages.map(stampTask));
 }
 
-function attributeTasks(tasks: Tasks): Tasks {
-  return {
-    ...tasks,
-    publish: (messages) => tasks.publish(messages.map(stampTask)),
-    consume: (queue, options, handle) =>
-      tasks.consume(queue, options, (delivery) => actAs(principalOf(delivery.envelope), () => handle(delivery))),
-  };
+/** What a command's handler writes gets the principal of that command. */
+export function actAsSender(consume: Tasks['consume']): Tasks['consume'] {
+  return (queue, options, handle) =>
+    consume(queue, options, (delivery) => actAs(principalOf(delivery.envelope), () => handle(delivery)));
+}
+
+/** What a consumer of the log writes gets the principal `system`. */
+export function actAsSystem(subscribe: Log['subscribe']): Log['subscribe'] {
+  return (options, handle) => subscribe(options, (...batch) => actAs(SYSTEM, () => handle(...batch)));
 }
 
 /** Adds the current principal (the caller, or the system) to a message, unless the message already names one. */

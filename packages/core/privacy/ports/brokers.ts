@@ -28,25 +28,27 @@ export class SealedBrokers {
     this.#sealer = sealer;
   }
 
-  log(log: Log): Log {
+  sealLog(log: Log): Pick<Log, 'publish' | 'read'> {
     return {
-      ...log,
       publish: async (topic, messages, options) => log.publish(topic, await this.#seal(messages), options),
-      subscribe: (options, handle) => log.subscribe(options, async (batch) => handle(await this.#open(batch))),
       read: async (...place) => this.#open(await log.read(...place)),
     };
   }
 
-  tasks(tasks: Tasks): Tasks {
-    return {
-      ...tasks,
-      publish: async (messages) => tasks.publish(await this.#seal(messages)),
-      consume: (queue, options, handle) => tasks.consume(queue, options, (each) => this.#deliver(each, handle)),
-    };
+  openBatches(subscribe: Log['subscribe']): Log['subscribe'] {
+    return (options, handle) => subscribe(options, (batch) => this.#open(batch).then(handle));
+  }
+
+  sealPublish(publish: Tasks['publish']): Tasks['publish'] {
+    return (messages) => this.#seal(messages).then(publish);
+  }
+
+  openDeliveries(consume: Tasks['consume']): Tasks['consume'] {
+    return (queue, options, handle) => consume(queue, options, (each) => this.#deliver(each, handle));
   }
 
   /** The admin routes show a parked record encrypted, as the log has it. Only its handler gets it decrypted. */
-  lot(lot: ParkingLot): ParkingLot {
+  sealLot(lot: ParkingLot): ParkingLot {
     const claimed = new Map<string, Envelope>();
     const release = (group: string, id: string) => {
       const envelope = claimed.get(`${group} ${id}`);

@@ -21,25 +21,35 @@ interface Append {
   effects: AppendEffects | undefined;
 }
 
-/** Decorates an event store, so that it holds personal values only sealed, and its callers see them in clear. */
-export function sealedStore(store: EventStore, messages: PersonalMessages, sealer: Sealer): EventStore {
+/** Keeps personal values sealed in an event store, while its callers see them in clear. */
+export function sealStore(store: EventStore, messages: PersonalMessages, sealer: Sealer) {
+  return {
+    sealAppend: (append: EventStore['append']) => sealAppend(append, messages, sealer),
+    /** The store's other methods that meet personal values. */
+    others: sealOthers(store, messages, sealer),
+  };
+}
+
+function sealAppend(append: EventStore['append'], messages: PersonalMessages, sealer: Sealer): EventStore['append'] {
+  const appendSealed = async (clear: Append, subjects: string[]) => {
+    const { writes, effects } = await sealer.seal((replace) => inAppend(messages, clear, replace));
+    const response = effects?.response && (await sealResponse(effects.response, subjects, sealer));
+    return append(writes, response ? { ...effects, response } : effects);
+  };
+  return (writes, effects) => {
+    const subjects = valuesOf((replace) => inAppend(messages, { writes, effects }, replace)).flatMap(
+      ({ field, subject, value }) => (sealer.seals(field) || isSealed(value) ? [subject] : []),
+    );
+    return subjects.length > 0 ? appendSealed({ writes, effects }, subjects) : append(writes, effects);
+  };
+}
+
+function sealOthers(store: EventStore, messages: PersonalMessages, sealer: Sealer): Partial<EventStore> {
   const snapshots = new SealedSnapshots(store, messages, sealer);
   const openLevels = <Level extends { name: string; data?: unknown }>(levels: Level[]) =>
     sealer.open((replace) => levels.map((level) => inLevel(messages, level, replace)));
-  const appendSealed = async (append: Append, subjects: string[]) => {
-    const { writes, effects } = await sealer.seal((replace) => inAppend(messages, append, replace));
-    const response = effects?.response && (await sealResponse(effects.response, subjects, sealer));
-    return store.append(writes, response ? { ...effects, response } : effects);
-  };
   return {
-    ...store,
     epoch: () => sealer.keyring.epoch() + (store.epoch?.() ?? 0),
-    append(writes, effects) {
-      const subjects = valuesOf((replace) => inAppend(messages, { writes, effects }, replace)).flatMap(
-        ({ field, subject, value }) => (sealer.seals(field) || isSealed(value) ? [subject] : []),
-      );
-      return subjects.length > 0 ? appendSealed({ writes, effects }, subjects) : store.append(writes, effects);
-    },
     async load(wanted) {
       const loaded = await Promise.all((await store.load(wanted)).map((each, at) => snapshots.open(each, wanted[at])));
       return sealer.open((replace) =>

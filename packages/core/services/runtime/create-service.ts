@@ -6,12 +6,11 @@ import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { pinSpread } from '@tradewind/event-store/pin-spread.ts';
 import { startPruning, pruningFor, type PruningSettings } from '@tradewind/event-store/pruning.ts';
 import { startRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
-import { measureConsumers } from '@tradewind/log/metrics.ts';
 import { PartitionWatch } from '@tradewind/log/partition-watch.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { countDeliveries, registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
+import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import { startRedrivingUnreadable } from '@tradewind/tasks/unreadable-letters.ts';
 import { z } from 'zod';
 import { CommandWithdrawn } from '../../commands/withdrawal.ts';
@@ -39,7 +38,7 @@ import { createDeadLetters } from './dead-letters.ts';
 import type { PausableService } from './pausable-service.ts';
 import { checkHandWritten, completeRoute, reviewRoute } from './review-route.ts';
 import { defaultsOf, type ServicePorts, type SettingValues } from './service-ports.ts';
-import { wrapPorts } from './wrap-ports.ts';
+import { stagePorts, type StagedPorts } from './staged-ports.ts';
 
 /**
  * Parses a service's settings from environment variables.
@@ -60,11 +59,11 @@ export function createService(
   settings: SettingValues = readSettings(declared, {}),
 ): Service {
   const values = { ...defaultsOf(declared), ...settings };
-  const wrapped = wrapPorts(declared, given, runtime, values);
-  const { ofRuntime: ports, pausable } = wrapped;
+  const staged = stagePorts(declared, given, runtime, values);
+  const { ofRuntime: ports, pausable } = staged;
   const keysKept = String(values['IDEMPOTENCY_KEYS_KEPT']);
   const pruning = pruningFor(keysKept, timesOf(declared.retention));
-  const parts = createPartsOn(declared, wrapped, runtime, values);
+  const parts = createPartsOn(declared, staged, runtime, values);
   const changes = createChangesRoute(declared.name, parts, ports.log);
   const created: CreatedPart[] = [
     ...parts,
@@ -73,9 +72,9 @@ export function createService(
     createRetention(declared, ports.store, runtime),
     takeUpCommands(declared, ports, runtime),
     searchPeople(declared, ports, runtime, parts),
-    { routes: portsRoutes(declared.name, declared.ports, (port) => wrapped.ofParts.adapters?.get(port)) },
+    { routes: portsRoutes(declared.name, declared.ports, (port) => staged.ofParts.adapters?.get(port)) },
     createDeadLetters(declared, ports, runtime),
-    createWorkerStates(declared, { store: ports.store, backlogs: wrapped.backlogs }, runtime),
+    createWorkerStates(declared, { store: ports.store, backlogs: staged.backlogs }, runtime),
   ];
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);
@@ -85,8 +84,8 @@ export function createService(
   const routes = created
     .flatMap((each) => each.routes ?? [])
     .map((route) => recognizeUnfitRepeats(completeRoute(route), declared.needs.store ? store : undefined))
-    .map((route) => scopeRoute(attributeRoute(route), declared.tenants, wrapped.gate))
-    .map((route) => (wrapped.sealing ? hideInErrors(route, wrapped.sealing.known) : route));
+    .map((route) => scopeRoute(attributeRoute(route), declared.tenants, staged.gate))
+    .map((route) => (staged.sealing ? hideInErrors(route, staged.sealing.known) : route));
   const doubts = routes.flatMap(reviewRoute);
   const running: Stoppable[] = [];
   return {
@@ -98,7 +97,7 @@ export function createService(
     async start(retry = (_, step) => step()) {
       for (const warning of [...warningsIn(declared), ...warnOfOwnFolds(declared), ...doubts])
         runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
-      if (declared.tenants) await startTenants(declared.name, declared.tenants, { ...given, ...wrapped });
+      if (declared.tenants) await startTenants(declared.name, declared.tenants, { ...given, ...staged });
       await declareBrokers(declared, ports, retry);
       if (pausable) running.push(await pausable.start());
       const agreesWithLog = pausable?.check.hold === undefined;
@@ -226,24 +225,19 @@ export function createParts(
   settings: SettingValues,
 ): CreatedPart[] {
   const unchecked = { ...unsealed, continuity: undefined, closures: undefined, restorable: false };
-  return createPartsOn(declared, wrapPorts(declared, unchecked, runtime, settings), runtime, settings);
+  return createPartsOn(declared, stagePorts(declared, unchecked, runtime, settings), runtime, settings);
 }
 
 function createPartsOn(
   declared: DeclaredService,
-  { ofParts: ports, ofRuntime, sealing, gate, backlogs, addHooksOf }: ReturnType<typeof wrapPorts>,
+  { ofParts: ports, ofRuntime, sealing, gate, backlogs, addHooksOf }: StagedPorts,
   runtime: ServiceRuntime,
   settings: SettingValues,
 ): CreatedPart[] {
-  const { name, contract, parts, needs } = declared;
+  const { name, contract, parts } = declared;
   const created = new Map<Part, CreatedPart>();
   const given = <T>(port: T | undefined, what: string): T =>
     port ?? refuseDeclaration(`a part of ${name} uses ${what}, which none of its parts declares`);
-  const log =
-    ports.log && needs.groups.length > 0
-      ? { ...ports.log, subscribe: measureConsumers(ports.log, runtime) }
-      : ports.log;
-  const tasks = ports.tasks && { ...ports.tasks, consume: countDeliveries(ports.tasks, runtime.metrics) };
   let isWrapped = false;
   const context: PartContext = {
     contract,
@@ -274,10 +268,10 @@ function createPartsOn(
       return given(ports.store, 'the event store (store)');
     },
     get log() {
-      return given(log, 'the log (reads)');
+      return given(ports.log, 'the log (reads)');
     },
     get tasks() {
-      return given(tasks, 'the work queue (handles, sends)');
+      return given(ports.tasks, 'the work queue (handles, sends)');
     },
     get lot() {
       return given(ports.lot, 'a parking lot (groups)');
@@ -288,10 +282,8 @@ function createPartsOn(
     },
   };
   for (const part of parts) created.set(part, createPart(part, context));
-  for (const [part, each] of created) {
-    if (part.kind === 'custom') checkHandWritten(each);
-    addHooksOf(each);
-  }
+  for (const [part, each] of created) if (part.kind === 'custom') checkHandWritten(each);
+  addHooksOf([...created.values()]);
   isWrapped = [...created.values()].some((each) => each.aroundAppend && !each.allowsSharedCommits);
   return [...created.values(), ...(sealing ? [sealing.part] : [])];
 }

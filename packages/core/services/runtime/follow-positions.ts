@@ -13,13 +13,13 @@ type LoadPosition = NonNullable<SubscribeOptions['loadPosition']>;
  * was restored from a backup. The offsets are polled: a busy consumer would notice the restore with its next batch, but
  * a quiet partition has no next batch.
  */
-export function followStoredPositions(log: Log, runtime: ServiceRuntime): Log['subscribe'] {
+export function followStoredPositions(inner: Log['subscribe'], runtime: ServiceRuntime): Log['subscribe'] {
   return async (options, handle) => {
     const { loadPosition, group } = options;
-    if (!loadPosition) return log.subscribe(options, handle);
+    if (!loadPosition) return inner(options, handle);
     const progress = new Progress(loadPosition);
     const subscribe = () =>
-      log.subscribe({ ...options, loadPosition: progress.load }, async (batch) => {
+      inner({ ...options, loadPosition: progress.load }, async (batch) => {
         await handle(batch);
         for (const last of batch.slice(-1)) progress.reached.set(partitionName(last), last.offset + 1);
       });

@@ -14,46 +14,35 @@ import { logErrors, type Log } from '@tradewind/log/port.ts';
 import type { DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 import { Reopenable } from '../../parts/runtime/reopenable.ts';
 import type { DeclaredService } from '../service.ts';
-import { followStoredPositions } from './follow-positions.ts';
 
 const NOTHING: Stoppable = { stop: async () => undefined };
 
 interface PausablePorts {
   store?: (EventStore & Outbox) | undefined;
   continuity?: Continuity | undefined;
-  restorable?: boolean;
   sharesDatabaseWithLog?: boolean;
   log?: Log | undefined;
   tasks?: Tasks | undefined;
 }
 
 /**
- * Wraps a service's ports so that the service detects a database that was restored to an earlier state.
+ * Creates what lets a service detect a database that was restored to an earlier state, if it has a database and a log.
  * @param servesAnyway whether the service only reports a mismatch with the log, instead of refusing all work.
  */
-export function makePausable<Ports extends PausablePorts>(
+export function createPausable(
   { name: service, parts, contract }: DeclaredService,
-  given: Ports,
+  { store, continuity, log, sharesDatabaseWithLog }: PausablePorts,
   runtime: ServiceRuntime,
   servesAnyway: boolean,
-): { ports: Ports; pausable?: PausableService } {
-  const { store, continuity, tasks, sharesDatabaseWithLog } = given;
-  const log =
-    given.log && given.restorable ? { ...given.log, subscribe: followStoredPositions(given.log, runtime) } : given.log;
-  if (!store || !continuity || !log) return { ports: { ...given, log } };
-  const pausable = new PausableService(
+): PausableService | undefined {
+  if (!store || !continuity || !log) return undefined;
+  return new PausableService(
     { service, continuity, log, sharesDatabaseWithLog },
     runtime,
     servesAnyway ? 'serve' : 'hold',
     // A saga has `loadPosition` only to choose its first offsets.
     parts.flatMap((part) => (part.kind === 'saga' && part.needs?.(contract).groups) || []).map(({ name }) => name),
   );
-  const ports = {
-    store: guardStore(store, pausable.check),
-    log: pausable.wrapLog(log),
-    tasks: tasks && pausable.wrapTasks(tasks),
-  };
-  return { ports: { ...given, ...ports }, pausable };
 }
 
 /**
@@ -69,6 +58,7 @@ export class PausableService {
   #makingTopics: Reopenable<Stoppable> | undefined;
   /** The groups of this process that have their offsets at the broker, where no restore takes them back. */
   readonly #groups: Set<string>;
+  readonly #temporaryQueues = new Set<string>();
 
   constructor(ports: ExaminedPorts & { log: Log }, runtime: ServiceRuntime, setting: OnLogMismatch, groups: string[]) {
     this.#groups = new Set(groups);
@@ -122,36 +112,39 @@ export class PausableService {
     };
   }
 
-  wrapLog(log: Log): Log {
+  /** Returns a store that only reaches a checked database, and brokers whose declarations this service learns of. */
+  guard({ store, log, tasks }: PausablePorts): Pick<PausablePorts, 'store' | 'log' | 'tasks'> {
+    const declareIn =
+      (adapter: Tasks): Tasks['declare'] =>
+      (topology) => {
+        for (const queue of topology.queues) if (queue.temporary) this.#temporaryQueues.add(queue.name);
+        return adapter.declare(topology);
+      };
     return {
-      ...log,
-      ensureTopics: (topics) => this.#ensureTopics(() => log.ensureTopics(topics)),
-      subscribe: async (options, handle) => {
-        if (!options.loadPosition) this.#groups.add(options.group);
-        const subscription = new Reopenable(() => log.subscribe(options, this.#admitted(handle)), this.#runtime);
-        const isLogAway = this.#makingTopics !== undefined && !this.#makingTopics.running;
-        if (!isLogAway) await subscription.open();
-        return { ...this.#follow(subscription), assigned: () => subscription.running?.assigned() ?? [] };
-      },
+      store: store && guardStore(store, this.check),
+      log: log && { ...log, ensureTopics: (topics) => this.#ensureTopics(() => log.ensureTopics(topics)) },
+      tasks: tasks && { ...tasks, declare: declareIn(tasks) },
+    };
+  }
+
+  pauseSubscriptions(subscribe: Log['subscribe']): Log['subscribe'] {
+    return async (options, handle) => {
+      if (!options.loadPosition) this.#groups.add(options.group);
+      const subscription = new Reopenable(() => subscribe(options, this.#admitted(handle)), this.#runtime);
+      const isLogAway = this.#makingTopics !== undefined && !this.#makingTopics.running;
+      if (!isLogAway) await subscription.open();
+      return { ...this.#follow(subscription), assigned: () => subscription.running?.assigned() ?? [] };
     };
   }
 
   /** Makes queue consumers pause with the service, except on temporary queues, which stopping would delete. */
-  wrapTasks(tasks: Tasks): Tasks {
-    const temporary = new Set<string>();
-    return {
-      ...tasks,
-      declare(topology) {
-        for (const queue of topology.queues) if (queue.temporary) temporary.add(queue.name);
-        return tasks.declare(topology);
-      },
-      consume: async (queue, options, handle) => {
-        if (temporary.has(queue)) return tasks.consume(queue, options, handle);
-        const admitted = this.#admitted(handle, giveBack);
-        const consumer = new Reopenable(() => tasks.consume(queue, options, admitted), this.#runtime);
-        await consumer.open();
-        return this.#follow(consumer);
-      },
+  pauseConsumers(consume: Tasks['consume']): Tasks['consume'] {
+    return async (queue, options, handle) => {
+      if (this.#temporaryQueues.has(queue)) return consume(queue, options, handle);
+      const admitted = this.#admitted(handle, giveBack);
+      const consumer = new Reopenable(() => consume(queue, options, admitted), this.#runtime);
+      await consumer.open();
+      return this.#follow(consumer);
     };
   }
 

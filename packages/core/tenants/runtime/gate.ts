@@ -63,9 +63,18 @@ export class TenantGate {
 
   /** Resolves when the other methods give recent answers. It never rejects. */
   async refresh(): Promise<void> {
+    await this.#pendingReading();
+  }
+
+  /** Does some work once the other methods give recent answers, which is usually at once. */
+  whenRecent<Result>(work: () => Promise<Result>): Promise<Result> {
+    return this.#pendingReading()?.then(work) ?? work();
+  }
+
+  #pendingReading(): Promise<void> | undefined {
     const ageMs = this.#runtime.clock.elapsed() - this.#readAt;
     if (ageMs >= READ_EVERY_MS) this.#reading ??= this.#readWithinLimit();
-    await (ageMs >= 2 * READ_EVERY_MS ? this.#reading : undefined);
+    return ageMs >= 2 * READ_EVERY_MS ? this.#reading : undefined;
   }
 
   get hasDeletions(): boolean {

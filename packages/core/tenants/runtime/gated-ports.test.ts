@@ -10,12 +10,12 @@ import { waitsBehind } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { Registry } from 'prom-client';
-import { keepFailures } from '../../commands/dead-letters/failures.ts';
+import { contract, id, service, worker, z } from 'tradewind';
 import { HISTORY_PARTITION, toHistoryRecord } from '../../retention/history.ts';
+import type { ServicePorts } from '../../services/runtime/service-ports.ts';
+import { stagePorts } from '../../services/runtime/staged-ports.ts';
 import type { Closures } from '../closures.ts';
 import { toPlaceholder } from '../deletion-events.ts';
-import { TenantGate } from './gate.ts';
-import { hideDeleted, stopDeleted } from './gated-ports.ts';
 
 const TIME = '2027-01-01T00:00:00.000Z';
 const nothing = () => Promise.resolve();
@@ -28,7 +28,6 @@ const closures: Closures = {
   resume: nothing,
   close: nothing,
 };
-const gate = new TenantGate(true, { closures }, { clock, logger: systemLogger({ level: 'silent' }) });
 const wakeup = localWakeup();
 const [north, south] = ['north', 'south'].map((tenant, at) => ({
   ...toPlaceholder({ id: `e${at}`, source: '/inn', time: TIME }, `${tenant}/1`),
@@ -37,9 +36,23 @@ const [north, south] = ['north', 'south'].map((tenant, at) => ({
   streamversion: 1,
 }));
 const both = [north!, south!];
+const inn = contract('inn', { commands: { Hold: z.object({ roomId: id }) } });
+const declared = service(inn, [worker(inn.Hold, { run: () => undefined })]);
+
+/** Returns the ports that the parts of a service with tenants get. */
+function gated<Given extends Partial<ServicePorts>>(adapters: Given): Given {
+  const runtime = { clock, random, logger: systemLogger({ level: 'silent' }), metrics: new Registry() };
+  const ports: object = stagePorts(
+    { ...declared, tenants: true },
+    { wakeup, closures, ...adapters },
+    runtime,
+    {},
+  ).ofParts;
+  return ports as Given;
+}
 
 test("a reader gets a placeholder at the offset of a deleted tenant's record", async () => {
-  const log = hideDeleted(memoryLog({ clock }), gate);
+  const { log } = gated({ log: memoryLog({ clock }) });
   await log.ensureTopics([{ name: 'inn', partitions: 1 }]);
   await log.publish(
     'inn',
@@ -61,7 +74,7 @@ test("a reader gets a placeholder at the offset of a deleted tenant's record", a
 
 test("a deleted tenant's appends fail, and its timers hold up no others", async () => {
   const raw = memoryEventStore({ topic: 'inn', name: 'inn', clock, wakeup });
-  const { store } = stopDeleted({ wakeup, store: raw }, gate);
+  const { store } = gated({ store: raw });
   const appends = both.map((event) => store.append([{ stream: event.subject, expected: 0, events: [event] }]));
   expect(await Promise.allSettled(appends)).toMatchObject([{ reason: { code: 'tenant-deleted' } }, { value: [1] }]);
   const set = ['north/1', 'north/2', 'north/3', 'south/1'].map((id, dueAt) => ({
@@ -76,16 +89,16 @@ test("a deleted tenant's appends fail, and its timers hold up no others", async 
 });
 
 test("a deleted tenant's commands reach no handler", async () => {
-  const { tasks } = stopDeleted({ wakeup, tasks: memoryTasks({ clock, random }) }, gate);
+  const { tasks } = gated({ tasks: memoryTasks({ clock, random }) });
   await tasks.declare({
     exchanges: [{ name: 'x', kind: 'direct' }],
-    queues: [{ name: 'q' }],
-    bindings: [{ exchange: 'x', queue: 'q', pattern: 'q' }],
+    queues: [{ name: inn.Hold.queue }],
+    bindings: [{ exchange: 'x', queue: inn.Hold.queue, pattern: inn.Hold.queue }],
   });
-  await tasks.publish(both.map((envelope) => ({ exchange: 'x', routingKey: 'q', envelope })));
+  await tasks.publish(both.map((envelope) => ({ exchange: 'x', routingKey: inn.Hold.queue, envelope })));
   const first = Promise.withResolvers();
   const consumer = await tasks.consume(
-    'q',
+    inn.Hold.queue,
     { prefetch: 1 },
     async ({ envelope }) => (first.resolve(envelope.tenant), { type: 'done' }),
   );
@@ -95,7 +108,7 @@ test("a deleted tenant's commands reach no handler", async () => {
 
 test('late work leaves no receipt, error, snapshot or parked record of a deleted tenant', async () => {
   const [raw, queue] = [memoryEventStore({ topic: 'inn', name: 'inn', clock, wakeup }), memoryTasks({ clock, random })];
-  const { store, lot } = stopDeleted({ wakeup, store: raw, lot: memoryParkingLot({ clock }) }, gate);
+  const { store, lot, tasks } = gated({ store: raw, tasks: queue, lot: memoryParkingLot({ clock }) });
   for (const [offset, envelope] of both.entries()) {
     const { tenant, subject: key } = envelope;
     await raw.append([{ stream: key, expected: 0, events: [envelope] }]);
@@ -112,16 +125,14 @@ test('late work leaves no receipt, error, snapshot or parked record of a deleted
     ] as const)
       await store.append([], { levels: [{ name: `receipt:${id}`, expected: 0, data }] }).catch(nothing);
   }
-  const runtime = { clock, random, logger: systemLogger({ level: 'silent' }), metrics: new Registry() };
-  const { tasks } = keepFailures({ store, tasks: queue }, ['q'], runtime, gate);
   await tasks.declare({
     exchanges: [{ name: 'x', kind: 'direct' }],
-    queues: [{ name: 'q' }],
-    bindings: [{ exchange: 'x', queue: 'q', pattern: 'q' }],
+    queues: [{ name: inn.Hold.queue }],
+    bindings: [{ exchange: 'x', queue: inn.Hold.queue, pattern: inn.Hold.queue }],
   });
-  await tasks.publish(both.map((envelope) => ({ exchange: 'x', routingKey: 'q', envelope })));
+  await tasks.publish(both.map((envelope) => ({ exchange: 'x', routingKey: inn.Hold.queue, envelope })));
   const last = Promise.withResolvers<void>();
-  const consumer = await tasks.consume('q', { prefetch: 1 }, async ({ envelope }) => {
+  const consumer = await tasks.consume(inn.Hold.queue, { prefetch: 1 }, async ({ envelope }) => {
     if (envelope.tenant === 'south') last.resolve();
     return { type: 'dead', reason: 'refused' };
   });
@@ -139,7 +150,7 @@ test('late work leaves no receipt, error, snapshot or parked record of a deleted
 
 test("a rebuild gets placeholders for a deleted tenant's events that the log has dropped", async () => {
   const history = both.map((event, at) => toHistoryRecord('inn', { position: at + 1, event }));
-  const { log } = stopDeleted({ wakeup, log: { ...memoryLog({ clock }), read: async () => history } as Log }, gate);
+  const { log } = gated({ log: { ...memoryLog({ clock }), read: async () => history } as Log });
   const read = await log.read('inn', HISTORY_PARTITION, 0, 10);
   expect(read.map(({ envelope }) => envelope.tenant)).toEqual([undefined, 'south']);
 });

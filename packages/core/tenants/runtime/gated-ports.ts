@@ -1,64 +1,50 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { lengthOfTimers } from '@tradewind/event-store/timer-length.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
-import type { Tasks } from '@tradewind/tasks/port.ts';
+import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 import { HISTORY_PARTITION } from '../../retention/history.ts';
-import type { ServicePorts } from '../../services/runtime/service-ports.ts';
 import type { Closure } from '../closures.ts';
 import { ownerOf, toPlaceholder } from '../deletion-events.ts';
 import type { Tenants } from '../tenants.ts';
-import { TenantGate } from './gate.ts';
+import type { TenantGate } from './gate.ts';
 import { answersDeleted, isLiveTimer, withoutDeletedEffects } from './late-effects.ts';
 
-/** Creates the gate of a service that has closures, and puts it before the log. */
-export function openGate(tenants: Tenants | undefined, ports: ServicePorts, runtime: ServiceRuntime) {
-  const { closures, keys, log } = ports;
-  const gate = tenants && closures && new TenantGate(tenants, { closures, keys }, runtime);
-  return { gate, ports: gate && log ? { ...ports, log: hideDeleted(log, gate) } : ports };
+type Hiding = Pick<TenantGate, 'hides'> & Partial<Pick<TenantGate, 'whenRecent'>>;
+
+/** Kafka keeps the records of a deleted tenant. Each reader gets placeholders for them. */
+function hide<Result>(records: LogRecord[], gate: Hiding, take: (records: LogRecord[]) => Promise<Result>) {
+  const toVisible = (record: LogRecord) => {
+    if (!gate.hides(record.envelope)) return record;
+    const envelope = toPlaceholder(record.envelope);
+    return { ...record, key: envelope.partitionkey, envelope };
+  };
+  const takeVisible = () => take(records.map(toVisible));
+  return records.length > 0 && gate.whenRecent ? gate.whenRecent(takeVisible) : takeVisible();
 }
 
-/** Kafka keeps the records of a deleted tenant. This wrapper gives each reader placeholders for them. */
-export function hideDeleted(log: Log, gate: Pick<TenantGate, 'hides'> & Partial<Pick<TenantGate, 'refresh'>>): Log {
-  const hide = async (records: LogRecord[]) => {
-    if (records.length > 0) await gate.refresh?.();
-    return records.map((record) => {
-      if (!gate.hides(record.envelope)) return record;
-      const envelope = toPlaceholder(record.envelope);
-      return { ...record, key: envelope.partitionkey, envelope };
-    });
-  };
-  return {
-    ...log,
-    read: async (...place) => hide(await log.read(...place)),
-    subscribe: (options, handle) => log.subscribe(options, async (batch) => handle(await hide(batch))),
-  };
+export function hideDeletedEvents(subscribe: Log['subscribe'], gate: Hiding): Log['subscribe'] {
+  return (options, handle) => subscribe(options, (batch) => hide(batch, gate, handle));
 }
 
-/** Stops the work of deleted tenants: their commands and failed records are dropped, their timers are never due, and their appends fail. */
-export function stopDeleted<Ports extends ServicePorts>(ports: Ports, gate: TenantGate | undefined): Ports {
-  const { store, log, tasks, lot } = ports;
-  if (!gate) return ports;
-  return {
-    ...ports,
-    store: store && { ...store, ...gateStore(store, gate) },
-    log: log && gateHistory(log, gate),
-    tasks: tasks && gateTasks(tasks, gate),
-    lot: lot && gateLot(lot, gate),
-  };
+export function hideDeletedReads(log: Log, gate: Hiding): Log {
+  return { ...log, read: async (...place) => hide(await log.read(...place), gate, async (records) => records) };
 }
 
-function gateStore(store: EventStore, gate: TenantGate): Pick<EventStore, 'append' | 'saveSnapshot' | 'dueTimers'> {
+/** Fails an append with a deleted tenant's events, and leaves such a tenant's effects out of any other. */
+export function refuseDeletedAppends(append: EventStore['append'], gate: TenantGate): EventStore['append'] {
+  const appendLive: EventStore['append'] = async (writes, effects) => {
+    if (writes.some(({ events }) => events.some((each) => gate.hides(each))) || answersDeleted(effects ?? {}, gate))
+      throw new Problem('tenant-deleted', 'The tenant is deleted.');
+    return append(writes, effects && withoutDeletedEffects(effects, gate));
+  };
+  return (writes, effects) => gate.whenRecent(() => (gate.hasDeletions ? appendLive : append)(writes, effects));
+}
+
+/** A deleted tenant gets no snapshots, and its timers are never due. */
+export function gateStore(store: EventStore, gate: TenantGate): Pick<EventStore, 'saveSnapshot' | 'dueTimers'> {
   return {
-    async append(writes, effects) {
-      await gate.refresh();
-      if (!gate.hasDeletions) return store.append(writes, effects);
-      if (writes.some(({ events }) => events.some((each) => gate.hides(each))) || answersDeleted(effects ?? {}, gate))
-        throw new Problem('tenant-deleted', 'The tenant is deleted.');
-      return store.append(writes, effects && withoutDeletedEffects(effects, gate));
-    },
     // A stream's name does not tell its tenant for certain, but its last event does.
     async saveSnapshot(stream, snapshot) {
       await gate.refresh();
@@ -79,9 +65,9 @@ function gateStore(store: EventStore, gate: TenantGate): Pick<EventStore, 'appen
   };
 }
 
-/** A rebuild reads from a store the events that the log has dropped, so those have not passed `openGate`. */
-function gateHistory(log: Log, gate: TenantGate): Log {
-  const hiding = hideDeleted(log, gate);
+/** A rebuild reads from a store the events that the log has dropped, so those are not hidden yet. */
+export function gateHistory(log: Log, gate: TenantGate): Log {
+  const hiding = hideDeletedReads(log, gate);
   return {
     ...log,
     read: (topic, partition, ...range) =>
@@ -89,24 +75,23 @@ function gateHistory(log: Log, gate: TenantGate): Log {
   };
 }
 
-function gateTasks(tasks: Tasks, gate: TenantGate): Tasks {
-  return {
-    ...tasks,
-    consume: (queue, options, handle) =>
-      tasks.consume(queue, options, async (delivery) => {
-        await gate.refresh();
-        if (gate.hides(delivery.envelope)) return { type: 'done' };
-        const handling = handle(delivery);
-        if ((await handling.catch(() => undefined))?.type === 'done') return handling;
-        // A command whose tenant was deleted during its call must not become a dead letter.
-        await gate.refresh();
-        return gate.hides(delivery.envelope) ? { type: 'done' } : handling;
-      }),
+/** Acknowledges a deleted tenant's commands without handling them. */
+export function dropDeletedCommands(consume: Tasks['consume'], gate: TenantGate): Tasks['consume'] {
+  const handleLive = async (delivery: Delivery, handle: Parameters<Tasks['consume']>[2]): Promise<DeliveryOutcome> => {
+    if (gate.hides(delivery.envelope)) return { type: 'done' };
+    const handling = handle(delivery);
+    const outcome = await handling.catch(() => undefined);
+    if (outcome?.type === 'done') return outcome;
+    // A command whose tenant was deleted during its call must not become a dead letter.
+    await gate.refresh();
+    return gate.hides(delivery.envelope) ? { type: 'done' } : handling;
   };
+  return (queue, options, handle) =>
+    consume(queue, options, (delivery) => gate.whenRecent(() => handleLive(delivery, handle)));
 }
 
 /** A record is parked after its last attempt, which may be long after it was read. */
-function gateLot(lot: ParkingLot, gate: TenantGate): ParkingLot {
+export function gateLot(lot: ParkingLot, gate: TenantGate): ParkingLot {
   return {
     ...lot,
     async park(group, request) {
@@ -119,5 +104,7 @@ function gateLot(lot: ParkingLot, gate: TenantGate): ParkingLot {
 /** Gives a tool the log as the services see it: with placeholders for the records of these tenants. */
 export function withoutDeleted(log: Log, deleted: Closure[] | undefined, tenants: Tenants | undefined): Log {
   const names = new Set<string | undefined>(deleted?.map(({ tenant }) => tenant));
-  return names.size > 0 ? hideDeleted(log, { hides: (message) => names.has(ownerOf(message, tenants)) }) : log;
+  if (names.size === 0) return log;
+  const gate: Hiding = { hides: (message) => names.has(ownerOf(message, tenants)) };
+  return { ...hideDeletedReads(log, gate), subscribe: hideDeletedEvents(log.subscribe, gate) };
 }

@@ -5,8 +5,6 @@ import type { Execution } from '../../commands/execution.ts';
 import type { Policy } from '../../commands/runtime/backlog/backlog.ts';
 import type { Turn } from '../../commands/runtime/backlog/turn.ts';
 import type { Delivered } from '../../commands/runtime/delivered.ts';
-import type { StoredReceipt } from '../../commands/runtime/receipt-store.ts';
-import type { Trial } from './trial.ts';
 
 interface CallContext {
   /** The lineage for the resulting events. Its `causationid` is the id of the command. */
@@ -37,26 +35,8 @@ export interface RunningWorker {
   run(command: Named, context: CallContext): Promise<Execution>;
 }
 
-/** What suspects.ts holds for one delivery. */
-export interface Watch {
-  /** Set for a suspect: how long it may keep other suspects out, and whether all other calls too. */
-  alone?: { forMs: number; stopsOthers: boolean } | undefined;
-  /** Takes an ordinary call off the count of the gate. */
-  uncount?: () => void;
-  trial?: Trial;
-  /** Whether the receipt has a record of this call besides `runners`. */
-  isRecorded?: boolean;
-  /** Whether the worker's code was called. */
-  wasCalled?: boolean;
-}
-
-/** A worker's command on its way through handle-command.ts. */
+/** A command that is delivered to a worker. */
 export interface Call extends Delivered {
-  worker: RunningWorker;
-  /** The receipt in which the sender's commit has recorded that this process begins the call. */
-  begun?: StoredReceipt | undefined;
-  watch: Watch;
-  turn: Turn;
-  /** Whether no earlier call for the command may have had an effect. */
-  isOnlyCall?: boolean;
+  readonly worker: RunningWorker;
+  readonly turn: Turn;
 }

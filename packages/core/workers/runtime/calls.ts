@@ -168,6 +168,10 @@ export class WorkerCalls {
     return this.isRunning(commandId) || (await this.findCallElsewhere(runners, 0, HEARTBEAT_LASTS_MS)) !== undefined;
   }
 
+  hasOtherRunner(runners: Record<string, number> = {}): boolean {
+    return Object.keys(runners).some((process) => process !== this.process);
+  }
+
   /**
    * Finds out whether another of these processes may still run a call that it began after `since`.
    * @param graceMs how long a call counts without a heartbeat. It is short by default, so that work goes on soon after a death.

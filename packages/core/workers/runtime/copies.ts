@@ -6,21 +6,19 @@ export class HandledCopies {
   readonly #handled = new Map<string, string>();
 
   /**
-   * Handles a worker's command, unless this process does so already.
-   * @returns `resent` for a later copy, which can be dropped. No process drops the oldest copy, so that one stays until it is
-   *   answered.
+   * Takes a copy of a command, unless this process is handling another.
+   * @returns false for a later copy, which can be dropped. No process drops the oldest copy, so that one stays until it is answered.
    * @throws CodedError `worker-unavailable` for what may be the oldest copy, which a broker has delivered again
    */
-  async take({ id, time }: { id: string; time: string }, handle: () => Promise<void>): Promise<'handled' | 'resent'> {
+  take({ id, time }: { id: string; time: string }): boolean {
     const first = this.#handled.get(id);
-    if (first !== undefined && first < time) return 'resent';
+    if (first !== undefined && first < time) return false;
     if (first !== undefined) throw workerErrors.error('worker-unavailable', `a worker still runs for ${id}`);
     this.#handled.set(id, time);
-    try {
-      await handle();
-      return 'handled';
-    } finally {
-      this.#handled.delete(id);
-    }
+    return true;
+  }
+
+  release({ id }: { id: string }): void {
+    this.#handled.delete(id);
   }
 }

@@ -3,7 +3,7 @@ import type { ReceiptStore } from '../../commands/runtime/receipt-store.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { WorkerCalls } from './calls.ts';
 import { HandledCopies } from './copies.ts';
-import { EarlyBegins } from './early-begins.ts';
+import { NotedCalls } from './hand-over/noted-calls.ts';
 import { Suspects } from './suspects.ts';
 
 export type WorkerContext = DispatchContext<WorkerPool>;
@@ -13,16 +13,16 @@ export class WorkerPool implements Workers {
   readonly calls: WorkerCalls;
   readonly copies = new HandledCopies();
   readonly suspects: Suspects;
-  readonly early: EarlyBegins;
+  readonly noted: NotedCalls;
 
   constructor(context: PartContext, receipts: ReceiptStore) {
     this.calls = new WorkerCalls(context);
     this.suspects = new Suspects(context, receipts, this.calls);
-    this.early = new EarlyBegins({ context, receipts, workers: this });
+    this.noted = new NotedCalls({ context, receipts, workers: this });
   }
 
-  withdrawEarlyBegin(commandId: string): Promise<void> {
-    return this.early.withdraw(commandId);
+  withdrawHandOver(commandId: string): Promise<void> {
+    return this.noted.withdraw(commandId);
   }
 
   start(): void {

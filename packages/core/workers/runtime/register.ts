@@ -5,7 +5,7 @@ import type { UndoAttributes } from '../../commands/engine-events.ts';
 import type { CommandDispatcher } from '../../commands/runtime/dispatcher.ts';
 import type { Receiver } from '../../commands/runtime/shared-commits/shared-commits.ts';
 import type { RunningWorker } from './call.ts';
-import { createExecutor } from './handle-command.ts';
+import { createExecutor } from './executor.ts';
 import type { WorkerContext, WorkerPool } from './pool.ts';
 
 /** Gives a worker its command. @returns the function that starts it */
@@ -15,7 +15,7 @@ export function registerWorker(
   worker: RunningWorker,
 ): () => Promise<Stoppable[]> {
   const { service } = dispatcher;
-  const { calls, suspects, early } = service.workers;
+  const { calls, suspects, noted } = service.workers;
   calls.add(command.queue);
   const startConsumers = dispatcher.register([command], {
     executor: createExecutor(service, command, worker),
@@ -23,11 +23,11 @@ export function registerWorker(
   });
   return async () => {
     suspects.start([command.queue]);
-    return [{ stop: () => early.stop() }, ...(await startConsumers())];
+    return [{ stop: () => noted.stop() }, ...(await startConsumers())];
   };
 }
 
-/** Lets the commit that sends a command record that its call begins: see early-begins.ts. */
+/** Lets the commit that sends a command record that its call begins: see hand-over/. */
 function createReceiver(
   { context, workers, handlings }: WorkerContext,
   type: CommandType,
@@ -40,7 +40,7 @@ function createReceiver(
       // A compensation depends on its command's receipt, and so does a call that may be held back.
       if (envelope.undoes !== undefined || worker.retry) return undefined;
       const delayMs = context.tasks.delayOf?.(type.queue) ?? Infinity;
-      return workers.early.prepare(envelope, delayMs, { isConfined: worker.isConfined(), by });
+      return workers.noted.prepare(envelope, delayMs, { isConfined: worker.isConfined(), by });
     },
   };
 }

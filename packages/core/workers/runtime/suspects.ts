@@ -18,7 +18,7 @@ import type { ReceiptStore, StoredReceipt } from '../../commands/runtime/receipt
 import type { Receipt } from '../../commands/runtime/receipt.ts';
 import type { PartContext } from '../../parts/part.ts';
 import type { CallGate } from '../../parts/runtime/call-gate.ts';
-import type { Call, Watch } from './call.ts';
+import type { Call } from './call.ts';
 import type { WorkerCalls } from './calls.ts';
 import { Trial } from './trial.ts';
 
@@ -28,6 +28,20 @@ const NEXT_TRIAL_MS = 2_000;
 const POSTPONED_MS = { shortest: 250, longest: 5_000 };
 /** A record that the database did not take is tried again at this interval, since it would count as a death. */
 const RECORD_AGAIN_MS = 2_000;
+
+/** What `Suspects` holds for one delivery. */
+export interface Watch {
+  readonly call: Call;
+  /** Set for a suspect: how long it may keep other suspects out, and whether all other calls too. */
+  alone?: { forMs: number; stopsOthers: boolean } | undefined;
+  /** Takes an ordinary call off the count of the gate. */
+  uncount?: () => void;
+  trial?: Trial;
+  /** Whether the receipt has a record of this call besides `runners`. */
+  isRecorded?: boolean;
+  /** Whether the worker's code was called. */
+  wasCalled?: boolean;
+}
 
 /**
  * Keeps one command from killing process after process. It lets a suspect run alone, records that in the receipt, and sets
@@ -73,14 +87,17 @@ export class Suspects {
    * @returns the receipt as it is stored now; undefined if another message is the command's dead letter
    * @throws OutcomeError that postpones the message, or makes it the dead letter
    */
-  async screen(call: Call, found: StoredReceipt): Promise<StoredReceipt | undefined> {
-    const { setAside } = found.receipt.deaths ?? {};
-    if (!setAside) return this.#judge(call, found).then(() => found);
-    const copy = classifyCopy(setAside, call.copy);
+  screen(watch: Watch, found: StoredReceipt): Promise<StoredReceipt | undefined> | StoredReceipt | undefined {
+    const { call } = watch;
+    const { deaths, runners } = found.receipt;
+    watch.alone = undefined;
+    if (!deaths && !this.#calls.hasOtherRunner(runners)) return found;
+    if (!deaths?.setAside) return this.#judge(watch, found);
+    const copy = classifyCopy(deaths.setAside, call.copy);
     if (copy === 'other') return undefined;
-    if (copy === 'unsettled') throw deadLetter(call, found.receipt.deaths);
-    const stored = await this.#save(call, found, afterRedrive(found.receipt.deaths ?? {}, this.#calls.process));
-    return this.#judge(call, stored).then(() => stored);
+    if (copy === 'unsettled') throw deadLetter(call, deaths);
+    const redriven = afterRedrive(deaths, this.#calls.process);
+    return this.#save(call, found, redriven).then((stored) => this.#judge(watch, stored));
   }
 
   /**
@@ -88,9 +105,16 @@ export class Suspects {
    * @returns the receipt as it is stored now
    * @throws OutcomeError that postpones the message
    */
-  async admit(call: Call, stored: StoredReceipt): Promise<StoredReceipt> {
-    const { watch, compensation, copy } = call;
-    const isAlone = watch.alone ? await this.#isolate(call, watch.alone) : this.#count(watch);
+  admit(watch: Watch, stored: StoredReceipt): Promise<StoredReceipt> | StoredReceipt {
+    if (watch.alone)
+      return this.#isolate(watch, watch.alone).then((isAlone) => this.#recordBegin(watch, stored, isAlone));
+    this.#count(watch);
+    return this.#recordBegin(watch, stored, false);
+  }
+
+  #recordBegin(watch: Watch, stored: StoredReceipt, isAlone: boolean): Promise<StoredReceipt> | StoredReceipt {
+    const { call } = watch;
+    const { compensation, copy } = call;
     const { deaths } = stored.receipt;
     const isUndoInDoubt = compensation !== undefined && (copy.redelivered || deaths !== undefined);
     if (!isAlone && !isUndoInDoubt) return stored;
@@ -104,34 +128,36 @@ export class Suspects {
   }
 
   /** Ends the watch when a delivery has been handled. A call runs on only if its process stops, which is no death. */
-  async release(call: Call): Promise<void> {
-    const { watch, lineage } = call;
-    call.watch = {};
+  release(watch: Watch): Promise<void> | undefined {
+    const { call, trial } = watch;
+    const { causationid } = call.lineage;
     watch.uncount?.();
-    const runsOn = watch.wasCalled === true && this.#calls.isRunning(lineage.causationid);
-    const isHung = this.#calls.isHung(lineage.causationid);
-    if (runsOn) await this.#amend(call, ({ deaths }) => this.#excuseSelf(deaths, isHung));
-    else await this.#recordEnd(call, watch);
-    watch.trial?.end();
+    if (watch.wasCalled && this.#calls.isRunning(causationid)) {
+      const isHung = this.#calls.isHung(causationid);
+      return this.#amend(call, ({ deaths }) => this.#excuseSelf(deaths, isHung)).then(() => trial?.end());
+    }
+    return watch.isRecorded || trial ? this.#recordEnd(watch).then(() => trial?.end()) : undefined;
   }
 
-  async #judge(call: Call, stored: StoredReceipt): Promise<void> {
-    const { runtime } = this.#context;
+  /** @returns the receipt that it was given */
+  async #judge(watch: Watch, stored: StoredReceipt): Promise<StoredReceipt> {
+    const { call } = watch;
+    const { clock } = this.#context.runtime;
+    const { process } = this.#calls;
     const { deaths = {}, runners } = stored.receipt;
-    const [begins = {}, { process }] = [call.compensation ? deaths.undoing : runners, this.#calls];
-    call.watch.alone = undefined;
+    const begins = (call.compensation ? deaths.undoing : runners) ?? {};
     if (hasHungTooOften(deaths)) return this.#setCommandAside(call, stored);
-    if (this.#context.sharedProcess?.isDebugged || !mayBeSuspect(begins, deaths, process)) return;
+    if (this.#context.sharedProcess?.isDebugged || !mayBeSuspect(begins, deaths, process)) return stored;
     const busy = await this.#calls.listBusyProcesses();
-    const [now, livedMs] = [runtime.clock.now(), runtime.clock.elapsed() - this.#startedAt];
-    const verdict = judge(begins, deaths, { process, now, livedMs, busy });
-    await this.#obey(verdict, call, stored);
+    const livedMs = clock.elapsed() - this.#startedAt;
+    await this.#obey(judge(begins, deaths, { process, now: clock.now(), livedMs, busy }), watch, stored);
+    return stored;
   }
 
-  async #obey(verdict: ReturnType<typeof judge>, call: Call, stored: StoredReceipt): Promise<void> {
+  async #obey(verdict: ReturnType<typeof judge>, watch: Watch, stored: StoredReceipt): Promise<void> {
     if (verdict.type === 'wait') throw this.#postponed(verdict.ms);
-    if (verdict.type === 'run-alone') call.watch.alone = verdict;
-    if (verdict.type === 'set-aside') await this.#setCommandAside(call, stored);
+    if (verdict.type === 'run-alone') watch.alone = verdict;
+    if (verdict.type === 'set-aside') await this.#setCommandAside(watch.call, stored);
   }
 
   async #setCommandAside(call: Call, stored: StoredReceipt): Promise<never> {
@@ -143,27 +169,27 @@ export class Suspects {
     throw deadLetter(call, deaths);
   }
 
-  #count(watch: Watch): false {
+  #count(watch: Watch): void {
     if (!watch.uncount && !watch.trial && this.#gate.closedAt !== undefined) throw this.#postponedForGate();
     watch.uncount ??= this.#gate.count(this.#context.runtime.clock.elapsed());
-    return false;
   }
 
   /** @returns whether the suspect is still alone, which it may not be when its record is tried again after a conflict */
-  async #isolate(call: Call, { forMs, stopsOthers }: NonNullable<Watch['alone']>): Promise<boolean> {
-    const { watch } = call;
+  async #isolate(watch: Watch, { forMs, stopsOthers }: NonNullable<Watch['alone']>): Promise<boolean> {
     watch.uncount?.();
-    const trial = (watch.trial ??= this.#openTrial(call, stopsOthers));
+    const trial = (watch.trial ??= this.#openTrial(watch, stopsOthers));
     await trial.begin(forMs);
     if (this.#isStopping) throw this.#postponed(0);
     return !trial.isOver;
   }
 
-  #openTrial(call: Call, stopsOthers: boolean): Trial {
-    const [{ clock }, { watch, lineage }, gate] = [this.#context.runtime, call, this.#gate];
+  #openTrial(watch: Watch, stopsOthers: boolean): Trial {
+    const { call } = watch;
+    const { clock } = this.#context.runtime;
+    const gate = this.#gate;
     const closure = this.#isStopping ? undefined : gate.close(clock.elapsed(), stopsOthers);
     if (!closure) throw this.#postponed(this.#isStopping ? 0 : NEXT_TRIAL_MS);
-    const text = `processes have died during calls for ${lineage.causationid}, so its next call runs ${stopsOthers ? 'alone' : 'beside no other suspect'} in this process`;
+    const text = `processes have died during calls for ${call.lineage.causationid}, so its next call runs ${stopsOthers ? 'alone' : 'beside no other suspect'} in this process`;
     this.#log('warn', 'command-suspected', call, text);
     const onEnd = () => {
       this.#trials.delete(trial);
@@ -176,12 +202,11 @@ export class Suspects {
   }
 
   /** A call that has ended in a living process clears its command of the earlier deaths. */
-  async #recordEnd(call: Call, watch: Watch): Promise<void> {
-    if (!watch.isRecorded && !watch.trial) return;
+  async #recordEnd(watch: Watch): Promise<void> {
     watch.isRecorded = false;
     const { process } = this.#calls;
     const isCleared = watch.wasCalled === true && !this.#isStopping;
-    await this.#amend(call, ({ deaths, runners, answer }) => {
+    await this.#amend(watch.call, ({ deaths, runners, answer }) => {
       if (!isCleared) return deaths && without(without(deaths, 'alone', process), 'undoing', process);
       return runners && !answer ? { excused: Object.keys(runners).filter((other) => other !== process) } : undefined;
     });

@@ -58,7 +58,7 @@ export interface Policy {
 
 export interface BacklogPorts {
   store: Backlogs;
-  tasks: Pick<Tasks, 'consume' | 'addDeadLetter'>;
+  tasks: Pick<Tasks, 'addDeadLetter'>;
   runtime: ServiceRuntime;
   /** Whether the process leaves its failures to the other replicas. */
   isCanary: boolean;
@@ -112,8 +112,11 @@ export class Backlog {
     void this.#holder.steps.wake();
   }
 
-  async consume(options: { prefetch: number }, handle: Handle): Promise<Consumer> {
-    const [holder, { store, tasks, runtime }, name] = [this.#holder, this.#ports, this.#queue];
+  /** @param consumeMessages consumes the queue, whose messages may be called without a row */
+  async consume(consumeMessages: Tasks['consume'], options: { prefetch: number }, handle: Handle): Promise<Consumer> {
+    const holder = this.#holder;
+    const { store, runtime } = this.#ports;
+    const name = this.#queue;
     const slots = (this.#slots = new CallSlots(options.prefetch, holder, runtime.clock));
     const stopping = new AbortController();
     holder.claimFor({
@@ -122,7 +125,11 @@ export class Backlog {
         return slots.free;
       },
       start: (row) => this.#track(this.#runRow(row, slots, handle)),
-      stepped: () => (this.#checkKeysOnce(stopping.signal), this.#calls.review(), slots.admitWaiting()),
+      stepped: () => {
+        this.#checkKeysOnce(stopping.signal);
+        this.#calls.review();
+        slots.admitWaiting();
+      },
     });
     // The scheduler wakes this job when another process has changed the backlog.
     const run = () => (holder.hasJustStepped ? Promise.resolve() : holder.steps.wake());
@@ -141,9 +148,9 @@ export class Backlog {
     const entrance = new StreamEntrance({ queue: name, store, clock: runtime.clock, isEmpty });
     const receive = (delivery: Delivery) =>
       entrance.admit(delivery, (isClear) => this.#receive(delivery, isClear, slots, handle));
-    const consumer = await tasks
-      .consume(name, options, receive)
-      .catch((error: unknown) => stop().then(() => Promise.reject(error)));
+    const consumer = await consumeMessages(name, options, receive).catch((error: unknown) =>
+      stop().then(() => Promise.reject(error)),
+    );
     return { stop: () => stop(consumer) };
   }
 
@@ -180,11 +187,11 @@ export class Backlog {
       key: () => keyOf(envelope, undefined),
       isFirst: attempt === 1 && !retriedUncounted,
     };
-    const { turn, outcome } = this.#calls.run('direct', call, (given) => handle({ ...delivery, turn: given }));
+    const { turn, abort, outcome } = this.#calls.run('direct', call, (given) => handle({ ...delivery, turn: given }));
     const { promise, resolve } = Promise.withResolvers<DeliveryOutcome>();
     let adopting: Promise<boolean> | undefined;
     const cancel = this.#ports.runtime.clock.after(LONG_CALL_MS, () => {
-      adopting = this.#adopt(delivery, turn, outcome).then((isAdopted) => (isAdopted && resolve(DONE), isAdopted));
+      adopting = this.#adopt(delivery, abort, outcome).then((isAdopted) => (isAdopted && resolve(DONE), isAdopted));
     });
     const end = async (ended: DeliveryOutcome) => {
       cancel();
@@ -213,10 +220,10 @@ export class Backlog {
   }
 
   /** The row of a long call stands in for its message, and is held by this process from the start. @returns false if the call ends first */
-  async #adopt(delivery: Delivery, turn: Turn, call: Promise<unknown>): Promise<boolean> {
+  async #adopt(delivery: Delivery, onLost: () => void, call: Promise<unknown>): Promise<boolean> {
     const [row, ended] = [toNewRow(delivery, undefined, waitForTurn(notesOf(delivery))), new AbortController()];
     void call.then(() => ended.abort());
-    this.#holder.lease.take(row.id, { onLost: () => turn.onLost?.() });
+    this.#holder.lease.take(row.id, { onLost });
     for (; !ended.signal.aborted; await this.#ports.runtime.clock.sleep(LONG_CALL_MS, ended.signal))
       if (await this.#store({ ...row, isHeld: true })) return true;
     this.#holder.settle(row.id, { remove: [row.id] });
@@ -242,13 +249,14 @@ export class Backlog {
       id,
       key: () => row.key,
       isFirst: notes.retries === 0 && !(task.envelope as Envelope & BacklogAttributes).resent,
+      holdsOthers: row.holdsOthers,
+      waitedForEarlierMs: notes.waitedForEarlierMs,
     };
     slots.take();
-    const { dead, waitedForEarlierMs } = notes;
-    const called = this.#calls.run(type, call, async (turn) => {
-      Object.assign(turn, { holdsOthers: row.holdsOthers, waitedForEarlierMs });
-      return dead ? { type: 'dead', ...dead } : handle({ ...delivery, turn });
-    });
+    const { dead } = notes;
+    const called = this.#calls.run(type, call, (turn) =>
+      dead ? Promise.resolve({ type: 'dead', ...dead }) : handle({ ...delivery, turn }),
+    );
     const outcome = await called.outcome;
     slots.give();
     await this.#settle(delivery, outcome, notes, { turn: called.turn, row });

@@ -29,19 +29,19 @@ export class ServiceBacklogs {
     return this.#all.get(queue);
   }
 
-  /** Wraps the work queue, so that its consumers get the rows of their backlogs too. It sees personal values only sealed. */
-  wrap(tasks: Tasks): Tasks {
-    return {
-      ...tasks,
-      consume: (queue, options, handle) => {
-        if (this.#inheriting.has(queue)) return consumeWithLeftRows(this.#ports, queue, options, handle);
-        return this.of(queue)?.consume(options, handle) ?? tasks.consume(queue, options, handle);
-      },
-      publish: (messages: PlacedTask[]) => {
-        const backlog = messages[0]?.place && this.of(messages[0].routingKey);
-        return backlog ? backlog.add(messages) : tasks.publish(messages);
-      },
-      delayOf: (queue) => (this.of(queue)?.isOpen === false ? Infinity : (tasks.delayOf?.(queue) ?? Infinity)),
+  /** Gives the consumers of the work queue the rows of their backlogs too. A backlog sees personal values only sealed. */
+  deliverInTurn(consume: Tasks['consume']): Tasks['consume'] {
+    return (queue, options, handle) => {
+      if (this.#inheriting.has(queue)) return consumeWithLeftRows(this.#ports, consume, { queue, options, handle });
+      return this.of(queue)?.consume(consume, options, handle) ?? consume(queue, options, handle);
+    };
+  }
+
+  /** Puts the commands that have a place straight into their backlog. */
+  takePlaced(publish: Tasks['publish']): Tasks['publish'] {
+    return (messages: PlacedTask[]) => {
+      const backlog = messages[0]?.place && this.of(messages[0].routingKey);
+      return backlog ? backlog.add(messages) : publish(messages);
     };
   }
 }

@@ -7,11 +7,10 @@ import { waitsForOf } from './rows.ts';
 import { probingOf, type WorkerState } from './state.ts';
 import type { Retry, Turn } from './turn.ts';
 
-interface Call {
+interface Call extends Pick<Turn, 'isFirst' | 'holdsOthers' | 'waitedForEarlierMs'> {
   id: string;
   /** Returns the stored form of the command's key. */
   key(): string;
-  isFirst: boolean;
 }
 
 /** Learns from the calls of one worker what its provider can take, and tells the other processes. */
@@ -28,11 +27,14 @@ export class CallWatch {
     this.#logger = logger;
   }
 
-  /** Handles a delivery in a new turn. Its outcome never rejects. */
+  /** Handles a delivery in a new turn. Its outcome never rejects, and `abort` tells its call that the row is lost. */
   run(type: Turn['type'], call: Call, handle: (turn: Turn) => Promise<DeliveryOutcome>) {
     let hasBegun = false;
-    const begin = () => {
+    let onLost: (() => void) | undefined;
+    const abort = () => onLost?.();
+    const begin: Turn['begin'] = (given) => {
       hasBegun = true;
+      onLost = given;
       if (type === 'claimed') this.#holder.noteBegin(call.id, call.key());
     };
     const { lease, state } = this.#holder;
@@ -40,18 +42,20 @@ export class CallWatch {
     const turn: Turn = {
       type,
       isFirst: call.isFirst,
+      holdsOthers: call.holdsOthers,
+      waitedForEarlierMs: call.waitedForEarlierMs,
       liftedAt: state?.liftedAt,
       fencingToken: claim?.fencingToken,
       hasLease: () => lease.covers(call.id),
       begin,
     };
-    if (claim) claim.onLost = () => turn.onLost?.();
+    if (claim) claim.onLost = abort;
     const learn = (outcome: DeliveryOutcome) => {
       if (hasBegun && outcome.type === 'done') this.#noteSuccess();
       if (hasBegun && outcome.type === 'retry') this.#noteFailure(call, outcome);
       return outcome;
     };
-    return { turn, outcome: handle(turn).then(learn, (error: unknown) => learn(retryAfterError(error))) };
+    return { turn, abort, outcome: handle(turn).then(learn, (error: unknown) => learn(retryAfterError(error))) };
   }
 
   /** Forgets the failures once another process has ended the probing. */

@@ -8,18 +8,25 @@ const NOTHING: Consumer = { stop: async () => undefined };
 
 type Handle = Parameters<Tasks['consume']>[2];
 
+interface Consuming {
+  queue: string;
+  options: Parameters<Tasks['consume']>[1];
+  handle: Handle;
+}
+
 /**
  * Consumes the queue of an aggregate. Only a command that keeps the order of its stream can wait as a row there, so the backlog
  * opens with the first of those. It also opens for rows that another process has left, such as a worker of another release.
  */
 export async function consumeWithLeftRows(
   ports: BacklogPorts,
-  ...[queue, options, handle]: Parameters<Tasks['consume']>
+  consume: Tasks['consume'],
+  { queue, options, handle }: Consuming,
 ): Promise<Consumer> {
-  const { store, tasks, runtime } = ports;
+  const { store, runtime } = ports;
   let opening: Promise<{ rows: Consumer; receive: Handle }> | undefined;
-  const open = () => (opening ??= openBacklog(ports, queue, options, handle));
-  const messages = await tasks.consume(queue, options, (delivery) =>
+  const open = () => (opening ??= openBacklog(ports, { queue, options, handle }));
+  const messages = await consume(queue, options, (delivery) =>
     findStreamPlace(delivery.envelope)?.isSerial ? open().then(({ receive }) => receive(delivery)) : handle(delivery),
   );
   let hasLifted = false;
@@ -44,8 +51,8 @@ export async function consumeWithLeftRows(
  * stays stored for a rollback.
  */
 async function openBacklog(
-  { store, tasks, ...others }: BacklogPorts,
-  ...[queue, options, handle]: Parameters<Tasks['consume']>
+  { store, ...others }: BacklogPorts,
+  { queue, options, handle }: Consuming,
 ): Promise<{ rows: Consumer; receive: Handle }> {
   let receive = handle;
   const consume: Tasks['consume'] = async (_queue, _options, ofBacklog) => {
@@ -55,8 +62,7 @@ async function openBacklog(
   const ports: BacklogPorts = {
     ...others,
     store: { ...store, stepBacklog: async (...given) => ({ ...(await store.stepBacklog(...given)), state: {} }) },
-    tasks: { ...tasks, consume },
   };
-  const rows = await new Backlog(queue, {}, ports).consume(options, handle);
+  const rows = await new Backlog(queue, {}, ports).consume(consume, options, handle);
   return { rows, receive };
 }

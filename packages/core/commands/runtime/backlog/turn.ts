@@ -42,21 +42,19 @@ export interface Turn {
   /** The waits that began before this time are over. */
   readonly liftedAt?: number | undefined;
   /** Set if the command has failed, and later ones wait for it. Its age then makes no dead letter of it. */
-  holdsOthers?: boolean;
+  readonly holdsOthers?: boolean | undefined;
   /** How long the command has waited for a predecessor that has no row. */
-  waitedForEarlierMs?: number | undefined;
+  readonly waitedForEarlierMs?: number | undefined;
   /** The handler sets this once it has read the command. */
   place?: Place | undefined;
   /** A number that is higher than that of each earlier claim of the worker, if each of its calls has a row. */
   readonly fencingToken?: number | undefined;
-  /** The handler sets this while its call runs. It is called if the command's row is lost with this process's lease. */
-  onLost?: (() => void) | undefined;
   /** The handler sets this if it ends before its call, as at a stop. It resolves when that call has returned. */
   runsOn?: Promise<void> | undefined;
   /** Whether the command's row is certainly still this process's. */
   hasLease(): boolean;
-  /** Says that the call begins now. */
-  begin(): void;
+  /** Says that the call begins now. @param onLost is called if the command's row is lost with this process's lease */
+  begin(onLost?: () => void): void;
 }
 
 /** Whether a call may begin now. A lease can end at any `await`, so this is asked again just before the call. */

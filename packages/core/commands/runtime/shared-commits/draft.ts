@@ -30,7 +30,7 @@ export class Draft {
   /** The queues that get a command which no step has prepared for. */
   readonly queued = new Set<string>();
   /** The commands that go to no queue, since this process calls their workers. */
-  readonly kept = new Set<OutgoingTask>();
+  readonly handedOver = new Set<OutgoingTask>();
   /** The commands that a step has answered, and the answers that a saga has taken. */
   readonly #handled = new Set<OutgoingTask | NewEvent>();
   readonly #turns = new Map<KeyedQueue, Map<string, Turn<unknown>>>();
@@ -103,7 +103,8 @@ export class Draft {
 
   #joinEffects({ effects }: JoinedAppend, { tasks = [], levels = [] }: AppendEffects): void {
     for (const task of tasks)
-      if (!this.#handled.has(task)) effects.tasks.push(this.kept.has(task) ? { ...task, isKept: true } : task);
+      if (!this.#handled.has(task))
+        effects.tasks.push(this.handedOver.has(task) ? { ...task, isHandedOver: true } : task);
     for (const level of levels) effects.levels.push(level);
   }
 

@@ -47,7 +47,7 @@ const CONTENDED_MS = 1_000;
  * through the queue and the log.
  */
 export class SharedCommits {
-  /** With `service`, the queues are not in the database, so a commit cannot claim a worker's command. It keeps it instead. */
+  /** With `service`, the queues are not in the database, so a commit cannot claim a worker's command. It hands it over in memory. */
   readonly scope: 'system' | 'service';
   readonly #clock: Clock;
   readonly #observer: CommitObserver;
@@ -153,18 +153,18 @@ export class SharedCommits {
     }
   }
 
-  /** A kept command dies with its process, so only one that its saga would soon send again is kept. */
+  /** A command that is only in memory dies with its process. So its saga must be about to send it again. */
   async #pass(
     task: OutgoingTask,
     receiver: Receiver,
     draft: Draft,
     resendsSoon: Step['resendsSoon'],
   ): Promise<boolean> {
-    const keeps = this.scope === 'service' && !receiver.answers;
-    if (keeps && !resendsSoon?.(task.envelope.id)) return false;
+    const isInMemory = this.scope === 'service' && !receiver.answers;
+    if (isInMemory && !resendsSoon?.(task.envelope.id)) return false;
     const step = await receiver.prepare(copyMessage(task.envelope), draft);
     if (!step || !this.#add(draft, step, receiver.answers ? task : undefined)) return false;
-    if (keeps) draft.kept.add(task);
+    if (isInMemory) draft.handedOver.add(task);
     return true;
   }
 

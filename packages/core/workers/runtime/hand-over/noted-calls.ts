@@ -1,12 +1,12 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import type { Handling } from '../../commands/handling.ts';
-import { NO_RECEIPT, toWire, type StoredReceipt } from '../../commands/runtime/receipt-store.ts';
-import { recordBegun } from '../../commands/runtime/receipt.ts';
-import { recordEnd, type RunnersContext } from '../../commands/runtime/runners.ts';
-import type { Step } from '../../commands/runtime/shared-commits/draft.ts';
-import type { WorkerCalls } from './calls.ts';
+import type { Handling } from '../../../commands/handling.ts';
+import { NO_RECEIPT, toWire, type StoredReceipt } from '../../../commands/runtime/receipt-store.ts';
+import { recordBegun } from '../../../commands/runtime/receipt.ts';
+import { recordEnd, type RunnersContext } from '../../../commands/runtime/runners.ts';
+import type { Step } from '../../../commands/runtime/shared-commits/draft.ts';
+import type { WorkerCalls } from '../calls.ts';
 
-/** A call is recorded early only if its worker's queue is at most this far behind. */
+/** A call is handed over only if its worker's queue is at most this far behind. */
 const MAX_DELAY_MS = 100;
 /** The record is taken back this long after its commit. That is before its claim would go to another process. */
 const WITHDRAW_AFTER_MS = 400;
@@ -15,7 +15,7 @@ const VALID_MS = 3_000;
 
 type Parts = RunnersContext & { workers: { calls: WorkerCalls } };
 
-interface EarlyBegin {
+interface NotedCall {
   /** The receipt, once it is committed; undefined if it may not be. */
   stored: Promise<StoredReceipt | undefined>;
   until: number;
@@ -26,9 +26,9 @@ interface EarlyBegin {
  * Records that a worker's call begins in the commit that sends its command, which saves the worker a commit. If the command
  * does not reach this process in time, the record is taken back, so that its compensation need not wait.
  */
-export class EarlyBegins {
+export class NotedCalls {
   readonly #parts: Parts;
-  readonly #begins = new Map<string, EarlyBegin>();
+  readonly #begins = new Map<string, NotedCall>();
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -45,11 +45,12 @@ export class EarlyBegins {
       receipts,
       workers: { calls },
     } = this.#parts;
-    const [{ clock }, { id }] = [context.runtime, command];
+    const { clock } = context.runtime;
+    const { id } = command;
     if (delayMs > MAX_DELAY_MS || this.#begins.has(id) || calls.gate.closedAt !== undefined) return undefined;
     const receipt = recordBegun({}, toWire(command), { process: calls.process, at: clock.now(), ...worker });
     const { promise: stored, resolve } = Promise.withResolvers<StoredReceipt | undefined>();
-    const begin: EarlyBegin = { stored, until: clock.elapsed() + VALID_MS };
+    const begin: NotedCall = { stored, until: clock.elapsed() + VALID_MS };
     this.#begins.set(id, begin);
     const settle = (outcome?: StoredReceipt) => {
       resolve(outcome);
@@ -64,13 +65,13 @@ export class EarlyBegins {
   }
 
   /** Returns the receipt that lets this process call the worker now, if it has one. Each is given out once. */
-  async take(id: string): Promise<StoredReceipt | undefined> {
+  take(id: string): Promise<StoredReceipt | undefined> | undefined {
     const begin = this.forget(id);
-    const stored = await begin?.stored;
-    return begin && this.#parts.context.runtime.clock.elapsed() < begin.until ? stored : undefined;
+    const { clock } = this.#parts.context.runtime;
+    return begin?.stored.then((stored) => (clock.elapsed() < begin.until ? stored : undefined));
   }
 
-  forget(id: string): EarlyBegin | undefined {
+  forget(id: string): NotedCall | undefined {
     const begin = this.#begins.get(id);
     this.#begins.delete(id);
     begin?.cancelExpiry?.();

@@ -1,13 +1,15 @@
 import { currentPrincipal } from '@tradewind/chassis/acting.ts';
-import { toExecutedStep } from '../../commands/runtime/answers.ts';
 import type { Delivered, DispatchContext, Executor } from '../../commands/runtime/delivered.ts';
+import { handleCommand } from '../../commands/runtime/handle-command.ts';
 import {
-  commit,
-  consultReceipt,
-  isLikelyNew,
-  untilCommitted,
+  assumeNew,
+  RECEIVED,
+  type Begun,
+  type Due,
   type Ending,
-} from '../../commands/runtime/receipt-protocol.ts';
+  type Received,
+} from '../../commands/runtime/life-cycle.ts';
+import { isLikelyNew } from '../../commands/runtime/read-receipt.ts';
 import { NO_RECEIPT } from '../../commands/runtime/receipt-store.ts';
 import { retryByAge } from '../../commands/runtime/retry-by-age.ts';
 import { isSentOnce } from '../../commands/runtime/senders.ts';
@@ -15,8 +17,7 @@ import { afterItsCommand } from '../../commands/runtime/waiting-undos.ts';
 import { handleBatch } from './batch.ts';
 import type { AggregateDecider } from './decider.ts';
 
-// This file is the way of an aggregate's command from its queue to its answer, from top to bottom.
-
+/** Creates an aggregate's part in the life cycle of its commands. */
 export function createExecutor(service: DispatchContext, decider: AggregateDecider): Executor {
   return {
     actsOutside: false,
@@ -28,15 +29,15 @@ export function createExecutor(service: DispatchContext, decider: AggregateDecid
       const { copy, turn } = delivered;
       return isSentOnce(copy.id) ? retryByAge(service.context.runtime, copy, handle, turn) : handle();
     },
-    finish: async (begun) => (await decideAndCommit(service, decider, begun, false)).type === 'handled',
+    finish: async (begun) => (await decideAndCommit(service, decider, begun, RECEIVED)).name === 'done',
   };
 }
 
-/** 1. Take a turn. The commands for one aggregate run one after another, and new ones that wait together share a commit. */
+/** The commands for one aggregate run one after another, and new ones that wait together share a commit. */
 async function takeTurn(service: DispatchContext, decider: AggregateDecider, delivered: Delivered): Promise<void> {
   const { command, lineage, inbox } = delivered;
   const isNew = isLikelyNew(delivered);
-  const alone = () => decideAndCommit(service, decider, delivered, isNew);
+  const alone = () => decideAndCommit(service, decider, delivered, isNew ? assumeNew(NO_RECEIPT) : RECEIVED);
   if (!isNew || inbox) return afterItsCommand(service, delivered, () => decider.inTurn(command, lineage, alone));
   await decider.inBatch(
     { ...delivered, lineage: { ...lineage, ...currentPrincipal() } },
@@ -44,23 +45,14 @@ async function takeTurn(service: DispatchContext, decider: AggregateDecider, del
   );
 }
 
-/** `decide` is pure, so running it for a command that turns out to be a repeat does no harm. */
+/** The user's `decide` is pure, so running it for a command that turns out to be a duplicate does no harm. */
 function decideAndCommit(
   service: DispatchContext,
   decider: AggregateDecider,
   delivered: Delivered,
-  isNew: boolean,
+  first: Received | Due,
 ): Promise<Ending> {
   const { command, lineage } = delivered;
-  return untilCommitted(service, delivered, async (again) => {
-    // 2. Consult the receipt. A repeated command ends here.
-    const found = await consultReceipt(service, delivered, isNew && !again ? NO_RECEIPT : undefined);
-    if (found.type !== 'execute') return found;
-    // 3. Load the aggregate's state: from the cache, or from the store after a conflict.
-    const loaded = await decider.loadFor(command, { lineage, fresh: again });
-    // 4. Decide: the user's `decide` returns events, or refuses.
-    const execution = await decider.decide(command, loaded, lineage);
-    // 5. Commit the events with the receipt. After a conflict, step 2 begins again.
-    return commit(service, toExecutedStep(service, delivered, found.stored, execution));
-  });
+  const execute = ({ isRetry }: Begun) => decider.execute(command, { lineage, fresh: isRetry });
+  return handleCommand({ service, delivered, actions: { execute } }, first);
 }

@@ -80,18 +80,18 @@ test.each([{ attempts: 1 }, { timeout: '1h' as const }])(
   },
 );
 
-test('a kept command that fails waits in its backlog, sealed', async () => {
+test('a handed-over command that fails waits in its backlog, sealed', async () => {
   const { seen, send, settle } = await startPod({ work: (call) => call === 1 && Promise.reject(new Error('jammed')) });
   await send();
   await bed.clock.sleep(50);
   const rows = [...bed.memory.of('office').store.backlogs.get('office.send')!.rows.values()];
   expect(rows).toHaveLength(1);
-  expect(JSON.stringify(rows)).not.toMatch(/Lovelace|isKept/);
+  expect(JSON.stringify(rows)).not.toMatch(/Lovelace|isHandedOver/);
   await settle();
   expect([seen.queued.length, seen.names.length]).toEqual([0, 2]);
 });
 
-test("a kept command that is lost with its commit's answer is sent again by its saga", async () => {
+test("a handed-over command that is lost with its commit's answer is sent again by its saga", async () => {
   const afterCommit = (commit: number) => {
     if (commit === 1) throw storeErrors.error('store-unavailable');
   };
@@ -119,7 +119,7 @@ test('kept and queued commands share PREFETCH, and a stop leaves none to a timer
   expect([running.most, seen.names.length, seen.queued.length]).toEqual([2, 6, 4]);
 });
 
-test('a pod that is full of kept commands gives queued ones back, so that its stop begins none', async () => {
+test('a pod that is full of handed-over commands gives queued ones back, so that its stop begins none', async () => {
   const { seen, send, settle, start, pod } = await startPod({ work: (call) => call <= 2 && bed.clock.sleep(8_000) });
   for (const each of 'abcd') await Promise.all([send(each), bed.clock.sleep(200)]);
   await pod.stop();
