@@ -1,10 +1,13 @@
 /**
- * Throws the error that came first. If several steps of a disposal fail, JavaScript nests their errors in a
+ * Returns the error that came first. If several steps of a disposal fail, JavaScript nests their errors in a
  * `SuppressedError`, which has no code, and whose message does not name the cause.
  */
+export function firstErrorOf(error: unknown): unknown {
+  return error instanceof SuppressedError ? firstErrorOf(error.suppressed) : error;
+}
+
 export function throwFirstError(error: unknown): never {
-  if (error instanceof SuppressedError) throwFirstError(error.suppressed);
-  throw error;
+  throw firstErrorOf(error);
 }
 
 /**

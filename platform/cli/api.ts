@@ -4,8 +4,8 @@ import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
 import { operatorName } from '@tradewind/run/os/operator-name.ts';
 import type { Command } from 'commander';
 import { ChangeOutcome } from './change-outcome.ts';
-import { openGateway, openIssuer } from './gateway.ts';
-import { resolveTarget } from './target.ts';
+import { findInstallation } from './installation/find.ts';
+import type { Installation } from './installation/installation.ts';
 import { flushOutput, UserError, type CommandContext, type Wording } from './terminal.ts';
 
 const RETRY_WINDOW_MS = 10_000;
@@ -67,18 +67,34 @@ export async function withApi<T>(
   command: Command,
   terminal: CommandContext,
   work: (api: OperatorApi) => Promise<T>,
-  { retryWindowMs = RETRY_WINDOW_MS, key, resumable, caller, tenant }: ApiOptions = {},
+  options: ApiOptions = {},
 ): Promise<T> {
-  const place = resolveTarget(command, terminal);
-  const issuer = await openIssuer(place, terminal);
-  const gateway = await openGateway(place, terminal.env);
+  await using installation = findInstallation(command, terminal);
+  return await useApi({ installation, command, terminal }, work, options);
+}
+
+/** A command that calls the API of an installation. */
+export interface ApiCaller {
+  installation: Installation;
+  command: Command;
+  terminal: CommandContext;
+}
+
+/** Like `withApi`, for a command that has found its installation already. */
+export async function useApi<T>(
+  { installation, command, terminal }: ApiCaller,
+  work: (api: OperatorApi) => Promise<T>,
+  { retryWindowMs = RETRY_WINDOW_MS, key, resumable, caller, tenant }: ApiOptions,
+): Promise<T> {
+  const issuer = await installation.openIssuer();
+  const gateway = await installation.openGateway();
   // All users call as `cli`, and so share idempotency keys: a colleague can repeat a command without a second effect.
   const subject = caller ?? { operator: 'cli', actor: operatorName(terminal.env) };
   const token = cacheToken(() => issuer.issue({ ...subject, tenant }));
   // The HTTP client is slow to load, so only a command that calls the platform loads it.
   const { RetryingClient } = await import('@tradewind/client/client.ts');
   const client = new RetryingClient({ origin: () => gateway.origin, token, retryWindowMs });
-  const hint = place.type === 'database' && !terminal.env.GATEWAY_URL ? '; set GATEWAY_URL to its address' : '';
+  const hint = gateway.advice ? `; ${gateway.advice}` : '';
   const outcome = new ChangeOutcome(key);
   const send = async (what: ClientRequest) => {
     await token(); // The token is fetched first: if that fails, nothing was sent, so no outcome is uncertain.

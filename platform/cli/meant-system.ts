@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
 import type { Edition } from './edition.ts';
 import type { Extension } from './extension.ts';
-import { readLocalPlatform } from './local-platform.ts';
+import { readLocalPlatform } from './installation/local-platform.ts';
 import { findCommandsFile, loadSystemAt, systemFileOf } from './system-file.ts';
 import { UserError } from './terminal.ts';
 

@@ -1,10 +1,8 @@
 import { STATUS_PATH, type ProcessReport } from '@tradewind/chassis/http/status.ts';
 import type { ServiceReport } from '@tradewind/chassis/service-report.ts';
-import { mapAdminPorts, type AskProcess } from './admin-ports.ts';
+import type { Installation, AskProcess } from './installation/installation.ts';
 import { formatNumber } from './number-format.ts';
 import { formatTable } from './table.ts';
-import type { PlatformTarget } from './target.ts';
-import type { CommandContext } from './terminal.ts';
 
 const ANSWER_WITHIN_MS = 5_000;
 
@@ -17,11 +15,8 @@ export type ServiceProcessReport =
  * Fetches the status reports of all processes concurrently.
  * @throws UserError where their admin ports cannot be reached
  */
-export async function readProcessReports(
-  place: PlatformTarget,
-  context: CommandContext,
-): Promise<ServiceProcessReport[]> {
-  return (await mapAdminPorts(place, context, readProcessReport)).flat();
+export async function readProcessReports(installation: Installation): Promise<ServiceProcessReport[]> {
+  return (await installation.mapAdminPorts(readProcessReport)).flat();
 }
 
 async function readProcessReport(process: string, ask: AskProcess): Promise<ServiceProcessReport[]> {

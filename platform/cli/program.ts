@@ -1,13 +1,14 @@
 import { readFileSync } from 'node:fs';
+import { firstErrorOf } from '@tradewind/chassis/disposal.ts';
 import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { Command, CommanderError, Help, Option } from 'commander';
 import { loadBuiltIns, type AddBuiltIn } from './built-in.ts';
 import type { Edition } from './edition.ts';
 import type { ExtensionDefinition } from './extension.ts';
+import { topologies } from './installation/topology.ts';
 import { MeantSystem, toUsersFault } from './meant-system.ts';
 import { toSafeTerminal } from './safe-terminal.ts';
 import { namesOf } from './system-names.ts';
-import { topologies } from './target.ts';
 import {
   UncertainOutcome,
   firstLine,
@@ -51,7 +52,8 @@ export async function runProgram(
     await program.parseAsync(withHelpLast(args), { from: 'user' });
     await flushOutput(terminal);
     return code;
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstErrorOf(thrown);
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : FAILED;
     terminal.err(`tradewind: ${linesOf(error).map(escapeControls).join('\n')}`);
     return error instanceof UncertainOutcome ? error.exitCode : FAILED;

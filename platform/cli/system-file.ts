@@ -2,7 +2,6 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { LoadedSystem } from '@tradewind/core/systems/load.ts';
 import type { LoadOptions } from '@tradewind/run/loader/load-system.ts';
-import type { PlatformTarget } from './target.ts';
 import { UserError, type CommandContext } from './terminal.ts';
 
 const ENDINGS = ['ts', 'mts', 'js', 'mjs'];
@@ -67,12 +66,6 @@ export function systemFileOf(
 ): string {
   if (!running) return chooseSystemFile(process.env.TRADEWIND_SYSTEM || undefined) ?? own.file;
   return running.systemName === own.name ? own.file : running.system;
-}
-
-/** Loads the system that a platform runs. @throws Error in one line */
-export function loadSystemOf(place: PlatformTarget, { edition }: CommandContext): Promise<LoadedSystem> {
-  const running = place.type === 'folder' ? place.platform : undefined;
-  return loadSystemAt(systemFileOf(running, edition), edition, { withStandIns: running?.stoodInFor !== undefined });
 }
 
 /**

@@ -2,9 +2,9 @@ import { describeReport } from '@tradewind/core/commands/dead-letters/describe.t
 import { tasksErrors, type DeadLetter, type Sift, type Tasks } from '@tradewind/tasks/port.ts';
 import { outlineOf } from '@tradewind/tasks/sift.ts';
 import { Argument, Option, type Command } from 'commander';
-import { withBrokers } from '../brokers.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
+import { withBrokers } from '../installation/connect.ts';
 import { formatNumber } from '../number-format.ts';
 import { formatFields as entries, formatTable } from '../table.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';

@@ -11,14 +11,14 @@ import {
 } from '@tradewind/messages/principal.ts';
 import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { withBrokers } from '../brokers.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
 import { parseDuration } from '../duration.ts';
 import type { EventFilter, ExtensionDefinition } from '../extension.ts';
+import { withBrokers } from '../installation/connect.ts';
+import { findInstallation } from '../installation/find.ts';
 import { unknownName } from '../served-routes.ts';
 import { namesOf } from '../system-names.ts';
-import { resolveTarget } from '../target.ts';
 import { INTERRUPTED, flushOutput, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
 import { MissedCorrelation } from './missed-correlation.ts';
@@ -134,9 +134,8 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
  * @throws UserError
  */
 async function chooseTopics(command: Command, context: CommandContext, service: string | undefined): Promise<string[]> {
-  const place = resolveTarget(command, context);
-  const announced = place.type === 'folder' ? place.platform.publishers : undefined;
-  const all = announced ?? namesOf(await context.system.manifest()).publishers;
+  await using installation = findInstallation(command, context);
+  const all = installation.publishers ?? namesOf(await context.system.manifest()).publishers;
   if (service !== undefined && !all.includes(service)) throw unknownName('topic', service, all);
   return (service === undefined ? all : [service]).map(topicOf);
 }

@@ -1,11 +1,11 @@
 import { logLevelNames, type LogLevelStatus } from '@tradewind/chassis/log-levels.ts';
 import { Argument, Option, type Command } from 'commander';
-import { mapAdminPorts, type AskProcess } from '../admin-ports.ts';
 import { addCommand } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
 import { parseDuration } from '../duration.ts';
+import { findInstallation } from '../installation/find.ts';
+import type { AskProcess } from '../installation/installation.ts';
 import { formatTable } from '../table.ts';
-import { resolveTarget } from '../target.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
 
 const ANSWER_WITHIN_MS = 5_000;
@@ -53,7 +53,8 @@ export function logLevel(program: Command, context: CommandContext): void {
     )
     .action(async (level: string | undefined, { service, for: forMs, json }: Options, command: Command) => {
       const failures: string[] = [];
-      const answers = await mapAdminPorts(resolveTarget(command, context), context, async (process, ask) => {
+      await using installation = findInstallation(command, context);
+      const answers = await installation.mapAdminPorts(async (process, ask) => {
         try {
           const before = await askLevels(process, ask);
           if (level === undefined || (service !== undefined && !(service in before))) return toRows(process, before);

@@ -3,8 +3,8 @@ import path from 'node:path';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
+import { findInstallation } from '../installation/find.ts';
 import { requireSystemFile } from '../system-file.ts';
-import { resolveTarget, type PlatformTarget } from '../target.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
 
@@ -53,11 +53,13 @@ export function rehearse(program: Command, context: CommandContext): void {
       const { against, sagas, json } = options;
       const file = requireSystemFile(given);
       const [sample, acceptedFile] = [toSample(options), findAcceptedFile(options.accepted, file)];
-      const place = resolveTarget(command, context);
+      await using installation = findInstallation(command, context);
       // These modules are slow to load, so they are imported lazily to keep `--help` fast.
       const { withOldVersion } = await import('@tradewind/simulator/old-version.ts');
       const { formatRehearsal, runRehearsal } = await import('@tradewind/simulator/rehearsal/run-rehearsal.ts');
-      const findStore = createStoreFinder(place, context);
+      const { databaseName } = await import('@tradewind/core/services/access.ts');
+      const urlOf = installation.locateDatabases();
+      const findStore = (service: string) => urlOf(databaseName(service));
       const rehearsal = await withOldVersion(file, against, (old) =>
         runRehearsal({ file, old, sagas, sample, acceptedFile }, findStore, createProgress(context.screen)),
       );
@@ -78,26 +80,4 @@ function findAcceptedFile(given: string | undefined, system: string): string | u
   if (statSync(file, { throwIfNoEntry: false })?.isFile()) return file;
   if (given !== undefined) throw new UserError(`${given} is no file: --accepted needs one such as ${ACCEPTED_FILE}`);
   return undefined;
-}
-
-/**
- * Creates the function that returns the URL of a service's event store. It opens no connection.
- * @throws UserError
- */
-function createStoreFinder(place: PlatformTarget, { env }: CommandContext): (service: string) => Promise<string> {
-  if (place.type === 'kubernetes')
-    throw new UserError(
-      'rehearse needs addresses that it can reach: restore a backup or forward a port, and use --topology environment',
-    );
-  return async (service) => {
-    const name = (await import('@tradewind/core/services/access.ts')).databaseName(service);
-    if (place.type === 'database')
-      return (await import('@tradewind/run/running-system/one-database/config.ts')).readSchemaUrl(env, name);
-    const { requireDatabaseUrl } = await import('@tradewind/run/running-system/brokers.ts');
-    const { readDatabaseUrls } = await import('@tradewind/kubernetes/connection-info.ts');
-    return requireDatabaseUrl(
-      place.type === 'folder' ? place.platform.databases : readDatabaseUrls([{ name }], env),
-      name,
-    );
-  };
 }

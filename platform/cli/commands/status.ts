@@ -1,7 +1,6 @@
 import type { Grace } from '@tradewind/core/retention/runtime/grace.ts';
 import { waitForHeldWorkers } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
-import { partnersOf, type Partners } from '@tradewind/core/systems/partners.ts';
 import type { Gap } from '@tradewind/core/views/rebuild/gap.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
@@ -13,11 +12,13 @@ import { findSingleNodes } from '@tradewind/kubernetes/single-nodes.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { Command } from 'commander';
-import { withApi, type OperatorApi } from '../api.ts';
-import { withBrokers } from '../brokers.ts';
+import { useApi, type ApiCaller, type OperatorApi } from '../api.ts';
 import { colourStates } from '../colour-states.ts';
 import { addCommand } from '../command-help.ts';
-import { withOneDatabase } from '../one-database.ts';
+import { useBrokers } from '../installation/connect.ts';
+import { findInstallation } from '../installation/find.ts';
+import type { Installation, Description } from '../installation/installation.ts';
+import { runCommandInCluster } from '../installation/job.ts';
 import {
   addProcesses,
   addReleases,
@@ -29,11 +30,9 @@ import {
 } from '../platform-summary.ts';
 import { summarizePostgres } from '../postgres-summary.ts';
 import { readProcessReports } from '../process-reports.ts';
-import { runCommandInCluster } from '../run-command-in-cluster.ts';
 import { toDelays } from '../saga-delays.ts';
 import { fetchRoutes, type ServedRoute } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
-import { resolveTarget, type PlatformTarget } from '../target.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { withLastErrors } from './sagas/find.ts';
 import { formatWhy } from './sagas/format.ts';
@@ -49,23 +48,20 @@ export function status(program: Command, context: CommandContext): void {
       'Shows whether each service is ready, the counts that the system declares (or else its open sagas), what sagas wait for and how many have timed out, queue depths, consumer lag, and the state of each process. In a cluster it shows all releases of the namespace, the age of the last backup, and each node whose loss would stop work. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
     examples: ['status', 'status --json | jq .services', 'status && echo all ready'],
     exits: { 0: 'every service is ready', 1: 'a service is not ready' },
-  }).action((_: object, command: Command) => {
-    const place = resolveTarget(command, context);
-    const show = () => showStatus(place, command, context);
-    // All parts of the command share one connection, and the system that was loaded for it.
-    return place.type === 'database' ? withOneDatabase(context, show) : show();
+  }).action(async (_: object, command: Command) => {
+    await using installation = findInstallation(command, context);
+    await showStatus(installation, command, context);
   });
 }
 
-async function showStatus(place: PlatformTarget, command: Command, context: CommandContext): Promise<void> {
+async function showStatus(installation: Installation, command: Command, context: CommandContext): Promise<void> {
   const { json } = command.opts<{ json?: true }>();
-  const [processes, ...parts] = await Promise.allSettled([
-    readProcessReports(place, context),
-    ...(place.type === 'kubernetes'
-      ? [readSummaryInCluster(place.cluster, context), readPostgres(place.cluster), readSingleNodes(place.cluster)]
-      : [askGateway(command, context, place), askBrokers(command, context)]),
-  ]);
-  if (place.type === 'kubernetes' && context.interrupted().aborted) return;
+  const { cluster } = installation;
+  const asking = cluster
+    ? askCluster(cluster, context)
+    : askServices(await installation.describe(), { installation, command, terminal: context });
+  const [processes, ...parts] = await Promise.allSettled([readProcessReports(installation), ...asking]);
+  if (cluster && context.interrupted().aborted) return;
   const joined = parts.reduce<PlatformSummary>(
     (all, part) => (part.status === 'fulfilled' ? { ...all, ...part.value } : all),
     {},
@@ -74,7 +70,7 @@ async function showStatus(place: PlatformTarget, command: Command, context: Comm
   // The process reports are optional, since not every user can reach the admin ports.
   const all = processes.status === 'fulfilled' ? addProcesses(summary, processes.value) : summary;
   // For a cluster, the exit code is set already.
-  if (place.type !== 'kubernetes' && findUnready(all).length > 0) context.exit(1);
+  if (!cluster && findUnready(all).length > 0) context.exit(1);
   // Each entry of `counts` is repeated at the top level of the JSON, so that `jq .bookings` works.
   if (Object.keys(all).length > 0)
     writeResult(context, json, { ...all.counts, ...all }, () =>
@@ -84,17 +80,25 @@ async function showStatus(place: PlatformTarget, command: Command, context: Comm
   if (failures.length > 0) throw new UserError(failures.join('; '));
 }
 
-async function askGateway(command: Command, context: CommandContext, place: PlatformTarget): Promise<PlatformSummary> {
-  return withApi(
-    command,
-    context,
+function askCluster(cluster: Cluster, context: CommandContext): Promise<PlatformSummary>[] {
+  return [readSummaryInCluster(cluster, context), readPostgres(cluster), readSingleNodes(cluster)];
+}
+
+function askServices(description: Description, caller: ApiCaller): Promise<PlatformSummary>[] {
+  return [askGateway(description, caller), askBrokers(caller.installation)];
+}
+
+function askGateway(description: Description, caller: ApiCaller): Promise<PlatformSummary> {
+  const { pid, stoodInFor, missing } = description;
+  return useApi(
+    caller,
     async (api) => {
       // Readiness is asked first: the other questions can keep a large system so busy that its services answer too late.
       const services = await fetchReadiness(api);
       const routes = fetchRoutes(api);
       const work = Promise.all([readSagaLists(api, routes).catch(() => []), fetchWorkers(api, routes).catch(() => [])]);
       const [counts, needOperator = [], sources = [], pendingRetention, gaps] = await Promise.all([
-        describeCounts(api, routes, place, context),
+        describeCounts(api, routes, description),
         work.then((found) => findNeeds(api, ...found)).catch(() => undefined),
         fetchSources(api, routes).catch(() => undefined),
         fetchPendingRetention(api, routes).catch(() => undefined),
@@ -102,10 +106,11 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
       ]);
       return {
         gateway: api.origin,
-        ...(place.type === 'folder' && { pid: place.platform.pid }),
+        ...(pid !== undefined && { pid }),
         services,
         ...counts,
-        ...(await findPartners(place, context)),
+        stoodInFor,
+        missing,
         ...(needOperator.length > 0 && { needOperator }),
         ...toDelays(...(await work)),
         ...(sources.length > 0 && { sources }),
@@ -117,19 +122,11 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
   );
 }
 
-/** In a cluster, other releases may run the external services. Everywhere else a system runs alone. */
-async function findPartners(place: PlatformTarget, context: CommandContext): Promise<Partners> {
-  if (place.type === 'folder') return { stoodInFor: place.platform.stoodInFor, missing: place.platform.missing };
-  return place.type === 'database' ? withOneDatabase(context, async ({ system }) => partnersOf(system)) : {};
-}
-
-async function askBrokers(command: Command, context: CommandContext): Promise<PlatformSummary> {
-  let summary: PlatformSummary = {};
-  await withBrokers(command, context, async ({ log, tasks }) => {
+function askBrokers(installation: Installation): Promise<PlatformSummary> {
+  return useBrokers(installation, async ({ log, tasks }) => {
     const [queues, groups] = await Promise.all([tasks.depths(), readLags(log)]);
-    summary = { queues, groups, brokers: { log: log.features.adapter, tasks: tasks.features.adapter } };
+    return { queues, groups, brokers: { log: log.features.adapter, tasks: tasks.features.adapter } };
   });
-  return summary;
 }
 
 /**
@@ -176,15 +173,8 @@ async function fetchReadiness(api: OperatorApi): Promise<Record<string, string>>
 async function describeCounts(
   api: OperatorApi,
   routes: Routes,
-  place: PlatformTarget,
-  context: CommandContext,
+  { name: system, counts: path }: Description,
 ): Promise<PlatformSummary> {
-  const { name: system, counts: path } =
-    place.type === 'folder'
-      ? { name: place.platform.systemName, counts: place.platform.counts }
-      : await (place.type === 'database'
-          ? withOneDatabase(context, async (open) => open.system)
-          : context.system.manifest());
   if (path !== undefined) return { system, counts: await fetchCounts(api, path) };
   return { system, counts: {}, openSagas: await countOpenSagas(api, routes).catch(() => undefined) };
 }

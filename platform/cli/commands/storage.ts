@@ -12,15 +12,14 @@ import type { ServiceCounts } from '@tradewind/upkeep/retention/job.ts';
 import type { PassOptions, PassReport } from '@tradewind/upkeep/retention/pass.ts';
 import type { Command } from 'commander';
 import { addCommand, addCommandGroup } from '../command-help.ts';
-import { withConnectionInfo } from '../connection-info.ts';
+import { openServers } from '../installation/connect.ts';
+import { findInstallation } from '../installation/find.ts';
+import type { OwnedServers } from '../installation/installation.ts';
+import { refuseSystemFile } from '../installation/refusals.ts';
 import { formatNumber } from '../number-format.ts';
-import { runCommandInCluster } from '../run-command-in-cluster.ts';
-import { loadSystemOf, loadSystemAt, systemFileOf } from '../system-file.ts';
 import { formatTable } from '../table.ts';
-import { resolveTarget } from '../target.ts';
 import { writeResult, INTERRUPTED, UserError, type CommandContext } from '../terminal.ts';
 import { chooseLedgerCronJob } from './ledger/running.ts';
-import { findSite, type Site } from './recover/site.ts';
 
 type ExpireOptions = Pick<PassOptions, 'dryRun' | 'whole'> & {
   json?: true;
@@ -46,16 +45,13 @@ export function storage(program: Command, context: CommandContext): void {
     exits: { 0: 'shown' },
     examples: ['storage show'],
   }).action(async ({ json }: { json?: true }, command: Command) => {
-    const place = resolveTarget(command, context);
-    if (place.type === 'kubernetes')
-      return runCommandInCluster(place.cluster, { cronJob: await chooseLedgerCronJob(context) }, context);
-    const { measureStorage } = await import('@tradewind/run/running-system/storage/measure.ts');
-    const { databasesOf } = await import('@tradewind/run/running-system/databases.ts');
-    const system = await loadSystemOf(place, context);
-    const report = await withConnectionInfo(place, context, databasesOf(system), ({ databases }) =>
-      measureStorage(system, databases),
-    );
-    writeResult(context, json, report, () => formatStorage(report));
+    await using installation = findInstallation(command, context);
+    const show = async () => {
+      await using servers = await openServers(installation);
+      const report = await servers.storage();
+      writeResult(context, json, report, () => formatStorage(report));
+    };
+    await installation.runAtServers(show, async () => ({ cronJob: await chooseLedgerCronJob(context) }));
   });
 
   addCommand(group, 'expire [file]', {
@@ -76,11 +72,17 @@ export function storage(program: Command, context: CommandContext): void {
     .option('--whole', 'look at all old events again, as after a change of `closed`')
     .option('--ignore-unseen-groups', 'cut the log although Kafka hides groups, which may then miss records')
     .action(async (file: string | undefined, _: unknown, command: Command) => {
-      const site = await findSite(command, context, { file, servicesStopped: undefined });
-      if (!('cluster' in site)) return expire(site, command.optsWithGlobals(), context).finally(() => site.close());
-      const system = await loadSystemAt(systemFileOf(undefined, context.edition), context.edition);
-      requireRetention(system);
-      return runCommandInCluster(site.cluster, { cronJob: retentionCronJobOf(system) }, context);
+      await using installation = findInstallation(command, context, { mayBeStopped: true });
+      const work = async () => {
+        await using servers = await installation.openAsOwner({ file });
+        await expire(servers, command.optsWithGlobals(), context);
+      };
+      await installation.runAtServers(work, async () => {
+        refuseSystemFile(file);
+        const system = await installation.loadSystem();
+        requireRetention(system);
+        return { cronJob: retentionCronJobOf(system) };
+      });
     });
 }
 
@@ -100,7 +102,7 @@ function checkOptions(system: System, { retention, dryRun, confirm }: ExpireOpti
 }
 
 async function expire(
-  { system, access, personalKeys }: Site,
+  { system, access, personalKeys }: OwnedServers,
   options: ExpireOptions,
   context: CommandContext,
 ): Promise<void> {

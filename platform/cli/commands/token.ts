@@ -3,8 +3,7 @@ import { operatorName } from '@tradewind/run/os/operator-name.ts';
 import { Option, type Command } from 'commander';
 import { addCommand, rolesOption, tenantOption } from '../command-help.ts';
 import { parseDuration } from '../duration.ts';
-import { openIssuer } from '../gateway.ts';
-import { resolveTarget } from '../target.ts';
+import { findInstallation } from '../installation/find.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 
 interface Options {
@@ -54,7 +53,8 @@ export function token(program: Command, context: CommandContext): void {
       new Option('--ttl <duration>', 'how long the token is valid').argParser(parseDuration).default(3_600_000, '1h'),
     )
     .action(async ({ ttl, json, tenant, ...bearer }: Options, command: Command) => {
-      const issuer = await openIssuer(resolveTarget(command, context), context);
+      await using installation = findInstallation(command, context);
+      const issuer = await installation.openIssuer();
       const actor = command.getOptionValueSource('name') === 'default' ? operatorName(context.env) : undefined;
       const issued = await issuer.issue({ ...subjectOf(bearer, actor), tenant }, ttl);
       writeResult(context, json, { token: issued }, () => issued);

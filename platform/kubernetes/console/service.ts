@@ -5,21 +5,12 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { readCalledServices } from '@tradewind/console/called-services.ts';
 import type { ConsoleSources } from '@tradewind/console/mount.ts';
 import type { CalledService, ReplicaView } from '@tradewind/console/status.ts';
-import { outlineOf } from '@tradewind/core/systems/runtime/outline.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import type { RunnableService } from '@tradewind/host/run.ts';
-import { openBrokers, type BrokerConnections } from '@tradewind/run/running-system/brokers.ts';
 import type { ConnectionInfo } from '@tradewind/run/running-system/connection-info.ts';
-import { toLedgerReport } from '@tradewind/run/running-system/ledger-check.ts';
+import { consoleSourcesOf } from '@tradewind/run/running-system/console-sources.ts';
 import { recordVerdicts } from '@tradewind/run/running-system/ledger-metrics.ts';
-import { openLedger } from '@tradewind/run/running-system/ledger.ts';
-import {
-  openStatusReader,
-  type StatusReader,
-  type StatusReaderOptions,
-} from '@tradewind/run/running-system/status-reader.ts';
-import { measureStorage } from '@tradewind/run/running-system/storage/measure.ts';
-import { openLazily } from './open-lazily.ts';
+import { connectServers } from '@tradewind/run/running-system/servers.ts';
 import type { TraceIntake } from './trace-intake.ts';
 
 /** The path at which the issuer's public keys are served. */
@@ -49,11 +40,8 @@ export function consoleService({
   metrics,
 }: ConsoleParts): RunnableService & { sources: ConsoleSources } {
   const token = (actor?: string) => issuer.issue({ operator: 'console', actor });
-  const ledger = openLazily(() => openLedger(system, reach));
-  const checkLedger = recordVerdicts(async () => (await ledger.get()).check(), metrics);
-  const observer = openLazily(() =>
-    openObserver(system, reach, async () => ({ origin: gateway, token: await token() })),
-  );
+  const servers = connectServers(system, reach, 'ledger');
+  const checkLedger = recordVerdicts(servers.checkLedger, metrics);
   const keys = {
     status: 200,
     headers: { 'content-type': 'application/json', 'cache-control': `max-age=${JWKS_MAX_AGE_S}` },
@@ -67,18 +55,14 @@ export function consoleService({
     problems: {},
     handler,
     sources: {
-      system: outlineOf(system),
-      brokers: async () => (await observer.get()).brokers,
-      status: async () => (await observer.get()).status(),
+      ...consoleSourcesOf({ ...servers, checkLedger }, async () => ({ origin: gateway, token: await token() })),
       replicas: async () => ({ ...(await fetchCalledServices(gateway, await token())), gateways: [] }),
-      ledger: async () => toLedgerReport(await checkLedger()),
-      storage: () => measureStorage(system, reach.databases),
       token,
       ...(traces && { traces }),
     },
     start: async () => traces?.start(),
     async stop() {
-      await Promise.all([ledger.close(), observer.close(), traces?.stop()]);
+      await Promise.all([servers[Symbol.asyncDispose](), traces?.stop()]);
     },
     unreadyReasons: () => Promise.resolve([]),
   };
@@ -110,21 +94,4 @@ async function fetchCalledServices(
 function withoutStandby(called: CalledService): CalledService {
   const pods = called.replicas.filter(({ name }) => isIP(new URL(name).hostname.replace(/^\[|\]$/g, '')) > 0);
   return pods.length > 0 ? { ...called, replicas: pods } : called;
-}
-
-/** Opens the connections from which the console reads, as the ledger's read-only user. */
-async function openObserver(
-  system: System,
-  reach: ConnectionInfo,
-  gateway: StatusReaderOptions['gateway'],
-): Promise<StatusReader & { brokers: BrokerConnections }> {
-  const brokers = await openBrokers(reach, 'ledger');
-  const observer = openStatusReader(system, { databases: reach.databases, brokers, gateway });
-  return {
-    brokers,
-    status: () => observer.status(),
-    async close() {
-      await observer.close().finally(() => brokers.close());
-    },
-  };
 }

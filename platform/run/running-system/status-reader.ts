@@ -13,19 +13,15 @@ const READ_LEVEL = 'select data from levels where name = $1';
 
 /** Reads the status that the console shows, through connections separate from the services'. */
 export interface StatusReader {
-  status(): Promise<PlatformStatus>;
+  status(gateway: StatusSources['gateway']): Promise<PlatformStatus>;
   close(): Promise<void>;
 }
 
-export interface StatusReaderOptions extends Pick<StatusSources, 'gateway'> {
-  /** Connection string of each database, by a user that may read it. */
-  databases: Record<string, string>;
-  brokers: BrokerConnections;
-}
-
+/** @param databases the connection string of each database, for a user that may read it */
 export function openStatusReader(
   system: System,
-  { databases, brokers: { log, tasks }, gateway }: StatusReaderOptions,
+  databases: Record<string, string>,
+  { log, tasks }: BrokerConnections,
 ): StatusReader {
   // A pool connects on first use, so a service without a database costs nothing.
   const services = system.services.map(({ name, needs }) => ({
@@ -57,7 +53,7 @@ export function openStatusReader(
     );
   };
   return {
-    status: () => readStatus(system, { log, tasks, backlogs, gateway, outboxes, parkedRecords, slowCalls }),
+    status: (gateway) => readStatus(system, { log, tasks, backlogs, gateway, outboxes, parkedRecords, slowCalls }),
     async close() {
       await Promise.all(services.map(({ pool }) => pool.close()));
     },

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { readConfig } from '@tradewind/chassis/config.ts';
+import { openStoppable } from '@tradewind/chassis/disposal.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
@@ -13,8 +14,6 @@ import { bundle, type Bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
 import type { ReplaceProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
-import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
-import { outlineOf } from '@tradewind/core/systems/runtime/outline.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { admissionConfig, identityConfig } from '@tradewind/gateway/config.ts';
 import { mountConsoleRedirect } from '@tradewind/gateway/express/console.ts';
@@ -24,20 +23,17 @@ import { traceLogLines } from '@tradewind/host/tracing/failures.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { assemble } from '../assembly/assemble.ts';
-import { readStatusOf } from '../assembly/status.ts';
-import { openStoppable } from '@tradewind/chassis/disposal.ts';
+import { serversOfAssembly } from '../assembly/servers.ts';
 import { locate } from '../loader/faults/describe-fault.ts';
 import { operatorName } from '../os/operator-name.ts';
-import { requireDatabaseUrl } from '../running-system/brokers.ts';
 import { openConsoleSecret } from '../running-system/console-secret.ts';
+import { consoleSourcesOf } from '../running-system/console-sources.ts';
 import { ACKNOWLEDGEMENTS_FILE } from '../running-system/data-folder.ts';
-import { createLedgerChecks, toLedgerReport } from '../running-system/ledger-check.ts';
 import { recordVerdicts } from '../running-system/ledger-metrics.ts';
 import { startConfig, type Environment } from '../running-system/local-config.ts';
-import { localKeysUrl, withKeyStore } from '../running-system/personal-keys.ts';
+import { localKeysUrl } from '../running-system/personal-keys.ts';
 import type { RunningServices } from '../running-system/platform.ts';
 import { writeScrapeTargets } from '../running-system/scrape-targets.ts';
-import { measureStorage } from '../running-system/storage/measure.ts';
 import { tokenIdentity } from '../running-system/token-identity.ts';
 import { createFaultLines } from './fault-lines.ts';
 import { createSocketCalls } from './socket-calls.ts';
@@ -113,20 +109,18 @@ async function start(
   // A bundle ends by stopping esbuild. If it outlived a failed start, it would hang the bundle of the next one.
   await Promise.allSettled([starting, bundling]);
   const [assembly, files] = await Promise.all([starting, bundling]);
-  const { gateway, brokers } = assembly;
+  const { gateway } = assembly;
 
-  const url = (name: string) => requireDatabaseUrl(withKeyStore({ databases, personalKeys }), name);
   const acknowledgementsFile = path.join(folder, ACKNOWLEDGEMENTS_FILE);
-  const checkLedger = recordVerdicts(createLedgerChecks(system, url, brokers, { acknowledgementsFile }).check, metrics);
+  const reach = { topology: 'embedded', databases, personalKeys, acknowledgementsFile } as const;
+  const servers = serversOfAssembly(system, reach, () => assembly);
+  const checkLedger = recordVerdicts(servers.checkLedger, metrics);
   const token = (actor?: string) => issuer.issue({ operator: 'console', actor });
-  const status = () => readStatusOf(system, assembly, async () => ({ origin, token: await token() }));
+  const asConsole = async () => ({ origin, token: await token() });
+  const status = () => servers.status(asConsole);
   const consoleSecret = openConsoleSecret(folder, given);
   const sources = {
-    system: outlineOf(system, manifestOf(system)),
-    brokers: () => Promise.resolve(brokers),
-    status,
-    storage: () => measureStorage(system, options.databases),
-    ledger: async () => toLedgerReport(await checkLedger()),
+    ...consoleSourcesOf({ ...servers, checkLedger }, asConsole),
     token,
     operator: operatorName(process.env),
     traces,

@@ -1,7 +1,6 @@
-import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { InvalidArgumentError, type Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
-import { resolveTarget, topologyOf } from '../../target.ts';
+import { findInstallation } from '../../installation/find.ts';
 import { INTERRUPTED, UNCERTAIN, UserError, type CommandContext } from '../../terminal.ts';
 import { backUpFolder, restoreFolder } from './data-folder.ts';
 import { backUpInCluster, restoreInCluster, type RestoreOptions } from './in-cluster.ts';
@@ -23,7 +22,7 @@ export function backup(program: Command, context: CommandContext): void {
       [INTERRUPTED]: 'Ctrl-C ended it, and nothing changed',
     },
   }).action((folder: string | undefined, options: { json?: true }, command: Command) => {
-    const cluster = findCluster(command, context);
+    const { cluster } = findInstallation(command, context, { mayBeStopped: true });
     if (!cluster) return backUpFolder(folder ?? '', command, context);
     if (folder !== undefined) throw new UserError('in a cluster, a backup goes to the bucket: leave the folder out');
     return backUpInCluster(cluster, options, context);
@@ -65,7 +64,7 @@ export function restore(program: Command, context: CommandContext): void {
     )
     .option('--rehearse', 'in a cluster: only restore into a scratch cluster, check that, and remove it')
     .action((names: string[], options: RestoreOptions, command: Command) => {
-      const cluster = findCluster(command, context);
+      const { cluster } = findInstallation(command, context, { mayBeStopped: true });
       if (cluster) return restoreInCluster(cluster, names, options, context);
       if (options.to ?? options.all ?? options.rehearse)
         throw new UserError('--to, --all and --rehearse are for a cluster: add --topology kubernetes');
@@ -78,10 +77,4 @@ export function restore(program: Command, context: CommandContext): void {
 function parseCount(text: string): bigint {
   if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Write a whole number above 0, such as 10000.');
   return BigInt(text);
-}
-
-function findCluster(command: Command, context: CommandContext): Cluster | undefined {
-  if (!['kubernetes', 'kind'].includes(topologyOf(command.optsWithGlobals(), context.env))) return undefined;
-  const target = resolveTarget(command, context);
-  return target.type === 'kubernetes' ? target.cluster : undefined;
 }

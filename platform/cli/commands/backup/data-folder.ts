@@ -1,11 +1,11 @@
 import path from 'node:path';
 import { createProgress, progressBlocks } from '@tradewind/client/progress.ts';
+import { shellQuote } from '@tradewind/run/os/shell-quote.ts';
 import type { BackupOptions } from '@tradewind/run/start/backup/back-up.ts';
 import type { Command } from 'commander';
-import { shellQuote } from '@tradewind/run/os/shell-quote.ts';
-import { dataFolder } from '../../local-platform.ts';
+import { dataFolder } from '../../installation/local-platform.ts';
+import { topologyOf } from '../../installation/topology.ts';
 import { formatNumber } from '../../number-format.ts';
-import { topologyOf } from '../../target.ts';
 import { INTERRUPTED, UserError, writeResult, type CommandContext } from '../../terminal.ts';
 
 interface Options {

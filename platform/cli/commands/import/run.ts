@@ -4,7 +4,6 @@ import { createProgress, progressBar } from '@tradewind/client/progress.ts';
 import type { Command } from 'commander';
 import { callerOf, withApi } from '../../api.ts';
 import { formatNumber } from '../../number-format.ts';
-import { resolveTarget } from '../../target.ts';
 import {
   firstLine,
   flushOutput,
@@ -15,9 +14,9 @@ import {
   type CommandContext,
 } from '../../terminal.ts';
 import { handleRows, type HandleRow, type Handling } from './handle-rows.ts';
+import { findJournal } from './journal/find-journal.ts';
 import { identifyRows } from './journal/identify-rows.ts';
 import { Journal } from './journal/journal.ts';
-import { findJournal } from './journal/find-journal.ts';
 import type { ImportOptions } from './options.ts';
 import { surveyRows } from './plan.ts';
 import { createPreview } from './preview.ts';
@@ -49,7 +48,7 @@ export async function runImport(
   if (context.screen.isTTY) context.err(`Reading ${file}`);
   const warn = (line: string) => context.err(line);
   await withRows(file, route, { ...options, warn }, async ({ count: rows, read }) => {
-    const place = await findJournal(resolveTarget(program, context), context, route, options);
+    const place = await findJournal(program, context, route, options);
     const journal = await (dryRun ? Journal.read(place) : Journal.open(place)).catch((error: unknown) => {
       throw new UserError(`the journal cannot be opened: ${firstLine(error)}; --journal names another folder`);
     });

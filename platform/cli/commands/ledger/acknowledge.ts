@@ -5,14 +5,15 @@ import { MAX_ACKNOWLEDGED } from '@tradewind/upkeep/ledger/breaches.ts';
 import { formatBreaches } from '@tradewind/upkeep/ledger/format.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
+import { openServers } from '../../installation/connect.ts';
+import { findInstallation } from '../../installation/find.ts';
+import type { Installation } from '../../installation/installation.ts';
+import { runCommandInCluster } from '../../installation/job.ts';
 import { formatNumber } from '../../number-format.ts';
-import { runCommandInCluster } from '../../run-command-in-cluster.ts';
 import { unknownName } from '../../served-routes.ts';
 import { formatTable } from '../../table.ts';
-import { resolveTarget, type PlatformTarget } from '../../target.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { toListed } from './acknowledgements.ts';
-import { acknowledgementsOf, withLedger } from './connect.ts';
 import { chooseLedgerCronJob } from './running.ts';
 import { byOption, reasonOption, sign, type SignatureOptions } from './signature.ts';
 
@@ -53,14 +54,14 @@ export function acknowledge(parent: Command, context: CommandContext): void {
       const { all = false, dryRun, reason, by, json } = options;
       if (all === subjects.length > 0) throw new UserError('say which breaches: an invariant and subjects, or --all');
       if (!dryRun && reason === undefined) throw new UserError('say with --reason how the breaches were settled');
-      const place = resolveTarget(command, context);
-      const breaches = await findBreaches(place, { invariant, subjects }, context);
+      await using installation = findInstallation(command, context);
+      const breaches = await findBreaches(installation, { invariant, subjects }, context);
       if (!breaches) return;
       if (dryRun || reason === undefined) return context.out(json ? toJsonLines(breaches) : formatList(breaches));
       if (breaches.length === 0) throw new UserError('there is no breach to acknowledge');
       const { acknowledge: add, findAcknowledgement } =
         await import('@tradewind/upkeep/ledger/acknowledgements/list.ts');
-      const store = await acknowledgementsOf(place, context);
+      const store = await installation.openAcknowledgements();
       const changed = await store.change((list) => add(list, breaches, sign({ reason, by }, context)));
       const made = toListed(findAcknowledgement(changed));
       const done = `Acknowledgement ${made.id} has ${formatBreaches(breaches.length)}. To undo it: tradewind ledger withdraw ${made.id}`;
@@ -74,19 +75,18 @@ export function acknowledge(parent: Command, context: CommandContext): void {
  * @throws UserError
  */
 async function findBreaches(
-  place: PlatformTarget,
+  installation: Installation,
   choice: Choice,
   context: CommandContext,
 ): Promise<OpenBreach[] | undefined> {
-  if (place.type === 'kubernetes') return findInCluster(place.cluster, choice, context);
+  if (installation.cluster) return findInCluster(installation.cluster, choice, context);
   const { invariant, subjects } = choice;
   const wanted = new Set(subjects);
   const choose = (breach: OpenBreach) =>
     (invariant ?? breach.invariant) === breach.invariant && (wanted.size === 0 || wanted.has(breach.subject));
   const shown = createProgress(context.screen, { keepsLast: false });
-  const { result, breaches } = await withLedger(place, context, (ledger) =>
-    ledger.listBreaches(choose, showSteps(shown)),
-  ).finally(shown.end);
+  await using servers = await openServers(installation);
+  const { result, breaches } = await servers.listBreaches(choose, showSteps(shown)).finally(shown.end);
   const names = result.invariants.map(({ name }) => name);
   if (invariant !== undefined && !names.includes(invariant)) throw unknownName('invariant', invariant, names);
   if (breaches.length > MAX_ACKNOWLEDGED)

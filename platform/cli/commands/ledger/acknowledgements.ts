@@ -1,12 +1,11 @@
 import type { Acknowledgement } from '@tradewind/upkeep/ledger/acknowledgements/list.ts';
 import { Argument, type Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
+import { findInstallation } from '../../installation/find.ts';
 import { formatNumber } from '../../number-format.ts';
 import { formatFields } from '../../table.ts';
-import { resolveTarget } from '../../target.ts';
 import { writeResult, type CommandContext } from '../../terminal.ts';
 import { wholeNumberParser } from '../../whole-number.ts';
-import { acknowledgementsOf } from './connect.ts';
 import { byOption, reasonOption, sign, type SignatureOptions } from './signature.ts';
 
 type Listed = Omit<Acknowledgement, 'digests'>;
@@ -18,7 +17,8 @@ export function acknowledgements(parent: Command, context: CommandContext): void
     examples: ['ledger acknowledgements', 'ledger acknowledgements --json'],
     exits: { 0: 'the list was printed, even if it is empty' },
   }).action(async ({ json }: { json?: true }, command: Command) => {
-    const store = await acknowledgementsOf(resolveTarget(command, context), context);
+    await using installation = findInstallation(command, context);
+    const store = await installation.openAcknowledgements();
     const list = (await store.read()).map(toListed);
     writeResult(context, json, list, () => list.map(format).join('\n\n') || 'No breach is acknowledged.');
   });
@@ -39,7 +39,8 @@ export function withdraw(parent: Command, context: CommandContext): void {
     .addOption(reasonOption('why it no longer holds').makeOptionMandatory())
     .addOption(byOption())
     .action(async (id: number, options: SignatureOptions & { json?: true }, command: Command) => {
-      const store = await acknowledgementsOf(resolveTarget(command, context), context);
+      await using installation = findInstallation(command, context);
+      const store = await installation.openAcknowledgements();
       const { withdraw: remove, findAcknowledgement } =
         await import('@tradewind/upkeep/ledger/acknowledgements/list.ts');
       const list = await store.change((before) => remove(before, id, sign(options, context)));

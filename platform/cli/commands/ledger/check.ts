@@ -11,13 +11,13 @@ import { waitUntilSettled } from '@tradewind/upkeep/ledger/wait.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
 import { parseDuration } from '../../duration.ts';
+import { openServers } from '../../installation/connect.ts';
+import { findInstallation } from '../../installation/find.ts';
+import type { Installation } from '../../installation/installation.ts';
+import type { ClusterCommand } from '../../installation/job.ts';
 import { formatNumber } from '../../number-format.ts';
-import { runCommandInCluster } from '../../run-command-in-cluster.ts';
-import { systemFileOf } from '../../system-file.ts';
-import { resolveTarget, type PlatformTarget } from '../../target.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
-import { withLedger } from './connect.ts';
-import { chooseLedgerCronJob, describeRunning, findAlsoRunning } from './running.ts';
+import { chooseLedgerCronJob, findAlsoRunning } from './running.ts';
 
 const FULL_EVERY = '7d';
 
@@ -69,54 +69,74 @@ export function check(parent: Command, context: CommandContext): void {
         .default(parseDuration(FULL_EVERY), FULL_EVERY),
     )
     .action(async (options: Options, command: Command) => {
-      const place = resolveTarget(command, context);
+      await using installation = findInstallation(command, context);
       const gauge = await openBreachGauge(context.env, systemClock);
-      await run(place, options, context, gauge).finally(gauge?.close);
+      try {
+        await installation.runAtServers(
+          () => run(installation, options, context, gauge),
+          () => describeJob(installation, options, context),
+        );
+      } finally {
+        gauge?.close();
+      }
     });
 }
 
 async function run(
-  place: PlatformTarget,
+  installation: Installation,
   options: Options,
   context: CommandContext,
   gauge?: BreachGauge,
 ): Promise<void> {
-  const { wait, allowInFlight, json } = options;
-  const ids = options.acknowledged?.flatMap(readIds);
-  const state = stateOf(place, options, context);
-  const flags = [json && '--json', allowInFlight && '--allow-in-flight'].filter((flag) => flag !== undefined);
-  if (place.type === 'kubernetes') {
-    const [cronJob, env] = await Promise.all([chooseLedgerCronJob(context), describeRunning(place.cluster)]);
-    return runCommandInCluster(place.cluster, { ...ledgerJob(ids, `${wait}ms`, ...flags), cronJob, env }, context);
-  }
-  const shown = createProgress(context.screen, { keepsLast: wait > 0 || context.screen.isTTY === true });
-  const onProgress = showSteps(shown);
-  const verdict = await withLedger(place, context, async (ledger, system) => {
-    const settled = await waitUntilSettled(
-      async () => {
-        const judged = await ledger.check(ids && (() => ids), { state, onProgress });
-        if (wait > 0 || context.screen.isTTY) shown.show(`in flight ${formatNumber(judged.inFlight)}`);
-        return judged;
-      },
-      { clock: systemClock, waitMs: wait },
-    );
-    return { ...settled, ...(await findAlsoRunning(system, place, context)) };
-  });
-  shown.end();
-  writeResult(context, json, verdict, () => formatCheckResult(verdict));
-  const passes = verdict.holds ? allowInFlight : await gauge?.report();
+  const verdict = await checkUntilSettled(installation, options, context);
+  writeResult(context, options.json, verdict, () => formatCheckResult(verdict));
+  const passes = verdict.holds ? options.allowInFlight : await gauge?.report();
   context.exit(passes ? 0 : exitCode(verdict));
 }
 
-function stateOf(place: PlatformTarget, { state, fullEvery }: Options, { edition }: CommandContext) {
-  if (state === undefined) return undefined;
-  if (state === '') throw new UserError('--state needs the name of a file');
-  if (place.type === 'kubernetes')
+async function checkUntilSettled(installation: Installation, options: Options, { screen }: CommandContext) {
+  const { wait } = options;
+  const ids = options.acknowledged?.flatMap(readIds);
+  const state = stateOf(installation, options);
+  const showsInFlight = wait > 0 || screen.isTTY === true;
+  const shown = createProgress(screen, { keepsLast: showsInFlight });
+  const onProgress = showSteps(shown);
+  await using servers = await openServers(installation);
+  const settled = await waitUntilSettled(
+    async () => {
+      const judged = await servers.checkLedger(ids && (() => ids), { state, onProgress });
+      if (showsInFlight) shown.show(`in flight ${formatNumber(judged.inFlight)}`);
+      return judged;
+    },
+    { clock: systemClock, waitMs: wait },
+  );
+  const running = await installation.listRunning();
+  shown.end();
+  return { ...settled, ...findAlsoRunning(servers.system, installation.systemFile, running) };
+}
+
+/** Describes the same check as a Job. The Job is told what runs in its namespace, since it may not ask Kubernetes. */
+async function describeJob(
+  installation: Installation,
+  { wait, acknowledged, allowInFlight, json, state }: Options,
+  context: CommandContext,
+): Promise<ClusterCommand> {
+  const ids = acknowledged?.flatMap(readIds);
+  if (state !== undefined)
     throw new UserError(
       'in a cluster only the scheduled check keeps a state: leave out --state, or see docs/build/invariants.md',
     );
-  const systemFile = systemFileOf(place.type === 'folder' ? place.platform : undefined, edition);
-  return { file: path.resolve(state), fullEveryMs: fullEvery, code: digestSources(path.dirname(systemFile)) };
+  const flags = [json && '--json', allowInFlight && '--allow-in-flight'].filter((flag) => flag !== undefined);
+  const [cronJob, running] = await Promise.all([chooseLedgerCronJob(context), installation.listRunning()]);
+  const env = { RUNNING_SERVICES: running.map(({ service }) => service).join() };
+  return { ...ledgerJob(ids, `${wait}ms`, ...flags), cronJob, env };
+}
+
+function stateOf(installation: Installation, { state, fullEvery }: Options) {
+  if (state === undefined) return undefined;
+  if (state === '') throw new UserError('--state needs the name of a file');
+  const code = digestSources(path.dirname(installation.systemFile));
+  return { file: path.resolve(state), fullEveryMs: fullEvery, code };
 }
 
 function readIds(file: string): string[] {

@@ -1,9 +1,8 @@
 import type { Filled } from '@tradewind/simulator/fill/fill.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
-import { openIssuer } from '../../gateway.ts';
+import { FolderInstallation } from '../../installation/folder.ts';
 import { formatCount } from '../../number-format.ts';
-import { loadSystemOf } from '../../system-file.ts';
 import { writeResult, type CommandContext } from '../../terminal.ts';
 import { wholeNumberParser } from '../../whole-number.ts';
 import { findLocalStart } from './local-start.ts';
@@ -22,10 +21,12 @@ export function fill(parent: Command, context: CommandContext): void {
       new Option('--visits <n>', 'how many visits to play').argParser(wholeNumberParser(0, 100_000)).default(20),
     )
     .action(async ({ visits, json }: { visits: number; json?: true }, command: Command) => {
-      const place = { type: 'folder', platform: findLocalStart(command, context) } as const;
-      const [system, issuer] = [await loadSystemOf(place, context), await openIssuer(place, context)];
+      const { folder, gateway } = findLocalStart(command, context);
+      await using installation = new FolderInstallation({ folder, topology: 'embedded' }, context);
+      const system = await installation.loadSystem();
+      const issuer = await installation.openIssuer();
       const { fill: play } = await import('@tradewind/simulator/fill/fill.ts');
-      const filled = await play(system, { origin: place.platform.gateway, issue: (who) => issuer.issue(who) }, visits);
+      const filled = await play(system, { origin: gateway, issue: (who) => issuer.issue(who) }, visits);
       writeResult(context, json, filled, () => formatFilled(filled));
       if (Object.keys(filled.failed).length > 0) context.exit(1);
     });

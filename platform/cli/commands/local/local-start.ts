@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { dataFolder, readLocalPlatform, type LocalPlatform } from '../../local-platform.ts';
+import { dataFolder, readLocalPlatform, type LocalPlatform } from '../../installation/local-platform.ts';
 import { UserError, type Terminal } from '../../terminal.ts';
 
 // These functions never read DATABASE_URL, GATEWAY_URL or a kubeconfig, so their callers cannot reach production.

@@ -4,7 +4,7 @@ import type { TraceSummary, TraceView } from '@tradewind/console/traces/store.ts
 import { openConsoleSecret } from '@tradewind/run/running-system/console-secret.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
-import type { LocalPlatform } from '../../local-platform.ts';
+import type { LocalPlatform } from '../../installation/local-platform.ts';
 import { formatTable } from '../../table.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { findLocalStart } from './local-start.ts';

@@ -3,15 +3,11 @@ import path from 'node:path';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { KEYS_VARIABLE, type KeyStore } from '@tradewind/core/privacy/keys/port.ts';
 import { errorReason } from '@tradewind/run/os/error-text.ts';
-import { systemOf } from '@tradewind/run/running-system/data-folder.ts';
-import { KEYS_FOLDER, localKeysUrl } from '@tradewind/run/running-system/personal-keys.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
-import { dataFolder } from '../../local-platform.ts';
+import { findInstallation } from '../../installation/find.ts';
 import { formatCount } from '../../number-format.ts';
-import { withOneDatabase } from '../../one-database.ts';
 import { checkPlaceOfSecret } from '../../secret-file.ts';
-import { topologyOf } from '../../target.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 
 const WHICH_STORE = `The store is the one of the data folder, or the one that ${KEYS_VARIABLE} names. The platform may run, or be stopped.`;
@@ -65,12 +61,9 @@ async function withKeyStore<Result>(
   work: (store: KeyStore, onProgress: (keys: number, of: number) => void) => Promise<Result>,
 ): Promise<Result> {
   const given = context.env[KEYS_VARIABLE];
-  if (given || topologyOf(command.optsWithGlobals(), context.env) !== 'database')
-    return useKeyStore(given || findLocalKeys(command, context, purpose), context, work);
-  return withOneDatabase(context, ({ reach: { personalKeys } }) => {
-    if (!personalKeys) throw new UserError(`the database has no personal keys; set ${KEYS_VARIABLE} to their store`);
-    return useKeyStore(personalKeys, context, work);
-  });
+  if (given) return useKeyStore(given, context, work);
+  await using installation = findInstallation(command, context, { mayBeStopped: true });
+  return await useKeyStore(await installation.locateKeyStore(purpose), context, work);
 }
 
 async function useKeyStore<Result>(
@@ -89,18 +82,4 @@ async function useKeyStore<Result>(
     shown.end();
     await store.close();
   }
-}
-
-function findLocalKeys(command: Command, { env }: CommandContext, purpose: 'read' | 'write'): string {
-  const { data, topology = env.TOPOLOGY || 'embedded' } = command.optsWithGlobals<{
-    data?: string;
-    topology?: string;
-  }>();
-  if (!['embedded', 'compose'].includes(topology))
-    throw new UserError(`for a cluster, set ${KEYS_VARIABLE} to its key store; docs/build/personal-data.md says how`);
-  const folder = dataFolder(data, env);
-  if (systemOf(folder) === undefined) throw new UserError(`${folder} is not a data folder; name one with --data`);
-  if (purpose === 'read' && !existsSync(path.join(folder, KEYS_FOLDER)))
-    throw new UserError(`${folder} has no personal keys`);
-  return localKeysUrl(folder);
 }

@@ -1,9 +1,8 @@
 import type { KeyStore } from '@tradewind/core/privacy/keys/port.ts';
 import type { UnservedSearch } from '@tradewind/run/running-system/undeclared/person.ts';
-import { throwFirstError } from '@tradewind/chassis/disposal.ts';
 import type { Command } from 'commander';
+import { findInstallation } from '../../installation/find.ts';
 import { firstLine, type CommandContext } from '../../terminal.ts';
-import { findSite } from '../recover/site.ts';
 import type { Person } from './search.ts';
 
 /** What a command knows of the data that no route serves, such as that of removed services. */
@@ -24,12 +23,8 @@ export async function withUnserved<Result>(
   person: Person,
   work: (unserved: Unserved) => Promise<Result>,
 ): Promise<Result> {
-  const cleanup = new AsyncDisposableStack();
-  try {
-    return await work(await open(command, context, person, cleanup));
-  } finally {
-    await cleanup.disposeAsync().catch(throwFirstError);
-  }
+  await using cleanup = new AsyncDisposableStack();
+  return await work(await open(command, context, person, cleanup));
 }
 
 async function open(
@@ -38,40 +33,42 @@ async function open(
   person: Person,
   cleanup: AsyncDisposableStack,
 ): Promise<Unserved> {
-  const site = await findDatabases(command, context);
-  if (typeof site === 'string')
+  const servers = await findDatabases(command, context, cleanup);
+  if (typeof servers === 'string')
     return {
       unreached: [],
-      outOfReach: ['what programs and upstreams keep', `what removed services, views and tables have stored (${site})`],
+      outOfReach: [
+        'what programs and upstreams keep',
+        `what removed services, views and tables have stored (${servers})`,
+      ],
     };
-  cleanup.defer(site.close);
   // These modules are slow to load, so they are imported lazily to keep `--help` fast.
   const { findUndeclared } = await import('@tradewind/run/running-system/undeclared/find.ts');
   const { describeUnreached, listOutOfReach } =
     await import('@tradewind/run/running-system/undeclared/out-of-reach.ts');
   const { UnservedSearch } = await import('@tradewind/run/running-system/undeclared/person.ts');
   const { openKeyStore } = await import('@tradewind/core/privacy/keys/open.ts');
-  const found = await findUndeclared(site.system, site.access);
-  const keys = site.personalKeys ? await openKeyStore(site.personalKeys) : undefined;
+  const found = await findUndeclared(servers.system, servers.access);
+  const keys = servers.personalKeys ? await openKeyStore(servers.personalKeys) : undefined;
   cleanup.defer(() => keys?.close());
   const doubtful = [...found.doubtful, ...found.others.map(({ database }) => database)];
   return {
-    search: new UnservedSearch({ ...site, keys }, found, person),
+    search: new UnservedSearch({ ...servers, keys }, found, person),
     keys,
     unreached: found.unreached.map(describeUnreached),
-    outOfReach: listOutOfReach(site.system, { services: found.services.map(({ name }) => name), doubtful }),
+    outOfReach: listOutOfReach(servers.system, { services: found.services.map(({ name }) => name), doubtful }),
   };
 }
 
 /** @returns why the command has no credentials for the databases, if it has none */
-async function findDatabases(command: Command, context: CommandContext) {
+async function findDatabases(command: Command, context: CommandContext, cleanup: AsyncDisposableStack) {
   try {
     // A command that asks for the signal of Ctrl-C must end by itself, and this one pauses no service.
     const interrupted = () => new AbortController().signal;
-    const site = await findSite(command, { ...context, interrupted }, { file: undefined, servicesStopped: undefined });
-    if ('cluster' in site) return 'to search that, use --topology environment with the credentials of the services';
-    const { personalKeys = site.personalKeys } = site.access(site.system.services[0]?.name ?? '');
-    return { ...site, personalKeys };
+    const installation = cleanup.use(findInstallation(command, { ...context, interrupted }, { mayBeStopped: true }));
+    const servers = cleanup.use(await installation.openAsOwner());
+    const { personalKeys = servers.personalKeys } = servers.access(servers.system.services[0]?.name ?? '');
+    return { ...servers, personalKeys };
   } catch (error) {
     return firstLine(error);
   }

@@ -1,11 +1,11 @@
-import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { isJobUnderway } from '@tradewind/kubernetes/job/underway.ts';
+import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { takeLease, type HeldLease } from '@tradewind/kubernetes/kubectl/lease.ts';
 import { pauseDeployments } from '@tradewind/kubernetes/kubectl/pause.ts';
 import { findRaisableTopics, growTopics } from '@tradewind/kubernetes/kubectl/topics.ts';
 import { recoveryCronJobOf } from '@tradewind/kubernetes/releases.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { runCommandInCluster, withoutTargetOptions } from '../../run-command-in-cluster.ts';
+import { runCommandInCluster, withoutTargetOptions } from '../../installation/job.ts';
 import { findOwnRelease } from '../../system-file.ts';
 import { INTERRUPTED, UserError, type CommandContext } from '../../terminal.ts';
 

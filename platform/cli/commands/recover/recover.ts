@@ -8,6 +8,9 @@ import type { SystemProgress } from '@tradewind/upkeep/recovery/system/options.t
 import type { SystemReport } from '@tradewind/upkeep/recovery/system/report.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
+import { findInstallation } from '../../installation/find.ts';
+import type { OwnedServers } from '../../installation/installation.ts';
+import { refuseSystemFile, ServicesRun } from '../../installation/refusals.ts';
 import { formatNumber } from '../../number-format.ts';
 import {
   firstLine,
@@ -19,7 +22,6 @@ import {
 } from '../../terminal.ts';
 import { wholeNumberParser } from '../../whole-number.ts';
 import { NOT_DONE, recoverInCluster } from './in-cluster.ts';
-import { findSite, ServicesRun, type Site } from './site.ts';
 
 interface Options {
   dryRun?: true;
@@ -102,17 +104,17 @@ export function recover(program: Command, context: CommandContext): void {
     .action(async (file: string | undefined, options: Options, command: Command) => {
       if (options.only && !options.partitions)
         throw new UserError('--only chooses the topics to raise: add --partitions');
-      const site = await findSite(command, context, { file, servicesStopped: options.servicesStopped });
-      if ('cluster' in site) return admitAndRecover(site.cluster, options, context);
-      try {
-        requireServices(site.system, options.rewind);
-        requireDeclared(site.system, '--restored', options.restored);
-        requireDeclared(site.system, '--trust-database', options.trustDatabase);
-        if (options.drill && !options.dryRun) await pauseDrill(site, context);
-        await recoverAt(site, options, context);
-      } finally {
-        await site.close();
+      await using installation = findInstallation(command, context, { mayBeStopped: true });
+      if (installation.cluster) {
+        refuseSystemFile(file);
+        return await admitAndRecover(installation.cluster, options, context);
       }
+      await using servers = await installation.openAsOwner({ file, servicesStopped: options.servicesStopped });
+      requireServices(servers.system, options.rewind);
+      requireDeclared(servers.system, '--restored', options.restored);
+      requireDeclared(servers.system, '--trust-database', options.trustDatabase);
+      if (options.drill && !options.dryRun) await pauseDrill(servers, context);
+      await recoverAt(servers, options, context);
     });
 }
 
@@ -123,7 +125,7 @@ async function admitAndRecover(cluster: Cluster, options: Options, context: Comm
   writeResult(context, options.json, { needed: false }, () => `${verdict} One database needs no other recovery.`);
 }
 
-async function pauseDrill({ system, access }: Site, { err }: CommandContext): Promise<void> {
+async function pauseDrill({ system, access }: OwnedServers, { err }: CommandContext): Promise<void> {
   const { pauseCopy } = await import('@tradewind/run/running-system/pause-copy.ts');
   await pauseCopy(system, access, err);
 }
@@ -143,7 +145,7 @@ function requireDeclared({ services }: System, flag: string, names: string[] = [
 }
 
 async function recoverAt(
-  site: Site,
+  servers: OwnedServers,
   { json, dryRun, full, acceptLoss, restored, trustDatabase, rewind, partitions, only }: Options,
   context: CommandContext,
 ): Promise<void> {
@@ -151,7 +153,7 @@ async function recoverAt(
   const { recoverPlatform } = await import('@tradewind/run/running-system/recovery.ts');
   const signal = context.interrupted();
   const shown = createProgress(context.screen);
-  const { services } = site;
+  const { services } = servers;
   const progress = { isPaused: false, hasBegun: false };
   const stopServices = async () => {
     progress.isPaused = true;
@@ -159,7 +161,7 @@ async function recoverAt(
     shown.say('The services are stopped until the recovery ends.');
   };
   try {
-    const report = await recoverPlatform(site.system, site.access, {
+    const report = await recoverPlatform(servers.system, servers.access, {
       dryRun,
       full,
       acceptLoss,
@@ -169,7 +171,7 @@ async function recoverAt(
       partitions,
       only,
       signal,
-      env: { PERSONAL_KEYS_URL: site.personalKeys, ...context.env },
+      env: { PERSONAL_KEYS_URL: servers.personalKeys, ...context.env },
       stopServices: services && stopServices,
       onRepair: () => (progress.hasBegun = true),
       onStep: (step) => shown.say(step),

@@ -7,7 +7,7 @@ import { checkPlaceOfSecret } from '../../secret-file.ts';
 import { INTERRUPTED, UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { formatCounts, section } from './format.ts';
 import { fetchFromJob } from './hand-over.ts';
-import { workOnTenants } from './site.ts';
+import { workOnTenants } from './work.ts';
 
 interface Options {
   output: string;

@@ -1,11 +1,12 @@
-// A Job's output goes into the cluster's logs, which others read, and which drop old lines. So a Job offers an export
-// on a socket in its pod, and the command reads that by `kubectl exec`.
 import { randomUUID } from 'node:crypto';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { SOCKET_VARIABLE } from '@tradewind/kubernetes/job/hand-over.ts';
 import { kubectlLines, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import { runCommandInCluster } from '../../run-command-in-cluster.ts';
+import { runCommandInCluster } from '../../installation/job.ts';
 import type { CommandContext } from '../../terminal.ts';
+
+// A Job's output goes into the cluster's logs, which others read, and which drop old lines. So a Job offers an export
+// on a socket in its pod, and the command reads that by `kubectl exec`.
 
 /** A Job that has failed gets this long to say why. */
 const LAST_WORDS_MS = 10_000;

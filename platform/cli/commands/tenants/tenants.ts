@@ -13,7 +13,7 @@ import {
 } from '../../terminal.ts';
 import { exportCommand } from './export.ts';
 import { describeCopies, formatDeletion } from './format.ts';
-import { checkTenant, workOnTenants } from './site.ts';
+import { checkTenant, workOnTenants } from './work.ts';
 
 interface Options {
   json?: true;

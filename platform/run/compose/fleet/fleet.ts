@@ -12,25 +12,21 @@ import type { ReplicaAction } from '@tradewind/console/status.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
 import type { LoadedSystem } from '@tradewind/core/systems/load.ts';
 import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
-import { outlineOf } from '@tradewind/core/systems/runtime/outline.ts';
 import { Registry } from 'prom-client';
 import { operatorName } from '../../os/operator-name.ts';
 import { findFreePorts } from '../../os/ports.ts';
 import { withPrograms } from '../../programs/run.ts';
-import { openBrokers } from '../../running-system/brokers.ts';
 import type { ConnectionInfo } from '../../running-system/connection-info.ts';
 import { openConsoleSecret } from '../../running-system/console-secret.ts';
+import { consoleSourcesOf } from '../../running-system/console-sources.ts';
 import { ACKNOWLEDGEMENTS_FILE } from '../../running-system/data-folder.ts';
-import { toLedgerReport } from '../../running-system/ledger-check.ts';
 import { recordVerdicts } from '../../running-system/ledger-metrics.ts';
-import { openLedger } from '../../running-system/ledger.ts';
 import type { Environment, Replicas } from '../../running-system/local-config.ts';
 import { grantPauses, type Pausable } from '../../running-system/pause.ts';
 import { localKeysUrl } from '../../running-system/personal-keys.ts';
 import type { RunningServices } from '../../running-system/platform.ts';
 import { writeScrapeTargets } from '../../running-system/scrape-targets.ts';
-import { openStatusReader } from '../../running-system/status-reader.ts';
-import { measureStorage } from '../../running-system/storage/measure.ts';
+import { connectServers } from '../../running-system/servers.ts';
 import { tokenIdentity } from '../../running-system/token-identity.ts';
 import { serviceEnvironment, type ServerConnections } from './environment.ts';
 import { readReplicas } from './replicas.ts';
@@ -87,39 +83,25 @@ async function startProcesses(options: FleetOptions): Promise<Fleet> {
   const personalKeys = localKeysUrl(folder, options.env);
   return openStoppable(async (cleanup): Promise<Omit<Fleet, 'stop'>> => {
     const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
-    const ledger = await openLedger(system, {
-      ...reach,
-      personalKeys,
-      acknowledgementsFile: path.join(folder, ACKNOWLEDGEMENTS_FILE),
-    });
-    cleanup.defer(() => ledger.close());
+    const acknowledgementsFile = path.join(folder, ACKNOWLEDGEMENTS_FILE);
+    const servers = cleanup.use(connectServers(system, { ...reach, personalKeys, acknowledgementsFile }));
+    await servers.connect();
     const metrics = new Registry();
-    const checkLedger = recordVerdicts((acknowledged) => ledger.check(acknowledged), metrics);
+    const checkLedger = recordVerdicts(servers.checkLedger, metrics);
     const own = await serveAdmin({ unreadyReasons: () => Promise.resolve([]) }, metrics, { port: 0, clock });
     cleanup.defer(() => own.stop());
-    const brokers = await openBrokers(reach);
-    cleanup.defer(() => brokers.close());
     const operator = (actor?: string) => issuer.issue({ operator: 'console', actor });
     let origin = '';
-    const observer = openStatusReader(system, {
-      databases: reach.databases,
-      brokers,
-      gateway: async () => ({ origin, token: await operator() }),
-    });
-    cleanup.defer(() => observer.close());
+    const asConsole = async () => ({ origin, token: await operator() });
     let services: ServiceProcess[] = [];
-    const status = () => observer.status();
+    const status = () => servers.status(asConsole);
     const replicas = () => readReplicas(system, services);
     const files = await bundle(system.console);
     const traces = new TraceStore();
     const sources: ConsoleSources = {
-      system: outlineOf(system, manifest),
-      brokers: () => Promise.resolve(brokers),
-      status,
+      ...consoleSourcesOf({ ...servers, checkLedger }, asConsole),
       replicas,
       control: (name, action) => control(services, name, action),
-      ledger: async () => toLedgerReport(await checkLedger()),
-      storage: () => measureStorage(system, reach.databases),
       token: operator,
       operator: operatorName(process.env),
       traces,

@@ -5,11 +5,11 @@ import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { operatorName } from '@tradewind/run/os/operator-name.ts';
 import type { TenantSite } from '@tradewind/run/running-system/tenants/site.ts';
 import type { Command } from 'commander';
+import { findInstallation } from '../../installation/find.ts';
+import { runCommandInCluster } from '../../installation/job.ts';
 import { formatNumber } from '../../number-format.ts';
-import { runCommandInCluster } from '../../run-command-in-cluster.ts';
 import { loadSystemAt, systemFileOf } from '../../system-file.ts';
 import { INTERRUPTED, UserError, type CommandContext } from '../../terminal.ts';
-import { findSite } from '../recover/site.ts';
 
 export interface TenantWork<Result> {
   /** Whether no recovery and no other deletion may run meanwhile. */
@@ -26,9 +26,10 @@ export async function workOnTenants<Result>(
   context: CommandContext,
   work: TenantWork<Result>,
 ): Promise<void> {
-  const site = await findSite(command, context, { file: undefined, servicesStopped: undefined });
-  if ('cluster' in site) return workInCluster(site.cluster, context, work);
-  const { system, access, personalKeys } = site;
+  await using installation = findInstallation(command, context, { mayBeStopped: true });
+  if (installation.cluster) return await workInCluster(installation.cluster, context, work);
+  await using servers = await installation.openAsOwner();
+  const { system, access, personalKeys } = servers;
   const signal = context.interrupted();
   const shown = createProgress(context.screen);
   const onProgress = (doing: string, rows: number, share?: Share) =>
@@ -50,8 +51,6 @@ export async function workOnTenants<Result>(
   } catch (error) {
     if (!signal.aborted) throw error;
     context.exit(INTERRUPTED);
-  } finally {
-    await site.close();
   }
 }
 

@@ -1,6 +1,6 @@
-import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { RunJobOptions } from '@tradewind/kubernetes/job/run.ts';
-import { INTERRUPTED, type CommandContext } from './terminal.ts';
+import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { INTERRUPTED, type CommandContext } from '../terminal.ts';
 
 /** The prefix that marks the remote command's standard error lines, since a pod's log has only one stream. */
 const STDERR_MARK = 'stderr| ';
@@ -10,7 +10,7 @@ const TARGET_OPTIONS = ['--data', '--topology', '--context', '--namespace'];
 /**
  * The command to run in the cluster: the current one, unless `args` gives another. The rest is as in `RunJobOptions`.
  */
-type ClusterCommand = Pick<RunJobOptions, 'cronJob' | 'files' | 'env' | 'onStarted'> & { args?: string[] };
+export type ClusterCommand = Pick<RunJobOptions, 'cronJob' | 'files' | 'env' | 'onStarted'> & { args?: string[] };
 
 /**
  * Runs a command inside the cluster, as a Job made from a suspended CronJob, for commands that need direct access to

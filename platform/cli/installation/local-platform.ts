@@ -2,23 +2,27 @@ import path from 'node:path';
 import { isProcessAlive } from '@tradewind/run/os/process-alive.ts';
 import type { Announcement } from '@tradewind/run/running-system/connection-info.ts';
 import { readAnnouncement } from '@tradewind/run/running-system/data-folder.ts';
-import type { Command } from 'commander';
-import { UserError, type Terminal } from './terminal.ts';
+import { UserError } from '../terminal.ts';
+
+/** A data folder, and the topology that the user has named for it. */
+export interface DataFolder {
+  folder: string;
+  topology: 'embedded' | 'compose';
+}
 
 /** A platform that is running, and the folder its data is in. */
 export type LocalPlatform = Announcement & { folder: string };
 
 /**
- * Finds the running platform in the data folder that `--data` or DATA names.
+ * Finds the running platform in a data folder.
  * @throws UserError when none is running there.
  */
-export function findLocalPlatform(command: Command, { env }: Terminal): LocalPlatform {
-  const { data } = command.optsWithGlobals<{ data?: string }>();
-  const platform = readLocalPlatform(data, env);
+export function findLocalPlatform(folder: string, env: NodeJS.ProcessEnv): LocalPlatform {
+  const platform = readLocalPlatform(folder, env);
   if (platform) return platform;
   const ofServe = env.DATABASE_URL ? '; for `tradewind serve`, add --topology database' : '';
   throw new UserError(
-    `no platform is running on ${dataFolder(data, env)}; start one (tradewind start, tradewind demo, make up-compose) or name its folder with --data${ofServe}`,
+    `no platform is running on ${folder}; start one (tradewind start, tradewind demo, make up-compose) or name its folder with --data${ofServe}`,
   );
 }
 

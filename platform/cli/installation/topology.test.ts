@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from '@jest/globals';
-import { topologyOf } from './target.ts';
+import { topologyOf } from './topology.ts';
 
 const DATABASE_URL = 'postgres://app@db.example/app';
 
