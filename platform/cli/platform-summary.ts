@@ -1,7 +1,7 @@
 import { shortenQueueName } from '@tradewind/console/queue-name.ts';
 import { describePending, type PendingPeriod } from '@tradewind/core/retention/runtime/grace.ts';
 import { describePartners, type Partners } from '@tradewind/core/systems/partners.ts';
-import { describeGap, type Gap } from '@tradewind/core/views/rebuild/gap.ts';
+import { describeGap, type Gap } from '@tradewind/core/views/life-cycle/gap.ts';
 import { describeMissing, findMissing, type ReleasedWorkload } from '@tradewind/kubernetes/releases.ts';
 import { describeSingleNode, type SingleNode } from '@tradewind/kubernetes/single-nodes.ts';
 import { isRetiredGroup } from '@tradewind/log/view-groups.ts';

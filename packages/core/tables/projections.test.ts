@@ -63,6 +63,17 @@ test('a failing event is parked without its writes, holds up only its stream, an
   expect(await sums()).toEqual([111, 5]);
 });
 
+test('a projection names the dropped event that its tables lack', async () => {
+  shop = await ShopBed.open({ onBought: (db) => db.query('select 1 / 0') });
+  await buy('a', 1);
+  await untilParked(1);
+  await shop.administer('POST /parked/books.view.accounts.v1/1/drop', { reason: 'a test purchase' });
+  expect((await shop.administer('GET /views/books.accounts')).body).toMatchObject({
+    condition: 'not-whole',
+    gaps: [{ kind: 'not-whole', detail: expect.stringContaining('It lacks a dropped event: ') }],
+  });
+});
+
 test('a higher version rebuilds while the lower still runs, and no query sees a part of the rows', async () => {
   shop = await ShopBed.open({});
   await Promise.all([buy('a', 1), buy('b', 2)]);

@@ -4,13 +4,15 @@ import { TracedHistogram } from '@tradewind/chassis/traced-histogram.ts';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { Staleness } from './consumer/staleness.ts';
 import type { Folded } from './fold/changes.ts';
-import type { Generations } from './rebuild/generations.ts';
-import { progressOf } from './rebuild/state.ts';
+import { progressOf, type RebuildState } from './rebuild/state.ts';
 
 const DELAY_BUCKETS = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300];
 const WAIT_BUCKETS = [0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5];
 
-type Built = Pick<Generations, 'live' | 'rebuild'>;
+interface Built {
+  isBuilt: boolean;
+  rebuild: RebuildState;
+}
 
 /** The metrics of all views of a process. Lag and parked records are those of each view's consumer group. */
 export class ViewMetrics {
@@ -58,7 +60,7 @@ export class ViewMetrics {
     this.#gauge(metrics, {
       name: 'view_built',
       help: 'Whether the version of a view that this process runs has a live generation: 1, or 0.',
-      of: ({ live }) => (live === undefined ? 0 : 1),
+      of: ({ isBuilt }) => (isBuilt ? 1 : 0),
     });
     this.#gauge(metrics, {
       name: 'view_rebuild_running',

@@ -15,7 +15,8 @@ export interface RunningView extends WriterParts {
     'kind' | 'revision' | 'declaredAt' | 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'columns' | 'fold' | 'row'
   >;
   service: string;
-  rebuildsChanged?: boolean | undefined;
+  /** The consumer group of the hand-written read model that the view replaces. */
+  replacedGroup?: string | undefined;
   /** The tenant that owns the rows without a tenant. */
   firstTenant?: string | undefined;
   store: ViewStore;

@@ -1,9 +1,9 @@
 import { firstHistory, judgeCode, type DeclaredCode } from '@tradewind/core/parts/code/history.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
-import { codeOf as codeOfProjection } from '@tradewind/core/tables/projection/changed-code.ts';
+import { codeOf as codeOfProjection } from '@tradewind/core/tables/projection/code.ts';
 import { isProjection } from '@tradewind/core/tables/projection/definition.ts';
 import { isView } from '@tradewind/core/views/declared-view.ts';
-import { codeOf as codeOfView } from '@tradewind/core/views/rebuild/changed-code.ts';
+import { codeOf as codeOfView } from '@tradewind/core/views/code.ts';
 import type { Finding } from './finding.ts';
 import type { FoldRecord, ServiceRecord } from './record.ts';
 

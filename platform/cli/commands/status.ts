@@ -1,7 +1,7 @@
 import type { Grace } from '@tradewind/core/retention/runtime/grace.ts';
 import { waitForHeldWorkers } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
-import type { Gap } from '@tradewind/core/views/rebuild/gap.ts';
+import type { Gap } from '@tradewind/core/views/life-cycle/gap.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { readPlacement } from '@tradewind/kubernetes/placement.ts';

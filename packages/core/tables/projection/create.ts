@@ -1,68 +1,70 @@
-import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { Parking } from '@tradewind/log/parking/parking.ts';
-import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
+import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import { pascalCase } from '@tradewind/messages/names.ts';
-import type { CreatedPart, PartContext, StoredPositions } from '../../parts/part.ts';
+import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { firstOf } from '../../tenants/tenants.ts';
-import { createTenantCheck } from '../../views/consumer/deleted-tenants.ts';
-import { groupOf, isView } from '../../views/declared-view.ts';
+import { isView } from '../../views/declared-view.ts';
 import { viewErrors } from '../../views/errors.ts';
+import { createReadModel, openReadModel } from '../../views/life-cycle/create.ts';
+import type { ReadModel } from '../../views/life-cycle/read-model.ts';
+import { readModelRoutes } from '../../views/life-cycle/routes.ts';
 import { viewProblems } from '../../views/problems.ts';
-import { Arrivals } from '../../views/reading/arrivals.ts';
 import { awaitWrites, readWrites } from '../../views/reading/own-writes.ts';
-import { viewMetrics, viewSettings } from '../../views/shared-parts.ts';
+import { viewSettings } from '../../views/shared-parts.ts';
 import { storeOf } from '../definition.ts';
-import { codeOf } from './changed-code.ts';
+import { codeOf } from './code.ts';
 import { isProjection, type Freshness, type Projection } from './definition.ts';
 import { Effects } from './effects.ts';
 import { orderKey } from './fold.ts';
 import { Follower } from './follower.ts';
-import { projectionProblems, projectionRoutes, toRebuildState } from './routes.ts';
-import { askRebuild } from './state.ts';
-import { commitChange, type RunningProjection } from './writer.ts';
+import { nothingStored } from './stored-projection.ts';
+import type { RunningProjection } from './writer.ts';
 
-/** Wires a projection in a process. In a simulation it has its routes, and folds nothing. */
+const problems: ProblemKinds = {
+  ...viewProblems,
+  'log-incomplete': {
+    status: 409,
+    title: 'The log has deleted its oldest records',
+    help: 'A rebuild would lose the rows of those events. Accept the differences if that is meant.',
+  },
+};
+
+/** Wires a projection in a process: its writer, and the life cycle that it shares with views. */
 export function createProjection(projection: Projection, context: PartContext): CreatedPart<Freshness> {
   checkNeighbours(projection, context);
-  const { runtime, log, lot } = context;
-  const [{ service }, { name }] = [context.contract, projection];
-  const [store, metrics] = [storeOf(context, projection.definition.into), context.use(viewMetrics)];
-  const [group, operation] = [groupOf(service, projection), pascalCase(`${service}-${name}-projection`)];
-  const arrivals = new Arrivals(`${service}.${name}`, runtime.clock, context.wakeup ?? localWakeup());
   const events = projection.handlers.map(({ event }) => event);
-  const running: RunningProjection | undefined = store && {
+  const model = openReadModel(projection, { events, topics: projection.topics, parkingKey: orderKey }, context);
+  const store = storeOf(context, projection.definition.into);
+  if (!store) return createSimulated(model);
+  const running: RunningProjection = {
+    ...model,
     projection,
-    code: codeOf(projection, service),
-    rebuildsChanged: context.rebuildsChanged,
-    checkTenants: createTenantCheck(context),
-    expiries: context.expiries,
+    store,
+    code: codeOf(projection, model.service),
     personal: context.personal,
     effects: new Effects(projection, context.tenants),
-    store,
-    log,
-    runtime,
-    parking: new Parking({ lot, group, key: orderKey, events, ...runtime }),
     onFolded(folded) {
-      metrics.folded(name, folded);
-      arrivals.notify([...folded.streams.keys()]);
+      model.viewMetrics.folded(projection.name, folded);
+      model.arrivals.notify([...folded.streams.keys()]);
     },
   };
-  const follower = running && new Follower(running);
-  const described = {
-    routes: [
-      ...projectionRoutes({ service, projection, operation, running, onAsked: () => follower?.pollSoon() }),
-      ...parkingRoutes({ lot, group, operation, ...runtime }),
-    ],
-    problems: { ...viewProblems, ...projectionProblems },
-    positions: storedPositions(group, running),
+  return { ...createReadModel(model, new Follower(running)), problems, value: freshnessOf(running, model, context) };
+}
+
+/** A simulation runs no SQL, so there a projection has its routes, and folds nothing. */
+function createSimulated(model: ReadModel): CreatedPart<Freshness> {
+  return {
+    routes: readModelRoutes(model, {
+      load: async () => nothingStored,
+      requestRebuild: async () => nothingStored.rebuild,
+    }),
+    problems,
+    positions: {
+      group: model.parking.group,
+      list: async () => [],
+      builtAt: async () => undefined,
+      forget: async () => undefined,
+    },
   };
-  if (!running || !follower) return described;
-  metrics.add(name, async () => {
-    const state = (await running.store.progressOf(name).read())?.state;
-    return { rebuild: toRebuildState(state), ...(state?.phase.type === 'whole' && { live: String(state.build) }) };
-  });
-  return { ...described, value: freshnessOf(running, arrivals, context), start: async () => [await follower.start()] };
 }
 
 function checkNeighbours({ name }: Projection, { parts, contract }: PartContext): void {
@@ -77,7 +79,7 @@ function checkNeighbours({ name }: Projection, { parts, contract }: PartContext)
 
 function freshnessOf(
   { projection, store, runtime }: RunningProjection,
-  arrivals: Arrivals,
+  { arrivals, viewMetrics }: ReadModel,
   context: PartContext,
 ): Freshness {
   const { name, topics } = projection;
@@ -88,7 +90,7 @@ function freshnessOf(
     clock: runtime.clock,
     firstTenant: firstOf(context.tenants),
     maxWaitMs: context.use(viewSettings).VIEW_PATIENCE_MS,
-    onWaited: (outcome: 'arrived' | 'behind', ms: number) => context.use(viewMetrics).waited(name, outcome, ms),
+    onWaited: (outcome: 'arrived' | 'behind', ms: number) => viewMetrics.waited(name, outcome, ms),
     versionOf: async (stream: string) => (await progress.versionsOf([stream])).get(stream) ?? 0,
   };
   return {
@@ -98,23 +100,6 @@ function freshnessOf(
       if (state?.phase.type !== 'whole' || state.version < projection.version)
         throw viewErrors.error('view-rebuilding');
       return state.build;
-    },
-  };
-}
-
-/** Lets `tradewind recover` read the positions, and ask for a rebuild if the log has changed beneath them. */
-function storedPositions(group: string, running: RunningProjection | undefined): StoredPositions {
-  const read = async () => (await running?.store.progressOf(running.projection.name).read())?.state;
-  return {
-    group,
-    list: async () => (await read())?.positions ?? [],
-    builtAt: async () => (await read())?.phase.startedAt,
-    async forget() {
-      if (!running || !(await read())) return;
-      const now = running.runtime.clock.now();
-      await commitChange(running, async (state) => ({
-        state: askRebuild({ ...state, positions: [] }, state.version, now),
-      }));
     },
   };
 }

@@ -7,7 +7,7 @@ import { listDroppedIds, HistoryReader } from '../../views/rebuild/history-reade
 import type { OffsetRange } from '../../views/rebuild/read-by-time.ts';
 import type { Expired } from './effects.ts';
 import type { Event } from './fold.ts';
-import { findCut } from './log-ends.ts';
+import { findCut } from './log-cut.ts';
 import type { RunningProjection } from './writer.ts';
 
 /** Returns the batches that fill a projection with retention: the history too, and with each event what it has outlived. */

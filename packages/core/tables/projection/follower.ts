@@ -1,3 +1,4 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { inBatchSpans } from '@tradewind/chassis/message-spans.ts';
 import { startJob, type RunningJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
@@ -5,18 +6,22 @@ import { noTracer } from '@tradewind/chassis/tracer.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { startRedriver } from '@tradewind/log/parking/redriver.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
+import type { StoredPositions } from '../../parts/part.ts';
 import { startSweep, type Sweepable } from '../../views/consumer/sweep.ts';
 import { viewErrors } from '../../views/errors.ts';
+import { countBehind, positionIn, readEnds } from '../../views/life-cycle/positions.ts';
+import type { ReadModelWriter, StoredReadModel } from '../../views/life-cycle/read-model.ts';
+import { rebuildErrors } from '../../views/rebuild/errors.ts';
 import { findShrinking } from '../../views/rebuild/expired-rows.ts';
 import { readByTime } from '../../views/rebuild/read-by-time.ts';
+import type { RebuildRequest, RebuildState } from '../../views/rebuild/state.ts';
 import type { Position } from '../../views/store/port.ts';
 import { adoptTables } from './adopt-tables.ts';
-import { checkCode } from './changed-code.ts';
 import { findLoss, withHistoryOf } from './expiry.ts';
-import { noteOvertaken, reviewBuild } from './gaps.ts';
-import { readEnds } from './log-ends.ts';
-import { advance, askRebuild, countBehind, positionIn, type StoredState } from './state.ts';
-import { ProjectionWriter, redrive, type RunningProjection } from './writer.ts';
+import { advance, askRebuild, toRebuildState, type StoredState } from './state.ts';
+import { storedPositions } from './stored-positions.ts';
+import { loadProjection } from './stored-projection.ts';
+import { commitChange, ProjectionWriter, redrive, type RunningProjection } from './writer.ts';
 
 /** The most records in one commit. */
 const BATCH_SIZE = 200;
@@ -30,11 +35,12 @@ const RIVAL_QUIET_MS = 2_000;
 const TAKE_BACK_AFTER_MS = 30_000;
 
 /**
- * Keeps a projection's tables up with the log. The consumer group only says when there is work, and reports the lag. Any
+ * The writer of a projection, which keeps its tables up with the log. The consumer group only says when there is work, and reports the lag. Any
  * process then folds all partitions from the stored positions, older events first, and a rebuild is the same from zero.
  * So no two handlers of a projection ever run at once, and they cannot deadlock on the user's rows.
  */
-export class Follower {
+export class Follower implements ReadModelWriter {
+  readonly positions: StoredPositions;
   readonly #running: RunningProjection;
   readonly #stopping = new AbortController();
   #job: RunningJob | undefined;
@@ -48,24 +54,24 @@ export class Follower {
   #cut: string | undefined;
 
   constructor(running: RunningProjection) {
+    this.positions = storedPositions(running);
     this.#running = running;
+  }
+
+  load(): Promise<StoredReadModel> {
+    return loadProjection(this.#running);
   }
 
   async start(): Promise<Stoppable> {
     const { projection, log, parking, runtime } = this.#running;
-    await checkCode(this.#running);
-    await noteOvertaken(this.#running);
     await this.#adopt();
-    // The review may ask another service, which must not hold up the start.
-    reviewBuild(this.#running, (await this.#load()).state).catch(() => undefined);
-    await parking.join();
     const subscription = await log.subscribe(
       {
         group: parking.group,
         topics: [...projection.topics],
         gatherMs: GATHER_MS,
         loadPosition: async (topic, partition) => {
-          const { positions, phase } = (await this.#load()).state;
+          const { positions, phase } = (await this.#readState()).state;
           const ends = phase.type === 'filling' ? phase.ends : [];
           return Math.max(...[positions, ends].map((each) => positionIn(each, { topic, partition })));
         },
@@ -89,9 +95,22 @@ export class Follower {
     };
   }
 
-  /** Polls again once the pass that is under way has ended, since that may have read an older state. */
-  pollSoon(): void {
+  /** @throws CodedError `nothing-retired` · Problem `log-incomplete` */
+  async requestRebuild({ from = 'candidate', acceptDifferences }: RebuildRequest): Promise<RebuildState> {
+    const { projection, runtime } = this.#running;
+    if (from === 'retired')
+      throw rebuildErrors.error('nothing-retired', 'a projection is rebuilt in place, and keeps no earlier rows');
+    const cut = await findLoss(this.#running);
+    if (cut && !acceptDifferences) throw new Problem('log-incomplete', cut);
+    const stored = await commitChange(this.#running, async (state) => {
+      const goesOn = state.phase.type !== 'whole' && state.version === projection.version && from === 'candidate';
+      // The request counts as a build, so that a new projection does not wait for another.
+      const asked = cut ? { ...state, build: Math.max(1, state.build) } : state;
+      return { state: goesOn ? asked : askRebuild(asked, projection.version, runtime.clock.now()) };
+    });
+    // The pass that is under way may have read an older state.
     void Promise.allSettled([this.#pass]).then(() => this.#job?.runSoon());
+    return toRebuildState(stored.state);
   }
 
   /** Starts the job for the work that no new record announces, such as a rebuild. It rests only while the tables are whole. */
@@ -116,9 +135,10 @@ export class Follower {
     const { kept } = store.progressOf(projection.name);
     return {
       topics: projection.topics,
-      hasKept: async (before) => (await kept.hasBefore(before)) && (await this.#load()).state.phase.type === 'whole',
+      hasKept: async (before) =>
+        (await kept.hasBefore(before)) && (await this.#readState()).state.phase.type === 'whole',
       dropKept: (before) => kept.dropBefore(before),
-      positions: async () => (await this.#load()).state.positions,
+      positions: async () => (await this.#readState()).state.positions,
     };
   }
 
@@ -132,7 +152,7 @@ export class Follower {
     const { signal } = this.#stopping;
     const last = records.at(-1);
     for (let pause = 0; last; pause = Math.min(Math.max(YIELD_MS.first, 2 * pause), YIELD_MS.most)) {
-      const { state } = (await this.#catchUp()) ?? (await this.#load());
+      const { state } = (await this.#catchUp()) ?? (await this.#readState());
       // After a stop, the next member begins at the stored position, whatever the group has committed.
       if (signal.aborted || positionIn(state.positions, last) > last.offset) return;
       await this.#running.runtime.clock.sleep(pause, signal);
@@ -153,7 +173,7 @@ export class Follower {
 
   async #foldToEnds(): Promise<StoredState> {
     const { projection, log, parking, runtime } = this.#running;
-    const writer = new ProjectionWriter(this.#running, await this.#load());
+    const writer = new ProjectionWriter(this.#running, await this.#readState());
     const ends = await readEnds(log, projection.topics);
     const isBehind = () => countBehind(writer.stored.state.positions, ends) > 0;
     if (!(await this.#takeTurn(writer, isBehind()))) return writer.stored;
@@ -232,10 +252,10 @@ export class Follower {
   }
 
   /** Reads the stored state. A database that was restored from before the projection's first start has none. */
-  async #load(): Promise<StoredState> {
+  async #readState(): Promise<StoredState> {
     const { store, projection } = this.#running;
     const stored = await store.progressOf(projection.name).read();
-    return stored ?? this.#adopt().then(() => this.#load());
+    return stored ?? this.#adopt().then(() => this.#readState());
   }
 
   #inSpans(records: LogRecord[], work: () => Promise<void>): Promise<void> {

@@ -1,5 +1,7 @@
 import { partitionName } from '@tradewind/log/group/store.ts';
 import type { CodeHistory } from '../../parts/code/history.ts';
+import { countBehind } from '../../views/life-cycle/positions.ts';
+import { neverRebuilt, type RebuildState } from '../../views/rebuild/state.ts';
 import type { Position } from '../../views/store/port.ts';
 
 /** How far the tables of a projection are filled. Times are in epoch milliseconds. */
@@ -35,16 +37,6 @@ export function firstState(version: number, now: number): ProjectionState {
   return { version, build: 0, tables: [], positions: [], phase: { type: 'emptying', startedAt: now } };
 }
 
-/** Returns the next offset to fold in a partition. */
-export function positionIn(positions: Position[], place: Omit<Position, 'next'>): number {
-  return positions.find(({ topic, partition }) => topic === place.topic && partition === place.partition)?.next ?? 0;
-}
-
-/** Counts the records from some positions up to others. */
-export function countBehind(positions: Position[], ends: Position[]): number {
-  return ends.reduce((sum, end) => sum + Math.max(0, end.next - positionIn(positions, end)), 0);
-}
-
 /** Begins a rebuild by a version of the projection. */
 export function askRebuild(state: ProjectionState, version: number, now: number): ProjectionState {
   const code = version === state.version ? state.code : undefined;
@@ -65,4 +57,14 @@ export function advance(state: ProjectionState, reached: Position[], now: number
   if (phase.type !== 'filling' || countBehind(positions, phase.ends) > 0) return { ...state, positions };
   const records = countBehind([], phase.ends);
   return { ...state, positions, phase: { type: 'whole', startedAt: phase.startedAt, endedAt: now, records } };
+}
+
+/** Returns a projection's phase in the form of a view's rebuild. */
+export function toRebuildState({ phase, positions }: ProjectionState): RebuildState {
+  const begun = { ...neverRebuilt, startedAt: phase.startedAt };
+  if (phase.type === 'whole')
+    return { ...begun, state: 'done', records: phase.records, total: phase.records, endedAt: phase.endedAt };
+  const ends = phase.type === 'filling' ? phase.ends : [];
+  const total = countBehind([], ends);
+  return { ...begun, state: 'running', records: total - countBehind(positions, ends), total };
 }

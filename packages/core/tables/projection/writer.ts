@@ -5,16 +5,16 @@ import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { firstHistory, judgeCode, type DeclaredCode } from '../../parts/code/history.ts';
 import { isHistory, type Expiries } from '../../retention/history.ts';
 import { viewErrors } from '../../views/errors.ts';
-import { BUILT_WITHOUT, warnOfGaps, wouldLackEvents } from '../../views/rebuild/lost-events.ts';
+import { BUILT_WITHOUT, warnOfGaps, wouldLackEvents } from '../../views/life-cycle/lost-events.ts';
+import { positionIn } from '../../views/life-cycle/positions.ts';
 import type { Position } from '../../views/store/port.ts';
 import type { TableTransaction } from '../port.ts';
 import { foldEvents, orderKey, type Folded, type Folding } from './fold.ts';
-import { advance, emptied, positionIn, type ProjectionState, type StoredState } from './state.ts';
+import { advance, emptied, type ProjectionState, type StoredState } from './state.ts';
 
 /** A projection in one process. */
 export interface RunningProjection extends Folding {
   code: DeclaredCode;
-  rebuildsChanged?: boolean | undefined;
   log: Log;
   expiries?: Expiries | undefined;
   parking: Parking;

@@ -1,94 +1,142 @@
 import { recordName } from '@tradewind/log/parking/parking-cache.ts';
 import type { ExcludedRecord, ParkingLot } from '@tradewind/log/parking/port.ts';
-import type { LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
 import { isUnreadable, refuseUnreadable } from '@tradewind/log/unreadable.ts';
 import { firstHistory } from '../../parts/code/history.ts';
-import type { FindTombstones } from '../../retention/expires-with.ts';
 import { isHistory } from '../../retention/history.ts';
+import { codeOf } from '../code.ts';
 import { foldOrPark } from '../consumer/fold-or-park.ts';
 import { GenerationWriter } from '../consumer/writer.ts';
 import { indexNamesOf } from '../indexes/indexes.ts';
+import { BUILT_WITHOUT, warnOfGaps, wouldLackEvents } from '../life-cycle/lost-events.ts';
+import { readEnds } from '../life-cycle/positions.ts';
 import { BATCH_SIZE, type RunningView } from '../running-view.ts';
 import { partitionName, type Position } from '../store/port.ts';
-import { BuildInterrupted, type Attempt } from './attempt.ts';
-import { endsOfLog, type Follower } from './catch-up.ts';
-import { codeOf } from './changed-code.ts';
 import { compareRows, type Comparison } from './compare.ts';
 import { rebuildErrors } from './errors.ts';
 import { findShrinking, withoutExpired, silenceExpired } from './expired-rows.ts';
-import { noteLack, prepareCandidate, switchOver, type Generations } from './generations.ts';
+import { BuildInterrupted, noteLack, prepareCandidate, renew, switchOver, type Generations } from './generations.ts';
 import { HistoryReader, listDroppedIds } from './history-reader.ts';
-import { BUILT_WITHOUT, warnOfGaps, wouldLackEvents } from './lost-events.ts';
 import { readByTime } from './read-by-time.ts';
+import { recordComparison, recordProgress, restartIfOutdated, type RebuildState } from './state.ts';
 
 /** The most catch-up rounds in which the candidate tries to get within one batch of its target before the switch. */
 const MAX_ROUNDS = 10;
 
-type Change = (to: (is: Generations) => Generations) => Promise<Generations>;
+/** A build stores its progress at most this often. */
+const PROGRESS_INTERVAL_MS = 500;
 
-/** Brings a view's candidate generation up to date and makes it live, for the process that holds the lease. */
+type Write = (records: LogRecord[]) => Promise<void>;
+
+/** One attempt to bring a view's candidate generation up to date and to make it live, by the process that holds the lease. */
 export class Build {
   readonly #running: RunningView;
-  readonly #attempt: Attempt<Comparison>;
-  /** Stores a change together with the progress. */
-  readonly #change: Change;
+  readonly #holder: string;
+  readonly #signal: AbortSignal;
   readonly #history: HistoryReader | undefined;
+  #progress = { records: 0, total: 0 };
+  #reportAt = 0;
 
-  /** @param change stores a change if this process is still the builder. */
-  constructor(running: RunningView, attempt: Attempt<Comparison>, change: Change) {
+  /** @param signal ends the attempt between two batches. */
+  constructor(running: RunningView, holder: string, signal: AbortSignal) {
     this.#running = { ...running, onFolded: undefined };
-    this.#attempt = attempt;
+    this.#holder = holder;
+    this.#signal = signal;
     this.#history = running.expiries && new HistoryReader(running.log, running.view.fold.topics);
-    this.#change = (to) => change((is) => to({ ...is, rebuild: attempt.withProgress(is.rebuild) }));
   }
 
   /**
-   * Runs the build.
+   * Runs the build. After an error all generations stay, and the next attempt continues.
    * @throws BuildInterrupted · CodedError `log-too-short` · `nothing-retired` · the error of a record that cannot be
-   * folded · the ports' errors
+   * folded · the ports' errors · the signal's reason
    */
-  async run(is: Generations): Promise<Generations['rebuild']> {
-    return (await (is.live === undefined ? this.#buildFirst(is) : this.#rebuild(is, is.live))).rebuild;
+  run(claimed: Generations): Promise<void> {
+    return claimed.live === undefined ? this.#buildFirst(claimed) : this.#rebuild(claimed, claimed.live);
   }
 
   /** Builds the first generation of a version from the log, and parks records as a consumer does. */
-  async #buildFirst(is: Generations): Promise<Generations> {
+  async #buildFirst(is: Generations): Promise<void> {
     const { view, log, parking, runtime, expiries } = this.#running;
     const shrinking = expiries && !is.rebuild.acceptDifferences && (await findShrinking(expiries, view.fold.folds));
     if (shrinking) throw rebuildErrors.error('rebuild-differs', shrinking);
     if (is.candidate === undefined || is.rebuild.from === 'scratch') await clearParked(parking.lot, parking.group);
     const { writer } = await this.#prepare();
     await parking.refresh();
-    const follower = this.#follower(writer, (records) => foldOrPark(records, writer, parking));
     let hasDropped = false;
-    const noteEnds = (ends: PartitionEnds[]) => (hasDropped ||= ends.some(({ first }) => first > 0));
-    await this.#approach(async () => this.#attempt.follow(follower, await endsOfLog(log, view.fold.topics, noteEnds)));
+    await this.#approach(async () => {
+      const ends = await readEnds(log, view.fold.topics);
+      hasDropped ||= ends.some(({ first }) => first > 0);
+      const targets = ends.map(({ topic, partition, next }) => ({ topic, partition, next }));
+      return this.#follow(writer, targets, (records) => foldOrPark(records, writer, parking));
+    });
     const lacks = hasDropped && (await this.#warnIfLacking());
-    return this.#change((it) =>
+    await this.#change((it) =>
       this.#switch(noteLack(it, lacks), { ...it.rebuild, state: 'done', endedAt: runtime.clock.now() }),
     );
   }
 
   /** Builds a new generation up to the live generation's log offsets, skipping the records that that one skipped. */
-  async #rebuild(before: Generations, live: string): Promise<Generations> {
-    const { store } = this.#running;
+  async #rebuild(before: Generations, live: string): Promise<void> {
+    const { store, parking, runtime } = this.#running;
+    const { departed, wanted } = await parking.lot.standing(parking.group);
+    // A pending redrive goes first, since the candidate would lack its records.
+    if (wanted) return;
+    await this.#change((is) => ({ ...is, rebuild: restartIfOutdated(is.rebuild, departed) }));
     const { writer, candidate } = await this.#prepare();
     const isWhole = candidate in (before.lacksEvents ?? {}) && (await this.#isWholeAgain(before, candidate, writer));
     const followLive = async () => this.#replay(writer, await store.positions(live));
     if (before.skipped?.generation === candidate) await this.#foldSkipped(writer, before.skipped.from);
     await this.#approach(followLive);
     const comparison = await this.#withLeftOut(await this.#compare(writer, { live, candidate }));
-    await this.#attempt.checkNoRedrive();
-    const judge = (is: Generations) => this.#attempt.judge(is.rebuild, comparison);
-    const judged = await this.#change((is) => (judge(is).state === 'done' ? is : { ...is, rebuild: judge(is) }));
-    if (judged.rebuild.state === 'differs') return judged;
+    await this.#checkNoRedrive(departed);
+    const judge = (is: Generations) => recordComparison(is.rebuild, comparison, runtime.clock.now());
+    const judged = await this.#change((is) => {
+      const rebuild = judge(is);
+      // The state `done` is stored only with the switch.
+      return rebuild.state === 'differs' ? { ...is, rebuild } : is;
+    });
+    if (judged.rebuild.state === 'differs') {
+      runtime.logger.warn(
+        { group: parking.group, differing: comparison.differing },
+        'rebuilt read model differs, not switched',
+      );
+      return;
+    }
     const lacks = comparison.equal ? undefined : !isWhole && (await this.#warnIfLacking());
     await this.#approach(followLive);
     await this.#change((is) => ({ ...is, builder: is.builder && { ...is.builder, sealed: true } }));
     await followLive();
     const skipped = { generation: live, from: firstParkedOf(await this.#listAside()) };
-    await this.#attempt.checkNoRedrive();
-    return this.#change((is) => ({ ...this.#switch(noteLack(is, lacks), judge(is)), skipped }));
+    await this.#checkNoRedrive(departed);
+    await this.#change((is) => ({ ...this.#switch(noteLack(is, lacks), judge(is)), skipped }));
+  }
+
+  /** A record that is redriven after the candidate was begun reaches only the live generation, so the build must begin again. */
+  async #checkNoRedrive(departedBefore: number): Promise<void> {
+    const { lot, group } = this.#running.parking;
+    const { wanted, departed } = await lot.standing(group);
+    if (wanted || departed !== departedBefore) throw new BuildInterrupted();
+  }
+
+  /**
+   * Stores a change together with the progress, and renews the lease.
+   * @throws BuildInterrupted if the lease is lost, or the rebuild is no longer wanted
+   */
+  #change(to: (is: Generations) => Generations): Promise<Generations> {
+    const { catalogues, runtime } = this.#running;
+    return catalogues.change((is) => {
+      if (is.rebuild.state !== 'running') throw new BuildInterrupted();
+      const rebuild = recordProgress(is.rebuild, this.#progress.total > 0 ? this.#progress : is.rebuild);
+      return to({ ...renew(is, this.#holder, runtime.clock.now()), rebuild });
+    });
+  }
+
+  async #reportIfDue(): Promise<void> {
+    const { clock } = this.#running.runtime;
+    this.#signal.throwIfAborted();
+    if (clock.elapsed() < this.#reportAt) return;
+    this.#reportAt = clock.elapsed() + PROGRESS_INTERVAL_MS;
+    await this.#change((is) => is);
   }
 
   /**
@@ -100,7 +148,7 @@ export class Build {
     const write = await this.#writingUnparked(writer);
     for await (const records of readByTime(this.#running.log, ranges, BATCH_SIZE)) {
       await write(records);
-      await this.#attempt.reportIfDue();
+      await this.#reportIfDue();
     }
   }
 
@@ -131,7 +179,7 @@ export class Build {
     return true;
   }
 
-  #switch(is: Generations, rebuild: Generations['rebuild']): Generations {
+  #switch(is: Generations, rebuild: RebuildState): Generations {
     return { ...switchOver(is, rebuild), spelled: true };
   }
 
@@ -166,7 +214,7 @@ export class Build {
           expiries ? withoutExpired(expiries.findTombstones, view.fold, snapshot.rows(), onExpired) : snapshot.rows();
         // A generation that has been idle for long has missed notices, which expire too.
         const kept = rowsOf(candidate, (keys) => writer.remove(keys));
-        return await compareRows(rowsOf(live), kept, () => this.#attempt.reportIfDue(), view.fold.blank);
+        return await compareRows(rowsOf(live), kept, () => this.#reportIfDue(), view.fold.blank);
       } finally {
         await candidate.close();
       }
@@ -184,11 +232,11 @@ export class Build {
    * lot is read after `targets` were, and has every record that the live generation skipped.
    */
   async #replay(writer: GenerationWriter, targets: Position[]): Promise<number> {
-    return this.#attempt.follow(this.#follower(writer, await this.#writingUnparked(writer)), targets);
+    return this.#follow(writer, targets, await this.#writingUnparked(writer));
   }
 
   /** Returns a function that folds records, except those that are parked or dropped now. */
-  async #writingUnparked(writer: GenerationWriter): Promise<(records: LogRecord[]) => Promise<void>> {
+  async #writingUnparked(writer: GenerationWriter): Promise<Write> {
     const aside = new Set((await this.#listAside()).map(recordName));
     const isAside = (record: LogRecord) => aside.has(recordName(record));
     return (records) => {
@@ -197,23 +245,49 @@ export class Build {
     };
   }
 
-  #follower(writer: GenerationWriter, write: (records: LogRecord[]) => Promise<void>): Follower {
-    const { view, expiries } = this.#running;
-    const writeUnexpired = async (find: FindTombstones, read: LogRecord[]) => {
-      const records = await silenceExpired(find, view.fold, read);
-      if (!records.some(isHistory)) return write(records);
-      const dropped = await listDroppedIds(this.#running.parking);
-      return writer.writeAll(records, ({ envelope }) => dropped.has(envelope.id));
-    };
-    return {
-      positionOf: (place) => writer.positionOf(place),
-      skipTo: (target) => writer.skipTo(target),
-      fold: async (ranges, onBatch) => {
-        const batches = this.#history?.read(ranges, BATCH_SIZE) ?? readByTime(this.#running.log, ranges, BATCH_SIZE);
-        for await (const records of batches)
-          await (expiries ? writeUnexpired(expiries.findTombstones, records) : write(records)).then(onBatch);
-      },
-    };
+  /**
+   * Brings the candidate to the positions `targets`.
+   * @returns the number of offsets by which the candidate has advanced
+   */
+  async #follow(writer: GenerationWriter, targets: Position[], write: Write): Promise<number> {
+    const listAhead = () => targets.filter((each) => writer.positionOf(each) < each.next);
+    this.#signal.throwIfAborted();
+    const before = this.#measure(writer, targets);
+    const ranges = listAhead().map(({ next: to, ...place }) => ({ ...place, from: writer.positionOf(place), to }));
+    const batches = this.#history?.read(ranges, BATCH_SIZE) ?? readByTime(this.#running.log, ranges, BATCH_SIZE);
+    for await (const records of batches) {
+      await this.#writeUnexpired(writer, records, write);
+      this.#measure(writer, targets);
+      await this.#reportIfDue();
+    }
+    for (const target of listAhead()) await this.#skipDeleted(writer, target);
+    return this.#measure(writer, targets) - before;
+  }
+
+  /** Notes the progress, and returns the sum of the candidate's offsets. */
+  #measure(writer: GenerationWriter, targets: Position[]): number {
+    const records = targets.reduce((sum, each) => sum + writer.positionOf(each), 0);
+    const wanted = targets.reduce((sum, { next }) => sum + next, 0);
+    this.#progress = { records, total: Math.max(records, wanted) };
+    return records;
+  }
+
+  async #writeUnexpired(writer: GenerationWriter, read: LogRecord[], write: Write): Promise<void> {
+    const { view, expiries, parking } = this.#running;
+    if (!expiries) return write(read);
+    const records = await silenceExpired(expiries.findTombstones, view.fold, read);
+    if (!records.some(isHistory)) return write(records);
+    const dropped = await listDroppedIds(parking);
+    return writer.writeAll(records, ({ envelope }) => dropped.has(envelope.id));
+  }
+
+  /** Skips the records that retention has deleted. The comparison then shows the missing rows. */
+  async #skipDeleted(writer: GenerationWriter, target: Position): Promise<void> {
+    const { topic, partition, next } = target;
+    const ends = (await this.#running.log.ends(topic)).find((each) => each.partition === partition);
+    if ((ends?.first ?? 0) < next)
+      throw rebuildErrors.error('log-too-short', `${topic}/${partition} does not reach to ${next}`);
+    await writer.skipTo(target);
   }
 }
 

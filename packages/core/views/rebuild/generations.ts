@@ -1,6 +1,5 @@
 import type { CodeHistory } from '../../parts/code/history.ts';
-import type { Position } from './catch-up.ts';
-import type { Comparison } from './compare.ts';
+import type { Position } from '../store/port.ts';
 import { rebuildErrors } from './errors.ts';
 import { isPending, neverRebuilt, recordDiscard, requestRebuild, type RebuildState } from './state.ts';
 
@@ -33,7 +32,7 @@ export interface Generations {
   lacksEvents?: Record<string, boolean> | undefined;
   /** Set once this version has asked for an SQL view, so that a version without one knows to drop it. */
   published?: true | undefined;
-  rebuild: RebuildState<Comparison>;
+  rebuild: RebuildState;
   /**
    * The process that holds the build lease. While `sealed` is true, the live generation takes no writes, so
    * that it can be switched, and consumers wait.
@@ -50,13 +49,17 @@ export interface Generations {
 export const noGenerations: Generations = { garbage: [], begun: 0, by: [], rebuild: neverRebuilt, usedAt: 0 };
 
 /** How long the lease of a builder lasts without being renewed. */
-export const LEASE_MS = 10_000;
+const LEASE_MS = 10_000;
 const USE_NOTED_EVERY_MS = 60_000;
 /** A version that has not been seen for this long counts as having no process left. */
 export const UNUSED_AFTER_MS = 3 * USE_NOTED_EVERY_MS;
 
 export function writableOf({ live, candidate, builder }: Generations): string[] {
   return [builder?.sealed ? undefined : live, candidate].filter((each) => each !== undefined);
+}
+
+export function existingOf({ candidate, retired }: Generations): { candidate: boolean; retired: boolean } {
+  return { candidate: candidate !== undefined, retired: retired !== undefined };
 }
 
 export function isEmpty({ live, candidate, retired }: Generations): boolean {
@@ -74,7 +77,7 @@ export function hasWork({ rebuild, builder }: Generations): boolean {
 /** Records that this version is running. A version without a live generation requests its first build. */
 export function noteUse(is: Generations, now: number): Generations {
   if (is.live === undefined && !hasWork(is)) {
-    const rebuild = requestRebuild(is.rebuild, { from: 'scratch' }, { candidate: false, retired: false }, now);
+    const rebuild = requestRebuild(is.rebuild, { from: 'scratch' }, existingOf(is), now);
     return { ...is, rebuild, firstBuiltAt: now, usedAt: now };
   }
   return Math.abs(now - is.usedAt) < USE_NOTED_EVERY_MS ? is : { ...is, usedAt: now };
@@ -87,6 +90,17 @@ export function claim(is: Generations, holder: string, now: number): Generations
   const left = (is.builder?.until ?? now) - now;
   if (!hasWork(is) || (left > 0 && left <= 2 * LEASE_MS)) return is;
   return { ...is, builder: { holder, until: now + LEASE_MS, sealed: false } };
+}
+
+/** Thrown when a build cannot continue as planned. The stored state says what comes next. */
+export class BuildInterrupted extends Error {
+  override readonly name = 'BuildInterrupted';
+}
+
+/** Renews the lease, as each change by its holder does. @throws BuildInterrupted if another process has taken the lease */
+export function renew(is: Generations, holder: string, now: number): Generations {
+  if (is.builder?.holder !== holder) throw new BuildInterrupted();
+  return { ...is, usedAt: now, builder: { ...is.builder, until: now + LEASE_MS } };
 }
 
 export function release(is: Generations, holder: string): Generations {
@@ -110,7 +124,7 @@ export function prepareCandidate(is: Generations, prefix: string): Generations {
 /**
  * Switches generations: the candidate becomes live, the live one is retired, and the previously retired one is dropped.
  */
-export function switchOver(is: Generations, rebuild: Generations['rebuild']): Generations {
+export function switchOver(is: Generations, rebuild: RebuildState): Generations {
   const { candidate: live, live: retired } = is;
   return { ...withGarbage(is, is.retired), live, retired, candidate: undefined, builder: undefined, rebuild };
 }

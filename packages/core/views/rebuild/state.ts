@@ -1,3 +1,4 @@
+import type { Comparison } from './compare.ts';
 import { rebuildErrors } from './errors.ts';
 
 /**
@@ -9,17 +10,11 @@ export type CandidateSource = (typeof candidateSources)[number];
 
 export const rebuildStates = ['never', 'running', 'differs', 'failed', 'done', 'discarding', 'discarded'] as const;
 
-/** The fields that every comparison of two generations has. */
-export interface Verdict {
-  equal: boolean;
-  differing: number;
-}
-
 /**
  * The state of the last rebuild, stored with the read model, so that every process can report and continue it. Times
  * are epoch milliseconds. Only `running` and `discarding` are work in progress.
  */
-export interface RebuildState<C = Verdict> {
+export interface RebuildState {
   state: (typeof rebuildStates)[number];
   /** The source from which the candidate is still to be created. */
   from: CandidateSource;
@@ -38,10 +33,10 @@ export interface RebuildState<C = Verdict> {
   /** Why the rebuild failed or did not switch; while it runs, the outage that it waits for. */
   error?: { code: string; detail: string };
   /** The last comparison of live and candidate, at the same positions. */
-  comparison?: C;
+  comparison?: Comparison;
 }
 
-export const neverRebuilt: RebuildState<never> = {
+export const neverRebuilt: RebuildState = {
   state: 'never',
   from: 'candidate',
   acceptDifferences: false,
@@ -50,12 +45,12 @@ export const neverRebuilt: RebuildState<never> = {
 };
 
 /** Whether the state asks a builder to do something. */
-export function isPending({ state }: RebuildState<unknown>): boolean {
+export function isPending({ state }: RebuildState): boolean {
   return state === 'running' || state === 'discarding';
 }
 
 /** Returns the part of the log that a running rebuild has folded, from 0 to 1, and 0 for any other. */
-export function progressOf({ state, records, total }: RebuildState<unknown>): number {
+export function progressOf({ state, records, total }: RebuildState): number {
   return state === 'running' ? records / Math.max(1, total) : 0;
 }
 
@@ -66,7 +61,7 @@ export interface RebuildRequest {
 }
 
 /** Which generations exist beside the live one. */
-export interface ExistingGenerations {
+interface ExistingGenerations {
   candidate: boolean;
   retired: boolean;
 }
@@ -75,12 +70,12 @@ export interface ExistingGenerations {
  * Returns the rebuild's state after a request. Asking again for a running rebuild changes nothing.
  * @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired`
  */
-export function requestRebuild<C>(
-  is: RebuildState<C>,
+export function requestRebuild(
+  is: RebuildState,
   { from = 'candidate', acceptDifferences = false }: RebuildRequest,
   there: ExistingGenerations,
   now: number,
-): RebuildState<C> {
+): RebuildState {
   if (is.state === 'discarding') throw rebuildErrors.error('rebuild-running', 'The last one is being discarded.');
   if (is.state === 'running') return joinRebuild(is, { from, acceptDifferences });
   if (from === 'retired' && there.candidate) throw rebuildErrors.error('rebuild-waits');
@@ -95,16 +90,13 @@ export function requestRebuild<C>(
   };
 }
 
-function joinRebuild<C>(is: RebuildState<C>, { from, acceptDifferences }: Required<RebuildRequest>): RebuildState<C> {
+function joinRebuild(is: RebuildState, { from, acceptDifferences }: Required<RebuildRequest>): RebuildState {
   if (from !== 'candidate') throw rebuildErrors.error('rebuild-running');
   return acceptDifferences ? { ...is, acceptDifferences } : is;
 }
 
 /** Records a rebuild's progress, and clears its error, since progress means that an outage is over. */
-export function recordProgress<C>(
-  is: RebuildState<C>,
-  { records, total }: { records: number; total: number },
-): RebuildState<C> {
+export function recordProgress(is: RebuildState, { records, total }: { records: number; total: number }): RebuildState {
   const { state, from, acceptDifferences, startedAt } = is;
   return {
     state,
@@ -117,52 +109,46 @@ export function recordProgress<C>(
   };
 }
 
-function copyDeparted<C>({ departed }: RebuildState<C>): Pick<RebuildState, 'departed'> {
+function copyDeparted({ departed }: RebuildState): Pick<RebuildState, 'departed'> {
   return departed === undefined ? {} : { departed };
 }
 
 /**
  * Starts the candidate from scratch if records were redriven from the parking lot after it was started: it lacks them.
  */
-export function restartIfOutdated<C>(is: RebuildState<C>, departed: number): RebuildState<C> {
+export function restartIfOutdated(is: RebuildState, departed: number): RebuildState {
   if (is.departed === departed) return is;
   return { ...is, departed, from: is.departed === undefined ? is.from : 'scratch' };
 }
 
 /** Records a request to discard the rebuild. It changes nothing if there is neither a rebuild nor a candidate. */
-export function requestDiscard<C>(is: RebuildState<C>, { candidate }: ExistingGenerations): RebuildState<C> {
+export function requestDiscard(is: RebuildState, { candidate }: ExistingGenerations): RebuildState {
   return is.state === 'running' || candidate ? { ...is, state: 'discarding' } : is;
 }
 
 /** Returns the rebuild's state after its candidate was dropped. */
-export function recordDiscard<C>({ startedAt }: RebuildState<C>, now: number): RebuildState<C> {
+export function recordDiscard({ startedAt }: RebuildState, now: number): RebuildState {
   return { ...neverRebuilt, state: 'discarded', ...(startedAt !== undefined && { startedAt }), endedAt: now };
 }
 
 /**
  * Records the result of a comparison; the state `done` asks for the switch. It changes nothing if a person has asked to
  * discard the rebuild.
- * @param things what the comparison counts, for the error's text.
  */
-export function recordComparison<C extends Verdict>(
-  is: RebuildState<C>,
-  comparison: C,
-  now: number,
-  things = 'rows',
-): RebuildState<C> {
+export function recordComparison(is: RebuildState, comparison: Comparison, now: number): RebuildState {
   if (is.state !== 'running') return is;
   const ended = { ...recordProgress(is, is), comparison, endedAt: now };
   if (comparison.equal || is.acceptDifferences) return { ...ended, state: 'done' };
-  const { code, message: detail } = rebuildErrors.error('rebuild-differs', `${comparison.differing} ${things} differ`);
+  const { code, message: detail } = rebuildErrors.error('rebuild-differs', `${comparison.differing} rows differ`);
   return { ...ended, state: 'differs', error: { code, detail } };
 }
 
 /** Records an error. A rebuild continues after a transient one, and fails after any other. The candidate stays. */
-export function recordFailure<C>(
-  is: RebuildState<C>,
+export function recordFailure(
+  is: RebuildState,
   error: { code: string; detail: string; canRetry: boolean },
   now: number,
-): RebuildState<C> {
+): RebuildState {
   const { code, detail, canRetry } = error;
   if (is.state !== 'running') return is;
   return canRetry

@@ -1,8 +1,8 @@
 import { databaseName } from '@tradewind/core/services/access.ts';
 import { progressSchemaOf } from '@tradewind/core/tables/postgres/progress.ts';
 import { isProjection, type Projection } from '@tradewind/core/tables/projection/definition.ts';
-import { readEnds } from '@tradewind/core/tables/projection/log-ends.ts';
-import { countBehind, type ProjectionState } from '@tradewind/core/tables/projection/state.ts';
+import type { ProjectionState } from '@tradewind/core/tables/projection/state.ts';
+import { countBehind, readEnds } from '@tradewind/core/views/life-cycle/positions.ts';
 import { groupOf } from '@tradewind/core/views/declared-view.ts';
 import type { AuditContext, AuditRun } from '../audit.ts';
 import type { Breaches } from '../breaches.ts';

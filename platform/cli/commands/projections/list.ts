@@ -1,5 +1,5 @@
-import { describeCondition, type Condition } from '@tradewind/core/views/rebuild/condition.ts';
-import { describeGap, type Gap } from '@tradewind/core/views/rebuild/gap.ts';
+import { describeCondition, type Condition } from '@tradewind/core/views/life-cycle/condition.ts';
+import { describeGap, type Gap } from '@tradewind/core/views/life-cycle/gap.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { Command } from 'commander';

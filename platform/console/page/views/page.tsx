@@ -1,7 +1,7 @@
 import type { ViewOutline } from '@tradewind/core/parts/outline-types.ts';
-import { describeCondition, type Condition } from '@tradewind/core/views/rebuild/condition.ts';
-import { describeGap } from '@tradewind/core/views/rebuild/gap.ts';
-import type { ViewStatus } from '@tradewind/core/views/rebuild/view-routes.ts';
+import { describeCondition, type Condition } from '@tradewind/core/views/life-cycle/condition.ts';
+import { describeGap } from '@tradewind/core/views/life-cycle/gap.ts';
+import type { ViewStatus } from '@tradewind/core/views/life-cycle/schemas.ts';
 import type { PageProps, Tone } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';

@@ -1,5 +1,5 @@
 import { outlivesEvents } from '@tradewind/core/retention/outlived.ts';
-import { findCut } from '@tradewind/core/tables/projection/log-ends.ts';
+import { findCut } from '@tradewind/core/tables/projection/log-cut.ts';
 import type { View } from '@tradewind/core/views/declared-view.ts';
 import type { Intent } from '@tradewind/core/views/fold/changes.ts';
 import { HistoryReader } from '@tradewind/core/views/rebuild/history-reader.ts';

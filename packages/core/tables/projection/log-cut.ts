@@ -1,15 +1,6 @@
 import type { Log } from '@tradewind/log/port.ts';
 import { isCut } from '@tradewind/log/raise-notice.ts';
-import type { Position } from '../../views/store/port.ts';
-
-/** Returns the first and the next offset of each partition of these topics. */
-export async function readEnds(
-  log: Pick<Log, 'ends'>,
-  topics: readonly string[],
-): Promise<(Position & { first: number })[]> {
-  const ofTopic = async (topic: string) => (await log.ends(topic)).map((each) => ({ topic, ...each }));
-  return (await Promise.all(topics.map(ofTopic))).flat();
-}
+import { readEnds } from '../../views/life-cycle/positions.ts';
 
 /** Says why a rebuild could lose rows, if the log has deleted records. */
 export async function findCut(log: Pick<Log, 'ends' | 'read'>, topics: readonly string[]): Promise<string | undefined> {

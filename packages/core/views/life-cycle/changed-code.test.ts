@@ -8,7 +8,7 @@ import { ViewTestBed } from '../conformance/test-bed.ts';
 import type { View } from '../declared-view.ts';
 import type { ViewStore } from '../store/port.ts';
 import { view } from '../view.ts';
-import { Catalogues } from './catalogues.ts';
+import { Catalogues } from '../rebuild/catalogues.ts';
 
 const sale = z.object({ buyer: z.string(), cents: z.int(), tax: z.int() });
 const till = contract('till', { events: { Sold: sale, Voided: sale } });

@@ -4,8 +4,8 @@ import { isCut } from '@tradewind/log/raise-notice.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { servicesReadBy, type Folds } from '../../retention/expires-with.ts';
 import type { Expiries } from '../../retention/history.ts';
+import { findShrinking } from '../rebuild/expired-rows.ts';
 import type { Position } from '../store/port.ts';
-import { findShrinking } from './expired-rows.ts';
 import { describeGap, type Gap } from './gap.ts';
 
 export const BUILT_WITHOUT: Gap = {
