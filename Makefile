@@ -213,9 +213,10 @@ lint: ## check types, formatting, eslint's rules, imports between folders, dead 
 	@./scripts/install complete
 	@npm run --silent lint
 
-docs: ## write the generated files (schemas, AsyncAPI, errors, features, configuration, dashboards, the benchmarks' pages, the shop's chart, Dockerfiles and skaffold.yaml, the charts' values, the types of the import `tradewind`)
+docs: ## write the generated files (schemas of messages and of SQL, AsyncAPI, errors, features, configuration, dashboards, the benchmarks' pages, the shop's chart, Dockerfiles and skaffold.yaml, the charts' values, the types of the import `tradewind`)
 	@./scripts/install complete
 	@$(NODE) scripts/docs-generator/generate.ts
+	@$(NODE) scripts/sql-schema/main.ts
 	@$(NODE) bench/pages/main.ts
 	@$(NODE) services/shop/cli.ts generate services/shop/system.ts
 	@$(NODE) scripts/library.ts

@@ -11,7 +11,7 @@ export default {
         'examples/**/*.ts',
         'examples/parcels/shipping/claims/app.js',
         'scripts/{pack-blocks,simulate}.ts',
-        'scripts/change/main.ts',
+        'scripts/{change,sql-schema}/main.ts',
         'scripts/docs-generator/generate.ts',
         'scripts/package/{build,release}.ts',
         'compat/**/*.compat.ts',
