@@ -43,6 +43,7 @@ export function partsIn(routes: readonly RouteName[]) {
   const rebuilt = find('POST', /^\/views\/([^/{]+\.[^/{]+)\/rebuild$/);
   const projections = rebuilt.filter((name) => !views.includes(name));
   const withTables = find('POST', /^\/personal-data\/([^/{]+)\/remnants$/);
+  const withPersonalRows = find('POST', /^\/views\/([^/{]+)\/copies$/).filter((name) => views.includes(name));
   const withPorts = find('POST', /^\/personal-data\/([^/{]+)\/ports$/);
   const groups = find('POST', /^\/parked\/([^/{]+)\/redrive$/);
   const personal = find('POST', /^\/personal-data\/([^/{]+)\/erasures$/);
@@ -71,6 +72,7 @@ export function partsIn(routes: readonly RouteName[]) {
     views,
     projections,
     withTables,
+    withPersonalRows,
     withPorts,
     groups,
     sources,

@@ -86,3 +86,29 @@ test("an export has the person's rows without the personal fields of others", as
   const { views } = JSON.parse((await bed.run('personal-data export eve')).text);
   expect(views).toEqual({ 'rides.trips': [{ ...ride, address: '[erased]' }] });
 });
+
+test('a view parks the event whose value it would put under another subject, so the erasure is whole', async () => {
+  await send('POST /hails', { riderId: 'hal', name: 'Hal Ashby', driverId: 'ida' });
+  const listParked = async () => JSON.stringify(await send('GET /parked/drivers.view.signs.v1'));
+  await waitUntil('the event is parked', async () => (await listParked()).includes('other than its subject driverId'));
+  expect(JSON.stringify(await send('GET /views/drivers.signs/rows'))).not.toContain('Ashby');
+  expect(await erase('hal')).toEqual(says(0, /^hal was erased/));
+});
+
+test('a row that has such a copy already is named, and the erasure ends with 1', async () => {
+  // The driver's own event gives the row that an earlier release would have made of the rider's.
+  const { after } = await send('POST /drivers', { driverId: 'kim', address: 'Joe Pass' });
+  await send(`GET /views/drivers.signs/rows?after=${after}`);
+  await send('POST /hails', { riderId: 'joe', name: 'Joe Pass', driverId: 'kim' });
+  const named = /NOT erased: the view drivers.signs has a personal text under another subject in 1 row, such as kim\./;
+  expect(await bed.run('personal-data erase joe --dry-run')).toEqual(says(1, named));
+  expect(await erase('joe')).toEqual(says(1, named));
+  expect(await keyOf('joe')).toBe('erased');
+});
+
+test('a text that two people of one row happen to share is no copy', async () => {
+  const ride = { rideId: 'r2', riderId: 'lee', name: 'Park Lane', driverId: 'max', address: 'Park Lane' };
+  const { after } = await send('POST /rides', ride);
+  await send(`GET /views/rides.trips/rows?after=${after}`);
+  expect(await erase('lee')).toEqual(says(0, /^lee was erased/));
+});

@@ -3,6 +3,7 @@ import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import type { CreatedPart, PartContext } from '../parts/part.ts';
 import { firstOf } from '../tenants/tenants.ts';
 import { parkingKey } from './consumer/fold-or-park.ts';
+import { copiesRoute } from './copies-route.ts';
 import type { View, ViewReader } from './declared-view.ts';
 import { measureDurations } from './durations.ts';
 import { createReadModel, openReadModel } from './life-cycle/create.ts';
@@ -50,7 +51,12 @@ export function createView(view: View, context: PartContext): CreatedPart<ViewRe
   return {
     ...created,
     value: reader,
-    routes: [operatorRowsRoute(view, model.service, reader), ...created.routes, ...generationRoutes(model, reconciler)],
+    routes: [
+      operatorRowsRoute(view, model.service, reader),
+      ...created.routes,
+      ...generationRoutes(model, reconciler),
+      ...(fold.personal.length > 0 ? [copiesRoute(view, model.service, reader)] : []),
+    ],
     changes: changesOf(running, arrivals.commits),
     unreadyReasons: () => storeUnreadyReasons(store),
   };

@@ -5,12 +5,13 @@ import { aggregate, contract, id, personal, post, saga, service, system, view, z
 const rider = z.object({ riderId: id, name: personal(z.string(), { subject: 'riderId' }) });
 const driver = z.object({ driverId: id, address: personal(z.string(), { subject: 'driverId' }) });
 const ride = z.object({ rideId: id, ...rider.shape, ...driver.shape });
+const hail = rider.extend({ driverId: id });
 const parcel = z.object({ parcelId: id });
 const note = z.object({ riderId: id, text: z.string() });
 
 const rides = contract('rides', {
-  commands: { Join: rider, Ride: ride, Pack: parcel },
-  events: { Joined: rider, Ridden: ride, Packed: parcel },
+  commands: { Join: rider, Ride: ride, Pack: parcel, Hail: hail },
+  events: { Joined: rider, Ridden: ride, Packed: parcel, Hailed: hail },
 });
 const drivers = contract('drivers', { commands: { Hire: driver }, events: { Hired: driver } });
 const notes = contract('notes', { commands: { Note: note }, events: { Noted: note } });
@@ -26,11 +27,27 @@ const reminder = saga(notes, 'reminder', { input: z.object({ riderId: id }), id:
   timeout: '1d',
 });
 
+/** Has a bug: it puts the name of a rider into a field of the driver. */
+const signs = view('signs', {
+  from: [rides, drivers],
+  row: z.object({ driverId: id, text: personal(z.string(), { subject: 'driverId' }) }),
+  key: 'driverId',
+  on: {
+    Hired: (_, { driverId, address }) => ({ driverId, text: address }),
+    Hailed: (_, { driverId, name }) => ({ driverId, text: name }),
+  },
+});
+
 const services = [
   service(rides, [
-    aggregate(rides, 'rider', { id: 'riderId', ...stateless, decide: { Join: rides.Joined, Ride: rides.Ridden } }),
+    aggregate(rides, 'rider', {
+      id: 'riderId',
+      ...stateless,
+      decide: { Join: rides.Joined, Ride: rides.Ridden, Hail: rides.Hailed },
+    }),
     aggregate(rides, 'parcel', { id: 'parcelId', ...stateless, decide: { Pack: rides.Packed } }),
     view('trips', { from: [rides], row: ride, key: 'rideId', on: { Ridden: (_, data) => data } }),
+    post('/hails', rides.Hail),
     post('/riders', rides.Join),
     post('/rides', rides.Ride),
     post('/parcels', rides.Pack),
@@ -40,6 +57,7 @@ const services = [
   service(drivers, [
     aggregate(drivers, 'driver', { id: 'driverId', ...stateless, decide: { Hire: drivers.Hired } }),
     post('/drivers', drivers.Hire),
+    signs,
   ]),
   service(notes, [
     aggregate(notes, 'note', { id: 'riderId', ...stateless, decide: { Note: notes.Noted } }),

@@ -9,6 +9,7 @@ import { searchTables } from './own-tables.ts';
 import { askPorts, erasePorts } from './ports.ts';
 import { erasureIn, explainAbsence, inTurn, withSearch, type Holding, type Person } from './search.ts';
 import type { Unserved } from './unserved.ts';
+import { searchViews } from './views.ts';
 
 /** The ids of this many events fit into a request's body. */
 const MAX_NOTED_COPIES = 500;
@@ -29,6 +30,7 @@ export async function eraseEverywhere(
   const dryRun = options.dryRun || obstacles.length > 0;
   const assessed = assess(person.id, holdings);
   const copies = assessed.notErased.flatMap(({ id, copied }) => (copied ? id : [])).slice(-MAX_NOTED_COPIES);
+  const views = await searchViews(api, person, holdings);
   const destroyKey = () => (served.length > 0 ? erase(api, person, served, copies) : eraseKey(options, context));
   const erasure = dryRun || !isMarked ? erasureIn(served) : await destroyKey();
   const ports = await erasePorts(api, person, inPorts, dryRun);
@@ -39,6 +41,7 @@ export async function eraseEverywhere(
     dryRun: options.dryRun,
     obstacles,
     ...(erasure && { erasure }),
+    ...(views.length > 0 && { views }),
     ...(tables.length > 0 && { tables }),
     ...(ports.length > 0 && { ports }),
   };

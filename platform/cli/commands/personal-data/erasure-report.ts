@@ -9,6 +9,7 @@ import { formatTable } from '../../table.ts';
 import { formatTables, type TablesReport } from './own-tables.ts';
 import { formatPort, type PortReport } from './ports.ts';
 import type { Holding } from './search.ts';
+import { formatView, type ViewReport } from './views.ts';
 
 /**
  * The shortest personal value that is searched for inside other texts. A shorter one may occur there by chance, so it
@@ -41,6 +42,8 @@ export interface ErasureReport {
   /** The number of events whose sealed values could be read before this run. */
   sealedEvents: number;
   notErased: Remnant[];
+  /** The views that keep a copy, or could not be searched; absent if there is none. */
+  views?: ViewReport[];
   /** What was found in the services' own tables; absent if none has any. */
   tables?: TablesReport[];
   /** Absent if no port may have data of people. */
@@ -81,7 +84,7 @@ function hasCopy({ event, personal }: FoundEvent, texts: string[]): boolean {
 }
 
 export function formatReport(report: ErasureReport): string {
-  const { notErased, outOfReach, tables = [], ports = [] } = report;
+  const { notErased, outOfReach, views = [], tables = [], ports = [] } = report;
   const rows = notErased.map(({ service, topic, stream, version, type, fields, copied }) => [
     service,
     topic,
@@ -100,6 +103,7 @@ export function formatReport(report: ErasureReport): string {
     headline(report),
     ...report.obstacles.map(({ harm, detail }) => `  - ${detail} To erase anyway, add --accept-${harm}.`),
     ...(rows.length > 0 ? remnants : []),
+    ...views.map(formatView),
     ...tables.flatMap(formatTables),
     ...ports.flatMap(formatPort),
     'No erasure reaches:',

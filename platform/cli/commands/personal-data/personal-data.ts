@@ -110,8 +110,14 @@ function erasePerson(parent: Command, context: CommandContext): void {
     );
 }
 
-function leavesData({ obstacles, notErased, tables = [], ports = [] }: ErasureReport): boolean {
-  return obstacles.length > 0 || notErased.length > 0 || tables.some(isUnclean) || ports.some(mayHaveStayed);
+function leavesData({ obstacles, notErased, views = [], tables = [], ports = [] }: ErasureReport): boolean {
+  return (
+    obstacles.length > 0 ||
+    notErased.length > 0 ||
+    views.length > 0 ||
+    tables.some(isUnclean) ||
+    ports.some(mayHaveStayed)
+  );
 }
 
 function requireConfirmation(subject: string, confirm: string | undefined): void {
