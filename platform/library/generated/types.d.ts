@@ -643,7 +643,7 @@ declare module 'tradewind/event-store/port.ts' {
     routingKey: string;
     envelope: Envelope;
     /** Marks a command that the engine hands to a worker of this process. A store never gets such a command. */
-    isKept?: true;
+    isHandedOver?: true;
   }
   export interface StoredResponse {
     scope: string;
@@ -1659,7 +1659,7 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/backlog.ts' {
   }
   export interface BacklogPorts {
     store: Backlogs;
-    tasks: Pick<Tasks, 'consume' | 'addDeadLetter'>;
+    tasks: Pick<Tasks, 'addDeadLetter'>;
     runtime: ServiceRuntime;
     /** Whether the process leaves its failures to the other replicas. */
     isCanary: boolean;
@@ -1681,7 +1681,8 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/backlog.ts' {
     recheck(commandId: string): void;
     /** Reads the backlog again without waiting for the scheduler. */
     refresh(): void;
-    consume(options: {
+    /** @param consumeMessages consumes the queue, whose messages may be called without a row */
+    consume(consumeMessages: Tasks['consume'], options: {
       prefetch: number;
     }, handle: Handle): Promise<Consumer>;
   }
@@ -1700,8 +1701,10 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/backlogs.ts' {
     /** Lets the consumer of a queue without a backlog take the rows of a former one. That must happen before the queue is consumed. */
     inherit(queue: string): void;
     of(queue: string): Backlog | undefined;
-    /** Wraps the work queue, so that its consumers get the rows of their backlogs too. It sees personal values only sealed. */
-    wrap(tasks: Tasks): Tasks;
+    /** Gives the consumers of the work queue the rows of their backlogs too. A backlog sees personal values only sealed. */
+    deliverInTurn(consume: Tasks['consume']): Tasks['consume'];
+    /** Puts the commands that have a place straight into their backlog. */
+    takePlaced(publish: Tasks['publish']): Tasks['publish'];
   }
 }
 
@@ -1730,21 +1733,19 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/turn.ts' {
     /** The waits that began before this time are over. */
     readonly liftedAt?: number | undefined;
     /** Set if the command has failed, and later ones wait for it. Its age then makes no dead letter of it. */
-    holdsOthers?: boolean;
+    readonly holdsOthers?: boolean | undefined;
     /** How long the command has waited for a predecessor that has no row. */
-    waitedForEarlierMs?: number | undefined;
+    readonly waitedForEarlierMs?: number | undefined;
     /** The handler sets this once it has read the command. */
     place?: Place | undefined;
     /** A number that is higher than that of each earlier claim of the worker, if each of its calls has a row. */
     readonly fencingToken?: number | undefined;
-    /** The handler sets this while its call runs. It is called if the command's row is lost with this process's lease. */
-    onLost?: (() => void) | undefined;
     /** The handler sets this if it ends before its call, as at a stop. It resolves when that call has returned. */
     runsOn?: Promise<void> | undefined;
     /** Whether the command's row is certainly still this process's. */
     hasLease(): boolean;
-    /** Says that the call begins now. */
-    begin(): void;
+    /** Says that the call begins now. @param onLost is called if the command's row is lost with this process's lease */
+    begin(onLost?: () => void): void;
   }
   /** A delivery has a turn if its queue has a backlog. */
   export type TurnDelivery = Delivery & {
@@ -1781,7 +1782,7 @@ declare module 'tradewind/internal/core/commands/runtime/shared-commits/draft.ts
     /** The queues that get a command which no step has prepared for. */
     readonly queued: Set<string>;
     /** The commands that go to no queue, since this process calls their workers. */
-    readonly kept: Set<OutgoingTask>;
+    readonly handedOver: Set<OutgoingTask>;
     /** Registers a turn that the caller has taken already. The caller keeps that turn until the commit. */
     hold<State>(queue: KeyedQueue, key: string, turn: Turn<State>): Turn<State>;
     /**
@@ -1837,7 +1838,7 @@ declare module 'tradewind/internal/core/commands/runtime/shared-commits/shared-c
    */
   export class SharedCommits {
     #private;
-    /** With `service`, the queues are not in the database, so a commit cannot claim a worker's command. It keeps it instead. */
+    /** With `service`, the queues are not in the database, so a commit cannot claim a worker's command. It hands it over in memory. */
     readonly scope: 'system' | 'service';
     constructor(clock: Clock, observer?: CommitObserver, scope?: SharedCommits['scope']);
     addReceiver(queue: string, receiver: Receiver): Stoppable;
@@ -2550,13 +2551,15 @@ declare module 'tradewind/internal/core/parts/part.ts' {
     readonly contract: Contract;
     /** Clock, randomness, logger, metrics and tracer. */
     readonly runtime: ServiceRuntime;
+    /** Each append passes the stages `APPEND` of ../services/runtime/stages.ts. */
     readonly store: EventStore;
-    /** The event log. Its subscriptions are instrumented with metrics. */
+    /** The event log. Each batch passes the stages `DELIVER_EVENTS`. */
     readonly log: Log;
     /** Opens the Kafka cluster that the variables of a source name. A simulation has none. */
     readonly openKafka?: ((source: string) => Promise<Log>) | undefined;
     /** Tells the service's database from its copies. */
     readonly continuity?: Pick<Continuity, 'identify'> | undefined;
+    /** The work queue. Each command passes the stages `PUBLISH` and `DELIVER_COMMAND`. */
     readonly tasks: Tasks;
     readonly lot: ParkingLot;
     /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
@@ -4772,7 +4775,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
-      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "lot" | "personal" | "wakeup" | "sharedCommits" | "storeOf" | "sharedProcess">;
+      context: Pick<PartContext, "store" | "log" | "contract" | "runtime" | "personal" | "wakeup" | "sharedCommits" | "lot" | "storeOf" | "sharedProcess">;
       subject: import("tradewind/internal/core/sagas/definition.ts").SagaSubject | undefined;
       settings: TimerSettings;
       commands: SagaCommands;
@@ -7989,7 +7992,7 @@ declare module 'tradewind/internal/platform/cli/api.ts' {
    * Runs `work` with a client for the platform that the command names.
    * @throws UncertainOutcome if a change may have been made, or was made in part.
    */
-  export function withApi<T>(command: Command, terminal: CommandContext, work: (api: OperatorApi) => Promise<T>, { retryWindowMs, key, resumable, caller, tenant }?: ApiOptions): Promise<T>;
+  export function withApi<T>(command: Command, terminal: CommandContext, work: (api: OperatorApi) => Promise<T>, options?: ApiOptions): Promise<T>;
   /**
    * Turns a problem response into an error with a one-line reason.
    * @param name gives the name of a field by its JSON pointer.
