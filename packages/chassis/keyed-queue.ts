@@ -1,36 +1,50 @@
+/** Most turns have nobody behind them, so a turn gets its promise only when somebody waits for it. */
+interface Turn {
+  ended?: PromiseWithResolvers<void>;
+}
+
+const NOBODY_AHEAD = Promise.resolve();
+
 /**
  * Runs tasks of the same key one after another, and tasks of different keys concurrently. A task with several keys
  * waits for all of them. It joins all queues in one step, so two such tasks cannot deadlock.
  */
 export class KeyedQueue {
-  readonly #tails = new Map<string, Promise<void>>();
+  /** The last turn in the line of each key. */
+  readonly #tails = new Map<string, Turn>();
 
-  async run<T>(keys: string[], work: () => Promise<T>): Promise<T> {
-    const ahead = keys.map((key) => this.#tails.get(key) ?? Promise.resolve());
-    const result = Promise.all(ahead).then(work);
-    const settled = result.then(
-      () => undefined,
-      () => undefined,
-    );
-    for (const key of keys) this.#tails.set(key, settled);
-    try {
-      return await result;
-    } finally {
-      for (const key of keys) if (this.#tails.get(key) === settled) this.#tails.delete(key);
-    }
+  /** The work never begins before this call has returned. */
+  run<T>(keys: string[], work: () => Promise<T>): Promise<T> {
+    const ahead = this.settled(keys);
+    const end = this.#join(keys);
+    const result = ahead.then(work);
+    result.then(end, end);
+    return result;
   }
 
   isBusy(key: string): boolean {
     return this.#tails.has(key);
   }
 
-  /** Waits for the turn of a key. @returns the function that ends the turn */
-  acquire(key: string): Promise<() => void> {
-    return new Promise((begin) => void this.run([key], () => new Promise<void>((end) => begin(end))));
+  /** Joins the line of a key. @returns the function that ends the turn, and what to wait for if the key is busy */
+  acquire(key: string): { ahead: Promise<void> | undefined; end: () => void } {
+    const ahead = this.isBusy(key) ? this.settled([key]) : undefined;
+    return { ahead, end: this.#join([key]) };
   }
 
   /** Resolves when the currently queued tasks of these keys have ended. */
-  async settled(keys: readonly string[]): Promise<void> {
-    if (this.#tails.size > 0) await Promise.all(keys.flatMap((key) => this.#tails.get(key) ?? []));
+  settled(keys: readonly string[]): Promise<void> {
+    const turns = this.#tails.size > 0 ? keys.flatMap((key) => this.#tails.get(key) ?? []) : [];
+    const ends = turns.map((turn) => (turn.ended ??= Promise.withResolvers()).promise);
+    return ends.length > 1 ? Promise.all(ends).then(() => undefined) : (ends[0] ?? NOBODY_AHEAD);
+  }
+
+  #join(keys: string[]): () => void {
+    const turn: Turn = {};
+    for (const key of keys) this.#tails.set(key, turn);
+    return () => {
+      for (const key of keys) if (this.#tails.get(key) === turn) this.#tails.delete(key);
+      turn.ended?.resolve();
+    };
   }
 }

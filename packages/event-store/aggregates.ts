@@ -110,6 +110,11 @@ export class Aggregates<State, Event> {
 
   /** Reads the state of one stream, as `load` gives it. */
   async loadOne(stream: string, fresh = false): Promise<VersionedState<State>> {
+    const cached = fresh || !this.#trust.isTrusted || this.#loading.has(stream) ? undefined : this.#cache.get(stream);
+    if (cached) {
+      this.#trust.observe(false);
+      return cached;
+    }
     const [loaded = this.#initial(stream)] = await this.load([stream], fresh);
     return loaded;
   }

@@ -27,53 +27,56 @@ export function withLevels(append: PlannedAppend, levels: LevelChange[] | undefi
  * @throws CodedError `store-unavailable` if the outcome is unknown
  */
 export async function appendTogether(appends: PlannedAppend[]): Promise<boolean> {
-  const meeting = new Meeting(appends.length);
-  const joint = appends.length > 1 ? { joint: meeting } : {};
+  const meeting = appends.length > 1 ? new Meeting(appends.length) : undefined;
   const errors: unknown[] = [];
-  await Promise.all(
-    appends.map(async ({ store, writes, effects }) => {
-      try {
-        await store.append(writes, { ...effects, ...joint });
-      } catch (error) {
-        errors.push(error);
-        meeting.callOff();
-      }
-    }),
-  );
+  const appending = appends.map(async ({ store, writes, effects }) => {
+    try {
+      await store.append(writes, meeting ? { ...effects, joint: meeting } : effects);
+    } catch (error) {
+      errors.push(error);
+      meeting?.callOff();
+    }
+  });
+  for (const each of appending) await each;
   const unknown = errors.find((error) => storeErrors.is(error, 'store-unavailable'));
-  if (unknown && (appends.length === 1 || meeting.hasBegun)) throw unknown;
+  if (unknown && (meeting?.hasBegun ?? true)) throw unknown;
   return errors.length === 0;
 }
 
 class Meeting implements JointCommit {
   readonly #size: number;
-  readonly #parts: unknown[] = [];
-  readonly #outcome = Promise.withResolvers<number[][]>();
+  readonly #parties: ({ part: unknown } & PromiseWithResolvers<number[]>)[] = [];
   #state: 'gathering' | 'begun' | 'called-off' = 'gathering';
 
   constructor(size: number) {
     this.#size = size;
-    this.#outcome.promise.catch(() => undefined); // Each party gets the error by its own promise.
   }
 
   get hasBegun(): boolean {
     return this.#state === 'begun';
   }
 
-  async join<Part>(part: Part, commit: (parts: Part[]) => Promise<number[][]>): Promise<number[]> {
-    if (this.#state !== 'gathering') throw refusal();
-    const place = this.#parts.push(part) - 1;
-    if (this.#parts.length === this.#size) {
-      this.#state = 'begun';
-      this.#outcome.resolve(commit(this.#parts as Part[]));
-    }
-    return (await this.#outcome.promise)[place] ?? [];
+  join<Part>(part: Part, commit: (parts: Part[]) => Promise<number[][]>): Promise<number[]> {
+    if (this.#state !== 'gathering') return Promise.reject(refusal());
+    const party = { part, ...Promise.withResolvers<number[]>() };
+    if (this.#parties.push(party) === this.#size) void this.#commit(commit);
+    return party.promise;
   }
 
   callOff(): void {
     if (this.#state !== 'gathering') return;
     this.#state = 'called-off';
-    this.#outcome.reject(refusal());
+    for (const { reject } of this.#parties) reject(refusal());
+  }
+
+  async #commit<Part>(commit: (parts: Part[]) => Promise<number[][]>): Promise<void> {
+    this.#state = 'begun';
+    try {
+      const versions = await commit(this.#parties.map(({ part }) => part as Part));
+      for (const [place, { resolve }] of this.#parties.entries()) resolve(versions[place] ?? []);
+    } catch (error) {
+      for (const { reject } of this.#parties) reject(error);
+    }
   }
 }
 

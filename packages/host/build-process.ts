@@ -187,7 +187,11 @@ const isWrite = ({ method }: RawRequest) => method !== 'GET' && method !== 'HEAD
 
 /** Only a poll finds a write that makes no event, such as the request for a rebuild, so each write wakes its service. */
 function afterWrites(handler: Handler, wake: () => void): Handler {
-  return (request) => (isWrite(request) ? handler(request).finally(wake) : handler(request));
+  return (request) => {
+    const handling = handler(request);
+    if (isWrite(request)) handling.then(wake, wake);
+    return handling;
+  };
 }
 
 /** A write ends the rest of the process before it needs any job. */

@@ -28,6 +28,6 @@ export async function handleByKey(
         }
       }
   };
-  await Promise.all(Array.from({ length: Math.min(width, lanes.size) }, worker));
+  for (const working of Array.from({ length: Math.min(width, lanes.size) }, worker)) await working;
   if (failure) throw failure.error;
 }

@@ -7,9 +7,9 @@ export function traceHandling(
   handle: (record: LogRecord) => Promise<void>,
   { tracer, system, group }: { tracer: Tracer; system: string; group: string },
 ): (record: LogRecord) => Promise<void> {
-  return async (record) => {
+  return (record) => {
     const { envelope, topic: destination } = record;
     const span = startMessageSpan(tracer, envelope, { type: 'process', system, destination, group });
-    await endWith(span, () => handle({ ...record, envelope: continueUnder(span, envelope) }));
+    return endWith(span, () => handle({ ...record, envelope: continueUnder(span, envelope) }));
   };
 }

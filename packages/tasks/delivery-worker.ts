@@ -58,17 +58,14 @@ export class DeliveryWorker<Item extends InFlightDelivery = InFlightDelivery> {
   }
 
   async #run(item: Item): Promise<void> {
-    const outcome = await this.#outcome(item.delivery);
+    let outcome: DeliveryOutcome;
+    try {
+      outcome = await this.#options.handle(item.delivery);
+    } catch (error) {
+      outcome = retryAfterError(error);
+    }
     this.#inFlight.delete(item);
     this.#options.onOutcome(item, outcome);
     if (this.#inFlight.size === 0) this.#idle();
-  }
-
-  async #outcome(delivery: Delivery): Promise<DeliveryOutcome> {
-    try {
-      return await this.#options.handle(delivery);
-    } catch (error) {
-      return retryAfterError(error);
-    }
   }
 }

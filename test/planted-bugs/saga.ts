@@ -71,8 +71,8 @@ export const sagaBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/core/commands/runtime/shared-commits/shared-commits.ts',
-        find: 'if (step) this.#add(draft, step);',
-        replace: 'if (step) this.#add(draft, { ...step, effects: {} });',
+        find: 'if (start) this.#add(draft, start);',
+        replace: 'if (start) this.#add(draft, { ...start, effects: {} });',
       },
     ],
   },

@@ -36,17 +36,16 @@ export class WriteHealth {
   #hasFailed = false;
   #trial: Promise<void> | undefined;
 
-  async watch<Result>(append: Promise<Result>): Promise<Result> {
+  /** @returns the promise that it was given */
+  watch<Result>(append: Promise<Result>): Promise<Result> {
     const running = { since: performance.now() };
     this.#running.add(running);
-    try {
-      return await append;
-    } catch (error) {
+    const end = () => void this.#running.delete(running);
+    append.then(end, (error: unknown) => {
+      end();
       if (storeErrors.is(error, 'store-unavailable')) this.#hasFailed = true;
-      throw error;
-    } finally {
-      this.#running.delete(running);
-    }
+    });
+    return append;
   }
 
   /** @throws CodedError `store-unavailable` */

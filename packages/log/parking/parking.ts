@@ -92,13 +92,14 @@ export class Parking {
     handle: Handle,
   ): Promise<void> {
     await this.runBatch(batch, async () => {
-      await this.refreshFor(batch);
+      if (!this.canHandleAll(batch)) await this.refreshFor(batch);
       await handleByKey(
         batch.filter((record) => isUnreadable(record) || cares(record) || this.#isForOthers(record)),
         { key: this.#key, width },
         async (record) => {
-          if (await this.skipOrPark(record)) return;
-          await this.#tryOrPark(record, handle);
+          if (!this.canHandleAll([record]) && (await this.skipOrPark(record))) return;
+          const failure = await this.handleWithRetries(record, handle);
+          if (failure) await this.park(record, failure);
         },
       );
     });
@@ -142,7 +143,7 @@ export class Parking {
         return true;
       case 'handle':
         if (!isUnreadable(record)) return false;
-        await this.#tryOrPark(record, refuseUnreadable);
+        await this.#parkUnreadable(record);
         return true;
       case 'behind': {
         const fate = await this.lot.park(this.group, { record, key, at: this.#clock.now() });
@@ -153,8 +154,8 @@ export class Parking {
     }
   }
 
-  async #tryOrPark(record: LogRecord, handle: Handle): Promise<void> {
-    const failure = await this.handleWithRetries(record, handle);
+  async #parkUnreadable(record: LogRecord): Promise<void> {
+    const failure = await this.handleWithRetries(record, refuseUnreadable);
     if (failure) await this.park(record, failure);
   }
 

@@ -28,7 +28,8 @@ export class CommandDispatcher<Pool extends Workers = Workers> {
   readonly #consumers = new Set<Consumer>();
 
   constructor(context: PartContext, openWorkers: (context: PartContext, receipts: ReceiptStore) => Pool) {
-    const [receipts, executors] = [new ReceiptStore(context), this.#executors];
+    const receipts = new ReceiptStore(context);
+    const executors = this.#executors;
     this.service = {
       context,
       executors,
@@ -41,7 +42,7 @@ export class CommandDispatcher<Pool extends Workers = Workers> {
 
   /** @returns a function that starts the consumers of these commands */
   register(commands: readonly CommandType[], { executor, receiverOf }: Registration): () => Promise<Stoppable[]> {
-    const [service, withdrawals] = [this.service, this.withdrawals];
+    const { service, withdrawals } = this;
     const { context, workers, handlings } = service;
     for (const command of commands) this.#executors.set(command.definition.type, { command, executor });
     return async () => {
@@ -52,7 +53,8 @@ export class CommandDispatcher<Pool extends Workers = Workers> {
         async (command, { lineage, inbox, wasUnsettled = false }, envelope, turn) => {
           const copy = { id: envelope.id, time: envelope.time, queue: inbox.consumer, redelivered: wasUnsettled };
           if (hasPredecessor(envelope)) await awaitPredecessor(context, copy.queue, envelope, turn);
-          await withdrawals.recordCarriedBy(envelope);
+          const recording = withdrawals.recordCarriedBy(envelope);
+          if (recording) await recording;
           await executor.handle(toDelivered(service, { command, executor, lineage, copy, turn }, envelope));
         },
         withdrawals,
@@ -63,7 +65,10 @@ export class CommandDispatcher<Pool extends Workers = Workers> {
         (each) => context.sharedCommits?.addReceiver(each.queue, receiverOf(each)) ?? [],
       );
       // The last of the list stops first, so no consumer waits for a call that never returns.
-      const stopWorkers = async () => (workers.stop(), workers.stopWaiting());
+      const stopWorkers = async () => {
+        workers.stop();
+        workers.stopWaiting();
+      };
       return [...consumers.map((consumer) => this.#track(consumer)), ...receivers, { stop: stopWorkers }];
     };
   }
@@ -81,7 +86,12 @@ export class CommandDispatcher<Pool extends Workers = Workers> {
   /** Returns a consumer that `finishCalls` stops too, and that stops only once. */
   #track(consumer: Consumer): Consumer {
     let stopping: Promise<void> | undefined;
-    const tracked: Consumer = { stop: () => (this.#consumers.delete(tracked), (stopping ??= consumer.stop())) };
+    const tracked: Consumer = {
+      stop: () => {
+        this.#consumers.delete(tracked);
+        return (stopping ??= consumer.stop());
+      },
+    };
     this.#consumers.add(tracked);
     return tracked;
   }

@@ -69,8 +69,12 @@ export class Withdrawals {
   }
 
   /** A compensation has a queue of its own, and may overtake the notice about its command. So it repeats that notice. */
-  async recordCarriedBy({ undoes, undoestype = '', undoeseffect: effect }: Envelope & UndoAttributes): Promise<void> {
-    if (undoes !== undefined && effect !== undefined && this.#executors.has(undoestype))
-      await this.record({ commandId: undoes, commandType: undoestype, effect });
+  recordCarriedBy({
+    undoes,
+    undoestype = '',
+    undoeseffect: effect,
+  }: Envelope & UndoAttributes): Promise<void> | undefined {
+    if (undoes === undefined || effect === undefined || !this.#executors.has(undoestype)) return undefined;
+    return this.record({ commandId: undoes, commandType: undoestype, effect });
   }
 }

@@ -76,9 +76,28 @@ export class SagaChanges {
   }
 
   async prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change> {
+    const { context, commands, subject: ofSubject } = this.#parts;
+    const { id } = occasion;
+    const rules = { ...commands.rulesOf(id, context.runtime.clock.now()), origin: occasion.origin };
+    const proposed = transition(input, before.state, rules);
+    // The saga's aggregate is loaded only for a transition that confirms or cancels it.
+    const subject = proposed.conclusion && ofSubject ? await ofSubject.load(id, occasion.fresh) : undefined;
+    const { cancelledFor } = subject ?? {};
+    const decided = cancelledFor === undefined ? proposed : transition(input, before.state, { ...rules, cancelledFor });
+    return this.#toChange(input, before, occasion, { decided, subject });
+  }
+
+  #toChange(
+    input: SagaInput,
+    before: VersionedState<SagaState>,
+    occasion: Occasion,
+    {
+      decided,
+      subject,
+    }: { decided: ReturnType<typeof transition>; subject: Awaited<ReturnType<SagaSubject['load']>> | undefined },
+  ): Change {
     const { definition, context, states, commands, timers, count, onNudged } = this.#parts;
     const { id, cause } = occasion;
-    const { decided, subject } = await this.#decide(input, before.state, occasion);
     const result = commands.sentData.note(before.state, decided);
     const lineage = { ...cause, ...aboutScoped(id) };
     const writer = new EventWriter(context, id, lineage);
@@ -114,16 +133,6 @@ export class SagaChanges {
         this.#reportFailure(result, occasion);
       },
     };
-  }
-
-  /** Decides a transition. The saga's aggregate is loaded only for a transition that confirms or cancels it. */
-  async #decide(input: SagaInput, before: SagaState, { id, fresh, origin }: Occasion) {
-    const rules = { ...this.#parts.commands.rulesOf(id, this.#parts.context.runtime.clock.now()), origin };
-    const decided = transition(input, before, rules);
-    const subject = decided.conclusion && (await this.#parts.subject?.load(id, fresh));
-    const { cancelledFor } = subject ?? {};
-    if (cancelledFor === undefined) return { decided, subject };
-    return { subject, decided: transition(input, before, { ...rules, cancelledFor }) };
   }
 
   #cancellationsOf(

@@ -114,7 +114,8 @@ export class Committer {
   }
 
   #write(id: string, change: Change, effects: AppendEffects): Promise<void> {
-    const [{ sharedCommits }, step] = [this.#parts.context, this.#toStep(change, effects)];
+    const { sharedCommits } = this.#parts.context;
+    const step = this.#toStep(change, effects);
     // A command that is sent again may have a receipt, which would make a shared commit fail.
     const isNew = change.tasks.length > 0 && change.write.events.length > 0;
     const isFirst = isNew && pendingSteps(change.after.state).every(({ attempt }) => attempt === 1);
@@ -139,7 +140,8 @@ export class Committer {
     const { commands, changes } = this.#parts;
     const { cause, origin, timer, inbox, answerTo } = handling;
     return async (before, fresh) => {
-      const input = await handling.toInput(before.state);
+      const made = handling.toInput(before.state);
+      const input = made instanceof Promise ? await made : made;
       const isOwnAnswer = 'step' in input && commands.isIdOf(answerTo, id, before.state, input.step);
       const change = await changes.prepare(input, before, { id, cause, origin, timer, fresh });
       return { change, inbox: inbox && needsInbox(input, before.state, isOwnAnswer) ? inbox : undefined };

@@ -228,7 +228,15 @@ export class Sagas implements Kin {
       if (all.length === 0) return this.beginnings.counts(envelope, at) ? this.#leftOut.add(envelope) : undefined;
       if (this.#leftOut.mayHave(envelope) && (await this.#leftOut.has(envelope))) return;
     }
-    await this.#handleAll(all, { envelope, at });
+    this.#noteReading(all, envelope);
+    if (!all.every((each) => isTakenAnswer(each, envelope))) await this.#handleAll(all, { envelope, at });
+  }
+
+  #noteReading(all: Addressed[], envelope: Envelope): void {
+    for (const addressed of all) {
+      warnIfUnclear(this.#options.context.runtime.logger, this.definition, addressed, envelope);
+      if ('input' in addressed && 'step' in addressed.input) this.#answeredAt = Date.parse(envelope.time);
+    }
   }
 
   async #handleAll(all: Addressed[], event: ReadEvent): Promise<void> {
@@ -237,7 +245,7 @@ export class Sagas implements Kin {
     const origin = originOf(event);
     const consumer = qualifiedName(this.definition);
     for (const [at, addressed] of all.entries()) {
-      warnIfUnclear(this.#options.context.runtime.logger, this.definition, addressed, envelope);
+      if (isTakenAnswer(addressed, envelope)) continue;
       const inbox = { consumer, messageId: at === 0 ? envelope.id : `${envelope.id}#${at}` };
       if ('start' in addressed) {
         const { id, toInput } = this.#toStart(addressed.start, envelope.tenant);
@@ -254,9 +262,7 @@ export class Sagas implements Kin {
     event: ReadEvent,
     handling: Pick<Handling, 'cause' | 'origin' | 'inbox'>,
   ): Promise<void> {
-    const envelope: Envelope & TakenAttribute = event.envelope;
-    if ('step' in input) this.#answeredAt = Date.parse(envelope.time);
-    if (envelope.taken && 'isAnswer' in input) return;
+    const { envelope } = event;
     if (await this.#missesDeadline(id, rivals ?? [input], envelope)) return;
     const toInput = (saga: SagaState) =>
       (saga.status === 'absent' ? toEarly(this.definition, rivals ?? [input], event) : undefined) ??
@@ -371,4 +377,9 @@ export class Sagas implements Kin {
 
 function refuseUnknown(saga: string): never {
   throw sagaErrors.error('saga-step-unknown', `this process has no saga ${saga}`);
+}
+
+/** Whether the saga has taken an answer already, in the commit that wrote it. */
+function isTakenAnswer(addressed: Addressed, { taken }: Envelope & TakenAttribute): boolean {
+  return taken === true && 'input' in addressed && 'isAnswer' in addressed.input;
 }

@@ -47,7 +47,8 @@ export class WorkerActions implements CommandActions {
     const screened = await this.#service.workers.suspects.screen(this.#watch, due.stored);
     if (!screened) return DONE;
     if (isReplaced(call, screened.receipt)) return reject(due, screened, REPLACED);
-    await admitCall(this.#service, call, screened.receipt);
+    const admitting = admitCall(this.#service, call, screened.receipt);
+    if (admitting) await admitting;
     const admitted = await this.#admitBesideSuspects(due, screened);
     if (call.compensation || due.isHandedOver) return afterBeginning(due, admitted);
     return afterBeginning(due, await this.#noteCall(admitted));

@@ -22,7 +22,7 @@ export function isReplaced({ turn, receiptId }: Call, { begun }: Receipt): boole
  * Holds a worker's call back for the wait after a failure, for another call of its command, and for its turn.
  * @throws OutcomeError that lets the command wait, or ends one that can never succeed
  */
-export async function admitCall(service: WorkerContext, call: Call, receipt: Receipt): Promise<void> {
+export function admitCall(service: WorkerContext, call: Call, receipt: Receipt): Promise<void> | undefined {
   const { turn, time, compensation, lineage } = call;
   const { backoff: recorded, runners } = receipt;
   const { calls } = service.workers;
@@ -31,8 +31,10 @@ export async function admitCall(service: WorkerContext, call: Call, receipt: Rec
   // A service that has paused may still run a call from before.
   if (calls.isRunning(lineage.causationid)) throw waitFor('call', pollMs(service, call));
   if (compensation) checkUndoRunsOnce(call);
-  else if (calls.hasOtherRunner(runners)) await checkNoCallElsewhere(service, call, receipt);
+  else if (calls.hasOtherRunner(runners))
+    return checkNoCallElsewhere(service, call, receipt).then(() => checkTurn(turn, backoff));
   checkTurn(turn, backoff);
+  return undefined;
 }
 
 function checkBackoff(backoff: Backoff, now: number, { liftedAt }: Turn): void {

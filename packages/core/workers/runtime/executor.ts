@@ -54,7 +54,8 @@ async function handle(service: WorkerContext, call: Call): Promise<Ending> {
   } finally {
     // A call that a commit has noted meanwhile must not let a later delivery skip the receipt.
     if (!call.compensation) noted.forget(call.receiptId);
-    await actions.release();
+    const releasing = actions.release();
+    if (releasing) await releasing;
   }
 }
 

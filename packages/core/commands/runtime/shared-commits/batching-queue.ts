@@ -22,11 +22,19 @@ export class BatchingQueue<Item> extends KeyedQueue {
     return super.run(keys, work);
   }
 
+  override acquire(key: string): ReturnType<KeyedQueue['acquire']> {
+    this.#open.delete(key);
+    return super.acquire(key);
+  }
+
   runBatched(key: string, item: Item, { alone, together }: Ways<Item>): Promise<unknown> {
     const open = this.#open.get(key);
     // An item that is handled alone in another's turn keeps its own principal.
     const member = { item, together, alone: open ? AsyncResource.bind(alone) : alone, ...Promise.withResolvers() };
-    if (open) return (open.push(member), member.promise);
+    if (open) {
+      open.push(member);
+      return member.promise;
+    }
     const members = [member];
     void this.run([key], () => this.#handle(key, members));
     this.#open.set(key, members);
@@ -38,7 +46,10 @@ export class BatchingQueue<Item> extends KeyedQueue {
     let mayShare = true;
     for (let [first] = members; first; [first] = members) {
       // After a failed commit each item is handled alone, so that only the one at fault fails.
-      const fail = () => ((mayShare = false), 0);
+      const fail = () => {
+        mayShare = false;
+        return 0;
+      };
       const handled =
         mayShare && members.length > 1 ? await first.together(members.map(({ item }) => item)).catch(fail) : 0;
       if (handled === 0) await first.alone().catch(first.reject);

@@ -52,9 +52,10 @@ export class Draft {
     const held = this.#turns.get(queue)?.get(key);
     if (held) return held as Turn<State>;
     if (queue.isBusy(key) && !(waits && this.#turns.size === 0)) return undefined;
-    const release = await queue.acquire(key);
-    if (this.#isClosed) return void release();
-    this.#releases.push(release);
+    const { ahead, end } = queue.acquire(key);
+    if (ahead) await ahead;
+    if (this.#isClosed) return void end();
+    this.#releases.push(end);
     return this.hold<State>(queue, key, {});
   }
 

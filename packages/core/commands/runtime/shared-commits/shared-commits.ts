@@ -29,6 +29,20 @@ export interface CommitObserver {
   ended?(outcome: 'committed' | 'refused'): void;
 }
 
+/** An event of a step that concerns a saga, and the copy that the saga gets. */
+interface SagaEvent {
+  sender: Sender;
+  event: NewEvent;
+  copy: Envelope;
+}
+
+/** What a receiver has made of a command. Without a step, the command goes to its queue. */
+interface Passed {
+  receiver: Receiver;
+  step: Step | undefined;
+  isInMemory: boolean;
+}
+
 /** A commit takes on no further command once it has this many steps. */
 const MAX_STEPS = 32;
 /**
@@ -84,13 +98,17 @@ export class SharedCommits {
   }
 
   async #share(draft: Draft): Promise<boolean> {
-    const [clock, beganAt] = [this.#clock, this.#clock.elapsed()];
+    const clock = this.#clock;
+    const beganAt = clock.elapsed();
     let isCommitted = false;
     try {
       await new Promise<void>((resolve) => {
         const cancel = clock.after(DECIDE_WITHIN_MS, resolve);
         // A step that throws does so again when its message is delivered, and is reported then.
-        const end = () => (cancel(), resolve());
+        const end = () => {
+          cancel();
+          resolve();
+        };
         this.#follow(draft).then(end, end);
       });
       draft.stop();
@@ -110,62 +128,75 @@ export class SharedCommits {
   async #follow(draft: Draft): Promise<void> {
     let mayTake = true;
     for (const step of draft.steps) {
-      mayTake &&= await this.#takeAnswers(step, draft);
+      const answers = mayTake ? this.#findAnswers(step) : [];
+      if (answers.length > 0) mayTake = await this.#takeAnswers(answers, draft);
       if (step.effects.tasks?.length) await this.#passCommands(step, draft);
-      await this.#startSagas(step, draft);
+      for (const { sender, copy } of this.#findStarts(step)) {
+        const start = await sender.prepare(copy, draft, 'start');
+        if (start) this.#add(draft, start);
+      }
     }
   }
 
   /** Only the first event of a stream starts a saga here, since a saga must see the events of a stream in their order. */
-  async #startSagas({ writes }: Step, draft: Draft): Promise<void> {
-    for (const { stream, expected, events } of writes)
-      for (const sender of expected === 0 ? this.#senders.values() : []) {
-        if (!events[0] || !sender.startsOn?.(events[0])) continue;
-        const step = await sender.prepare(
-          copyMessage({ ...events[0], subject: stream, streamversion: 1 }),
-          draft,
-          'start',
-        );
-        if (step) this.#add(draft, step);
-      }
+  #findStarts({ writes }: Step): SagaEvent[] {
+    const starts: SagaEvent[] = [];
+    for (const {
+      stream,
+      expected,
+      events: [event],
+    } of writes) {
+      if (expected !== 0 || !event) continue;
+      for (const sender of this.#senders.values())
+        if (sender.startsOn?.(event))
+          starts.push({ sender, event, copy: copyMessage({ ...event, subject: stream, streamversion: 1 }) });
+    }
+    return starts;
   }
 
-  /** Lets sagas take the answers among a step's events. @returns false if one is left to the log, and so all later ones are */
-  async #takeAnswers({ writes }: Step, draft: Draft): Promise<boolean> {
+  #findAnswers({ writes }: Step): SagaEvent[] {
+    const answers: SagaEvent[] = [];
     for (const { stream, events } of writes)
       for (const event of events) {
         const sender = this.#senderOf(event.causationid);
         if (!sender) continue;
-        const answer = copyMessage({ ...event, subject: stream });
-        if (!sender.concerns(answer)) continue;
-        const step = await sender.prepare(answer, draft);
-        if (!step || !this.#add(draft, step, event)) return false;
+        const copy = copyMessage({ ...event, subject: stream });
+        if (sender.concerns(copy)) answers.push({ sender, event, copy });
       }
+    return answers;
+  }
+
+  /** Lets sagas take their answers. @returns false if one is left to the log, and so all later ones are */
+  async #takeAnswers(answers: SagaEvent[], draft: Draft): Promise<boolean> {
+    for (const { sender, event, copy } of answers) {
+      const step = await sender.prepare(copy, draft);
+      if (!step || !this.#add(draft, step, event)) return false;
+    }
     return true;
   }
 
   /** Passes a step's commands to their receivers. Once a command is left to its queue, so are the later ones of that queue. */
-  async #passCommands({ effects: { tasks = [] }, resendsSoon }: Step, draft: Draft): Promise<void> {
-    for (const task of tasks) {
-      const receiver = this.#senderOf(task.envelope.id) && this.#receivers.get(task.routingKey);
-      if (!receiver || draft.steps.length >= MAX_STEPS || draft.queued.has(task.routingKey)) continue;
-      if (!(await this.#pass(task, receiver, draft, resendsSoon))) draft.queued.add(task.routingKey);
+  async #passCommands(sending: Step, draft: Draft): Promise<void> {
+    for (const task of sending.effects.tasks ?? []) {
+      const receiver = this.#findReceiver(task, draft);
+      if (!receiver) continue;
+      // A command that is only in memory dies with its process. So its saga must be about to send it again.
+      const isInMemory = this.scope === 'service' && !receiver.answers;
+      const mayPass = !isInMemory || sending.resendsSoon?.(task.envelope.id);
+      const step = mayPass ? await receiver.prepare(copyMessage(task.envelope), draft) : undefined;
+      this.#notePassed(draft, task, { receiver, step, isInMemory });
     }
   }
 
-  /** A command that is only in memory dies with its process. So its saga must be about to send it again. */
-  async #pass(
-    task: OutgoingTask,
-    receiver: Receiver,
-    draft: Draft,
-    resendsSoon: Step['resendsSoon'],
-  ): Promise<boolean> {
-    const isInMemory = this.scope === 'service' && !receiver.answers;
-    if (isInMemory && !resendsSoon?.(task.envelope.id)) return false;
-    const step = await receiver.prepare(copyMessage(task.envelope), draft);
-    if (!step || !this.#add(draft, step, receiver.answers ? task : undefined)) return false;
-    if (isInMemory) draft.handedOver.add(task);
-    return true;
+  #findReceiver({ envelope, routingKey }: OutgoingTask, draft: Draft): Receiver | undefined {
+    if (!this.#senderOf(envelope.id) || draft.steps.length >= MAX_STEPS || draft.queued.has(routingKey))
+      return undefined;
+    return this.#receivers.get(routingKey);
+  }
+
+  #notePassed(draft: Draft, task: OutgoingTask, { receiver, step, isInMemory }: Passed): void {
+    if (!step || !this.#add(draft, step, receiver.answers ? task : undefined)) draft.queued.add(task.routingKey);
+    else if (isInMemory) draft.handedOver.add(task);
   }
 
   #senderOf(commandId: string): Sender | undefined {
