@@ -125,10 +125,14 @@ declare module 'tradewind/chassis/keyed-queue.ts' {
    */
   export class KeyedQueue {
     #private;
+    /** The work never begins before this call has returned. */
     run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
     isBusy(key: string): boolean;
-    /** Waits for the turn of a key. @returns the function that ends the turn */
-    acquire(key: string): Promise<() => void>;
+    /** Joins the line of a key. @returns the function that ends the turn, and what to wait for if the key is busy */
+    acquire(key: string): {
+      ahead: Promise<void> | undefined;
+      end: () => void;
+    };
     /** Resolves when the currently queued tasks of these keys have ended. */
     settled(keys: readonly string[]): Promise<void>;
   }

@@ -51,7 +51,7 @@ export class Draft {
     if (this.#isClosed) return undefined;
     const held = this.#turns.get(queue)?.get(key);
     if (held) return held as Turn<State>;
-    if (queue.isBusy(key) && !(waits && this.#turns.size === 0)) return undefined;
+    if (queue.isBusy(key) && !this.#mayWait(waits)) return undefined;
     const { ahead, end } = queue.acquire(key);
     if (ahead) await ahead;
     if (this.#isClosed) return void end();
@@ -93,6 +93,10 @@ export class Draft {
   release(): void {
     this.stop();
     for (const release of this.#releases.splice(0)) release();
+  }
+
+  #mayWait(isWilling: boolean): boolean {
+    return isWilling && this.#turns.size === 0;
   }
 
   #joinWrite({ writes }: JoinedAppend, write: StreamWrite): void {
