@@ -1,6 +1,7 @@
 import type { Mutant } from './search/mutant.ts';
 
 const system = 'test/systems/kiosk/system.ts';
+const wallet = 'test/systems/wallet/system.ts';
 
 /** Planted bugs that take out what a saga does by default. */
 export const defaultBugs: Mutant[] = [
@@ -27,5 +28,35 @@ export const defaultBugs: Mutant[] = [
         replace: 'false',
       },
     ],
+  },
+  {
+    name: 'overtaking-event-dropped',
+    description: 'an event that is read before the event that starts its saga is not kept',
+    system: wallet,
+    patches: [
+      {
+        file: 'packages/core/sagas/runtime/early-events.ts',
+        find: 'const beforeStart = {',
+        replace: 'if (!mayPrecede) return undefined;\n  const beforeStart = {',
+      },
+    ],
+  },
+  {
+    name: 'undo-without-its-data',
+    description: "an undo gets the saga's input, and not the data that its step was sent with",
+    system: wallet,
+    patches: [
+      {
+        file: 'packages/core/sagas/runtime/sent-data.ts',
+        find: 'if (isUndo) return this.#ofUndo(step, saga, pending, sent);',
+        replace: 'if (isUndo) return this.#straightFromInput(step, saga, pending.step);',
+      },
+    ],
+  },
+  {
+    name: 'owner-unchecked',
+    description: "an aggregate takes the step of another customer's saga",
+    system: wallet,
+    patches: [{ file: 'packages/core/commands/owner.ts', find: "found !== '' && found !== id", replace: 'false' }],
   },
 ];

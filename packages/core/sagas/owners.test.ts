@@ -113,6 +113,10 @@ describe("a customer's saga", () => {
     expect(bed.happened('bank').includes('taken')).toBe(reaches);
   });
 
+  test('is refused if an event starts it without a function that makes its input', () => {
+    expect(() => begin.startOn(bank.Opened, undefined as never)).toThrow('startOn of the saga order needs an event');
+  });
+
   test('a reaction is refused unless it says whose account it may reach', () => {
     const services = [guarded, service(orders, [on(bank.Opened).send(bank.Take)])];
     expect(() => assembleSystem(system('shop', { services }), services)).toThrow(

@@ -320,6 +320,10 @@ export class Saga<
   }
 
   #withTrigger(trigger: Trigger): this {
+    if (typeof trigger.read !== 'function')
+      refuseDeclaration(
+        `${trigger.type}On of the saga ${this.name} needs an event, and then a function that reads its data`,
+      );
     return new Saga({ ...this.definition, triggers: [...this.definition.triggers, trigger] }) as this;
   }
 }
