@@ -5,6 +5,11 @@ import type { Withdrawal } from './withdrawal.ts';
 /** A message embedded in another message, in the version in which it was written. */
 export const wireMessage = z.object({ type: z.string(), data: z.unknown() });
 
+export const ownerSchema = z.object({ field: z.string(), id: z.string() });
+
+/** The customer for whom a saga acts, and the field in which an aggregate names its owner. */
+export type Owner = z.infer<typeof ownerSchema>;
+
 /** The events that the runtime stores about a command. Their `causationid` is the command's id. */
 export const { CommandAnswered, CommandKept } = contract('engine', {
   events: {

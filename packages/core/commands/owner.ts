@@ -2,12 +2,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { CommandType, Named } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
-
-/** The customer for whom a saga acts, and the field in which an aggregate names its owner. */
-export interface Owner {
-  field: string;
-  id: string;
-}
+import type { Owner } from './engine-events.ts';
 
 /** The options by which a step or a reaction says whose aggregate its command may reach. */
 export interface Reach {

@@ -10,7 +10,7 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
-import type { Owner } from '../commands/owner.ts';
+import type { Owner } from '../commands/engine-events.ts';
 import { ID_RULE, isStreamId, toStreamId } from '../parts/stream-id.ts';
 import { isolate } from '../state/isolation.ts';
 import { ValueTaken } from '../unique/rule.ts';

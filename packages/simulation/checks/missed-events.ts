@@ -71,9 +71,14 @@ export function checkWait(durable: SystemMemory, wait: Wait, until: number): Bre
 /** No deadline waits for an event that only the database of another service has. */
 function couldBeRead(durable: SystemMemory, definition: SagaDefinition, { id, source }: Envelope, by: number): boolean {
   if (source === sourceOf(definition.contract.service)) return true;
+  return listPublished(durable, definition).some(({ at, event }) => at <= by && event.id === id);
+}
+
+/** Lists the records of the topics that a saga reads, each with the time at which the log has got it. */
+export function listPublished(durable: SystemMemory, definition: SagaDefinition): { at: number; event: Envelope }[] {
   return topicsOfEvents(eventsReadBy(definition))
     .flatMap((topic) => durable.log.topics.get(topic)?.partitions ?? [])
-    .some(({ records }) => records.some(({ at, line }) => at <= by && decodeMessage(line).envelope.id === id));
+    .flatMap(({ records }) => records.map(({ at, line }) => ({ at, event: decodeMessage(line).envelope })));
 }
 
 /** Returns the event that has started a saga, or else the start itself. */

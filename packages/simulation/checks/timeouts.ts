@@ -1,20 +1,17 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { SagaDefinition } from '@tradewind/core/sagas/definition.ts';
 import { baseOf } from '@tradewind/core/sagas/domain/instance.ts';
-import { eventsReadBy } from '@tradewind/core/sagas/needs.ts';
 import { SagaInputs } from '@tradewind/core/sagas/runtime/inputs.ts';
 import type { AwaitedStep, TimerData } from '@tradewind/core/sagas/timer.ts';
 import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
-import { decodeMessage } from '@tradewind/log/message.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Breach } from './breach.ts';
 import { findSaga } from './find-saga.ts';
-import { checkWait, readInputsFor } from './missed-events.ts';
+import { checkWait, listPublished, readInputsFor } from './missed-events.ts';
 
 type Append = Parameters<EventStore['append']>;
 
@@ -101,9 +98,7 @@ export class TimeoutWatch {
   #hasAnswerInTime({ service, definition, id }: Timeout, { step, commandId, dueAt = -Infinity }: AwaitedStep): boolean {
     const { durable } = this.#simulation;
     const own = durable.of(service).store.events;
-    const published = topicsOfEvents(eventsReadBy(definition))
-      .flatMap((topic) => durable.log.topics.get(topic)?.partitions ?? [])
-      .flatMap(({ records }) => records.map(({ at, line }) => ({ at, event: decodeMessage(line).envelope })));
+    const published = listPublished(durable, definition);
     const begunAt = this.#begunAt.get(commandId) ?? Infinity;
     const isUsed = (event: Envelope) => own.some((each) => each.event.causationid === event.id);
     const inputs = new SagaInputs(definition);

@@ -67,7 +67,8 @@ export function logLevel(program: Command, context: CommandContext): void {
       });
       const levels = answers.flat().filter((each) => service === undefined || each.service === service);
       if (levels.length > 0) writeResult(context, json, levels, () => formatLevels(levels));
-      else if (failures.length === 0) throw new UserError(`no process has a service ${service}`);
+      else if (failures.length === 0)
+        throw new UserError(service === undefined ? 'no process is running' : `no process has a service ${service}`);
       if (failures.length > 0) throw new UserError(failures.join('; '));
     });
 }

@@ -1,6 +1,6 @@
 import { contract, type EventIn } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
-import { wireMessage } from '../../commands/engine-events.ts';
+import { ownerSchema, wireMessage } from '../../commands/engine-events.ts';
 
 const step = z.string();
 const stages = z.array(z.array(step));
@@ -48,8 +48,6 @@ const byHandSchema = z
 
 /** Who has ended a step by hand, and why. */
 export type ByHand = z.infer<typeof byHandSchema>;
-
-const ownerSchema = z.object({ field: z.string(), id: z.string() });
 
 const placeSchema = z.object({ stream: z.string(), version: z.int() });
 

@@ -1,5 +1,5 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
-import type { Owner } from '../../commands/owner.ts';
+import type { Owner } from '../../commands/engine-events.ts';
 import type { ByHand, Decision, EarlyEvent, Parent, Place, Plan } from './events.ts';
 import type { Cancellation, DoneStep, PendingStep, Underway } from './state.ts';
 

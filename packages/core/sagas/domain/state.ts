@@ -1,5 +1,5 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
-import type { Owner } from '../../commands/owner.ts';
+import type { Owner } from '../../commands/engine-events.ts';
 import type { ByHand, Decision, EarlyEvent, FlowEvent, Parent, Plan, EngineEvent, Sent } from './events.ts';
 import { compensationStages, firstStages, needsDecision, PARENT_STEP, runningOf, stagesAfter } from './flow.ts';
 import { baseOf, positionOf, suffixOf, withoutItem } from './instance.ts';

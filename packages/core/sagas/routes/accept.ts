@@ -2,7 +2,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { IdempotencyKey, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
-import type { Owner } from '../../commands/owner.ts';
+import type { Owner } from '../../commands/engine-events.ts';
 import { encodeWrite } from '../../http/write-token.ts';
 import type { PartContext } from '../../parts/part.ts';
 import type { SagaState } from '../domain/state.ts';

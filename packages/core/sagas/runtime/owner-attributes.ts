@@ -1,5 +1,6 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { toOwnerAttributes, type Owner, type OwnerAttributes } from '../../commands/owner.ts';
+import type { Owner } from '../../commands/engine-events.ts';
+import { toOwnerAttributes, type OwnerAttributes } from '../../commands/owner.ts';
 import type { CommandStep } from '../definition.ts';
 import { chooserOf } from '../step-flow.ts';
 

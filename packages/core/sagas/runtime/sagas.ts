@@ -5,7 +5,7 @@ import { parseData, toWritten } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import type { TakenAttribute } from '../../commands/engine-events.ts';
-import type { Owner } from '../../commands/owner.ts';
+import type { Owner } from '../../commands/engine-events.ts';
 import type { Sender } from '../../commands/runtime/shared-commits/shared-commits.ts';
 import { causedUntil } from '../../parts/event-times.ts';
 import type { PartContext } from '../../parts/part.ts';

@@ -1,4 +1,3 @@
-import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { FREE_LANE, type Backlogs, type ClaimedRow, type NewRow } from '@tradewind/event-store/backlog.ts';
@@ -13,21 +12,11 @@ import { isSentOnce } from '../senders.ts';
 import { CallWatch } from './call-watch.ts';
 import { Holder } from './holder.ts';
 import { rekey } from './rekey.ts';
-import {
-  decideFate,
-  isRetryLane,
-  keyOf,
-  notesOf,
-  toNewRow,
-  waitForTurn,
-  type Fate,
-  type Notes,
-  type Wait,
-} from './rows.ts';
+import { decideFate, keyOf, notesOf, toNewRow, waitForTurn, type Notes } from './rows.ts';
+import { settleRow, type RowOwner } from './settle-row.ts';
 import { CallSlots } from './slots.ts';
 import { isClosed } from './state.ts';
 import { StreamEntrance } from './stream-entrance.ts';
-import { findStreamPlace } from './stream-place.ts';
 import type { Place, PlacedTask, Retry, Turn, TurnDelivery } from './turn.ts';
 
 // This file is the way of a command through its backlog, from top to bottom. The README beside it has the outline.
@@ -39,12 +28,8 @@ const OVERTAKES_BY_MS = 250;
 const POLL_MS = 1_000;
 /** A longer id would not fit into an index. */
 const MAX_ID_LENGTH = 512;
-/** In a worker with keys, so many retries of a command are no probes. A key's brief failure then waits for no key that is dead. */
-const EARLY_RETRIES = 3;
-const RUNS_LATE = 'later commands of its key go on, so a redrive runs it late';
 const DONE = { type: 'done' } as const;
 
-type Handled = { turn: Turn; row?: ClaimedRow };
 type Handle = (delivery: TurnDelivery) => Promise<DeliveryOutcome>;
 
 /** What a worker declares about the commands that wait for it. */
@@ -72,6 +57,7 @@ export class Backlog {
   readonly #queue: string;
   readonly #ports: BacklogPorts;
   readonly #holder: Holder;
+  readonly #owner: RowOwner;
   readonly #calls: CallWatch;
   readonly #running = new Set<Promise<unknown>>();
   #slots: CallSlots | undefined;
@@ -83,6 +69,7 @@ export class Backlog {
     this.#ports = ports;
     const { limits = {}, keying, place } = policy;
     this.#holder = new Holder({ queue, limits, keying, drawsTokens: place !== undefined, ...ports });
+    this.#owner = { queue, holder: this.#holder, hasKeys: limits.each !== undefined, keying, ...ports };
     this.#calls = new CallWatch(queue, this.#holder, ports.runtime);
   }
 
@@ -156,7 +143,8 @@ export class Backlog {
 
   /** The release that has started last decides the keys. A canary may be taken back, so it decides nothing. */
   #checkKeysOnce(signal: AbortSignal): void {
-    const [holder, { keying }, { store, runtime, isCanary }] = [this.#holder, this.policy, this.#ports];
+    const { holder, keying, runtime, isCanary } = this.#owner;
+    const { store } = this.#ports;
     if (this.#hasCheckedKeys || !holder.state) return;
     this.#hasCheckedKeys = true;
     const isUnfinished = keying !== holder.state.keying || holder.state.rekeyingUntil !== undefined;
@@ -191,12 +179,16 @@ export class Backlog {
     const { promise, resolve } = Promise.withResolvers<DeliveryOutcome>();
     let adopting: Promise<boolean> | undefined;
     const cancel = this.#ports.runtime.clock.after(LONG_CALL_MS, () => {
-      adopting = this.#adopt(delivery, abort, outcome).then((isAdopted) => (isAdopted && resolve(DONE), isAdopted));
+      adopting = this.#adopt(delivery, abort, outcome).then((isAdopted) => {
+        if (isAdopted) resolve(DONE);
+        return isAdopted;
+      });
     });
     const end = async (ended: DeliveryOutcome) => {
       cancel();
       slots.give();
-      if (adopting && (await adopting)) await this.#settle(delivery, ended, notesOf(delivery), { turn });
+      if (adopting && (await adopting))
+        await settleRow(this.#owner, { delivery, outcome: ended, notes: notesOf(delivery), turn });
       else resolve(ended.type === 'done' ? ended : this.#keep(delivery, turn, ended));
     };
     this.#track(outcome.then(end));
@@ -221,7 +213,8 @@ export class Backlog {
 
   /** The row of a long call stands in for its message, and is held by this process from the start. @returns false if the call ends first */
   async #adopt(delivery: Delivery, onLost: () => void, call: Promise<unknown>): Promise<boolean> {
-    const [row, ended] = [toNewRow(delivery, undefined, waitForTurn(notesOf(delivery))), new AbortController()];
+    const row = toNewRow(delivery, undefined, waitForTurn(notesOf(delivery)));
+    const ended = new AbortController();
     void call.then(() => ended.abort());
     this.#holder.lease.take(row.id, { onLost });
     for (; !ended.signal.aborted; await this.#ports.runtime.clock.sleep(LONG_CALL_MS, ended.signal))
@@ -242,7 +235,8 @@ export class Backlog {
 
   /** 4. The holder has claimed a row. It is delivered like a message, unless it only waits for the broker to take its dead letter. */
   async #runRow(row: ClaimedRow, slots: CallSlots, handle: Handle): Promise<void> {
-    const [{ id, task, redelivered, lane, waitsFor }, notes] = [row, row.notes as Notes];
+    const { id, task, redelivered, lane, waitsFor } = row;
+    const notes = row.notes as Notes;
     const delivery = { ...task, queue: this.#queue, redelivered, ...attemptsOf(notes) };
     const type = lane !== FREE_LANE ? 'claimed' : waitsFor === 'replaced' ? waitsFor : 'recheck';
     const call = {
@@ -259,56 +253,8 @@ export class Backlog {
     );
     const outcome = await called.outcome;
     slots.give();
-    await this.#settle(delivery, outcome, notes, { turn: called.turn, row });
-  }
-
-  /** Returns the place that the handler has found for a row, unless the row has it already. */
-  #findNewPlace({ task, key, inOrder }: ClaimedRow, place: Place | undefined): Place | undefined {
-    const decides = this.policy.keying === this.#holder.state?.keying;
-    return place && decides && (keyOf(task.envelope, place) !== key || place.inOrder !== inOrder) ? place : undefined;
-  }
-
-  /** 5. The row is deleted, waits again, or becomes a dead letter. */
-  async #settle(delivery: Delivery, outcome: DeliveryOutcome, notes: Notes, { turn, row }: Handled): Promise<void> {
-    const [{ runtime, isCanary }, { id }] = [this.#ports, delivery.envelope];
-    // A call that outlasts its consumer keeps its row, until it returns or the lease ends with its process.
-    if (turn.runsOn) return void turn.runsOn.then(() => this.#holder.release(id));
-    const newPlace = row && this.#findNewPlace(row, turn.place);
-    const given =
-      isCanary && outcome.type !== 'done' ? ({ ...outcome, type: 'retry', uncounted: true } as const) : outcome;
-    const fate = decideFate(given, notes, runtime, row);
-    const wait = fate.type === 'dead' ? await this.#bury(delivery, fate, notes, row?.inOrder) : fate;
-    if (wait.type === 'done') return this.#holder.settle(id, { remove: [id] });
-    if (newPlace) return this.#holder.settle(id, { remove: [id], replace: [toNewRow(delivery, newPlace, wait)] });
-    const { waitMs, waitsFor } = wait;
-    this.#holder.settle(id, { putBack: [{ id, lane: this.#laneOf(wait), waitMs, waitsFor, notes: wait.notes }] });
-  }
-
-  /** An early retry waits in the lane of new commands, which pass while a provider is probed. */
-  #laneOf({ lane, notes }: Wait): number {
-    const isEarly = this.policy.limits?.each !== undefined && notes.retries <= EARLY_RETRIES;
-    return isEarly && isRetryLane(lane) ? waitForTurn(notes).lane : lane;
-  }
-
-  async #bury(
-    { exchange, routingKey, envelope }: Delivery,
-    { reason, attempts }: Extract<Fate, { type: 'dead' }>,
-    notes: Notes,
-    inOrder = false,
-  ): Promise<Wait | typeof DONE> {
-    const late: BacklogAttributes = { late: true };
-    const told =
-      inOrder || findStreamPlace(envelope)?.isSerial
-        ? { envelope: { ...envelope, ...late }, reason: `${reason}\n(${RUNS_LATE})` }
-        : { envelope, reason };
-    try {
-      await this.#ports.tasks.addDeadLetter(this.#queue, { exchange, routingKey, attempts, ...told });
-      return DONE;
-    } catch (err) {
-      this.#ports.runtime.logger.info({ err, ...messageFields(envelope) }, 'a dead letter waits for its queue');
-      const dead = { reason, attempts };
-      return { type: 'wait', lane: FREE_LANE, waitMs: POLL_MS, waitsFor: 'server', notes: { ...notes, dead } };
-    }
+    // 5. The row is deleted, waits again, or becomes a dead letter.
+    await settleRow(this.#owner, { delivery, outcome, notes, turn: called.turn, row });
   }
 
   #track(work: Promise<unknown>): void {
