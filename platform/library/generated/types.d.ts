@@ -1531,6 +1531,12 @@ declare module 'tradewind/internal/core/commands/engine-events.ts' {
     type: z.ZodString;
     data: z.ZodUnknown;
   }, z.core.$strip>;
+  export const ownerSchema: z.ZodObject<{
+    field: z.ZodString;
+    id: z.ZodString;
+  }, z.core.$strip>;
+  /** The customer for whom a saga acts, and the field in which an aggregate names its owner. */
+  export type Owner = z.infer<typeof ownerSchema>;
   /** The extension attribute of an answer that its saga has taken in the answer's own commit. */
   export interface TakenAttribute {
     taken?: boolean;
@@ -1633,14 +1639,6 @@ declare module 'tradewind/internal/core/commands/handling.ts' {
     replaces?: string | undefined;
   }
   export {};
-}
-
-declare module 'tradewind/internal/core/commands/owner.ts' {
-  /** The customer for whom a saga acts, and the field in which an aggregate names its owner. */
-  export interface Owner {
-    field: string;
-    id: string;
-  }
 }
 
 declare module 'tradewind/internal/core/commands/runtime/backlog/backlog.ts' {
@@ -4148,7 +4146,7 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Owner } from 'tradewind/internal/core/commands/owner.ts';
+  import type { Owner } from 'tradewind/internal/core/commands/engine-events.ts';
   import type { ByHand, Decision, EarlyEvent, Parent, Place, Plan } from 'tradewind/internal/core/sagas/domain/events.ts';
   import type { Cancellation, DoneStep, PendingStep, Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
@@ -4265,7 +4263,7 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
 
 declare module 'tradewind/internal/core/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Owner } from 'tradewind/internal/core/commands/owner.ts';
+  import type { Owner } from 'tradewind/internal/core/commands/engine-events.ts';
   import type { ByHand, Decision, EarlyEvent, Parent, Plan, Sent } from 'tradewind/internal/core/sagas/domain/events.ts';
   /**
    * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
@@ -4739,7 +4737,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { type Timer } from 'tradewind/event-store/port.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { TakenAttribute } from 'tradewind/internal/core/commands/engine-events.ts';
-  import type { Owner } from 'tradewind/internal/core/commands/owner.ts';
+  import type { Owner } from 'tradewind/internal/core/commands/engine-events.ts';
   import type { Sender } from 'tradewind/internal/core/commands/runtime/shared-commits/shared-commits.ts';
   import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
   import { LeftOutEvents } from 'tradewind/internal/core/parts/runtime/left-out.ts';
