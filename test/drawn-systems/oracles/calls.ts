@@ -65,7 +65,13 @@ function needsEvent({ design }: Observed, worker: Worker, { data, tenant, undoes
   const steps = partsOf(design, 'saga').flatMap((saga) => flatten(saga.steps));
   const mayStay = steps.some((step) => step.kind === 'send' && step.to === worker.name && step.effect === 'mayStay');
   const hasEvent = ['Did', 'Denied'].includes(answerTo(design, { to: worker.name, tenant, data }));
-  return undoes !== undefined || (hasEvent && !mayStay && !worker.limits?.each?.keepsLatest);
+  return undoes !== undefined || (hasEvent && !mayStay && !mayBeReplaced(design, worker, data.path));
+}
+
+/** A later command of its key may replace a command that waits, and so may a later tick of its schedule. */
+function mayBeReplaced(design: Observed['design'], worker: Worker, path: string): boolean {
+  const isLatestTick = partsOf(design, 'schedule').some(({ name, missed }) => name === path && missed !== 'all');
+  return isLatestTick || worker.limits?.each?.keepsLatest === true;
 }
 
 /** @param undone the calls of the step, if the command is an undo. */
