@@ -142,6 +142,11 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     },
   ],
   [
+    'a service cannot count its sagas',
+    { ...busy, [`metrics_source_readable{${ofPod('orders')}, source="sagas"}`]: meanwhile(1, 0) },
+    { '12m': [], '26m': ['TradewindFiguresMissing warning'], '44m': [] },
+  ],
+  [
     'one request in ten fails',
     { ...busy, [requests(500)]: growingMeanwhile(0, 120) },
     {

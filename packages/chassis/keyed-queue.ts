@@ -13,7 +13,7 @@ export class KeyedQueue {
   /** The last turn in the line of each key. */
   readonly #tails = new Map<string, Turn>();
 
-  /** The work never begins before this call has returned. */
+  /** The work never begins before this call has returned. The caller must handle a rejection, since nothing else reports it. */
   run<T>(keys: string[], work: () => Promise<T>): Promise<T> {
     const ahead = this.settled(keys);
     const end = this.#join(keys);

@@ -1,4 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import { watchGaugeSource } from '@tradewind/chassis/gauge-source.ts';
 import { shareRead } from '@tradewind/chassis/share-read.ts';
 import { registerTallied } from '@tradewind/chassis/tallied-metrics.ts';
 import { Gauge, type Registry } from 'prom-client';
@@ -41,6 +42,10 @@ function register(metrics: Registry) {
     SubscribeOptions,
     { group: string; readLag: () => Promise<GroupLag[] | undefined>; reading: Subscription }
   >();
+  watchGaugeSource(metrics, 'log', async () => {
+    const lags = await Promise.all([...consumers.values()].map(({ readLag }) => readLag()));
+    return lags.includes(undefined) ? undefined : lags;
+  });
   const labelNames = ['group', 'topic'];
   const registers = [metrics];
   new Gauge({

@@ -1,5 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { shareRead } from '@tradewind/chassis/share-read.ts';
+import { readForGauges } from '@tradewind/chassis/gauge-source.ts';
 import { registerTallied, type Tally } from '@tradewind/chassis/tallied-metrics.ts';
 import { Gauge, type Registry } from 'prom-client';
 import type { DeliveryOutcome, QueueSpec, Tasks } from './port.ts';
@@ -10,7 +10,7 @@ export function registerQueueMetrics(
   { tasks, clock, metrics }: { tasks: Pick<Tasks, 'depths'>; clock: Clock; metrics: Registry },
 ): void {
   const names = new Set(queues.map(({ name }) => name));
-  const read = shareRead(clock, () => tasks.depths());
+  const read = readForGauges({ clock, metrics }, 'queues', () => tasks.depths());
   new Gauge({
     name: 'tasks_messages',
     help: 'Messages in a work queue: ready, with a consumer (unsettled), waiting to be tried again, or dead.',

@@ -20,6 +20,11 @@
   for: 10m
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.service }}" }} cannot compare its database with its log" }
+- alert: TradewindFiguresMissing
+  expr: max by (service, source) (metrics_source_readable{ {{- $here }}}) == 0
+  for: 5m
+  labels: { severity: warning }
+  annotations: { summary: "No process of {{ "{{ $labels.service }}" }} can read its figures of {{ "{{ $labels.source }}" }}, so their alerts are blind" }
 - alert: TradewindRequestsFail
   expr: >-
     sum(rate(http_requests_total{ {{- $here }}, service="gateway", status=~"5.."}[5m])) / sum(rate(http_requests_total{ {{- $here }}, service="gateway"}[5m])) > 0.01

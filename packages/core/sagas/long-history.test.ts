@@ -99,10 +99,11 @@ test('scrapes keep the gauges of sagas while timers are slow to count, and count
     },
   );
   await mail(pod, 'slow');
-  counts = 0;
   const scrape = async () => /^sagas_in_progress.* (\d+)$/m.exec(await pod.metrics.metrics())?.[1];
   for (let n = 0; n < 10; n += 1) await scrape().then(() => bed.clock.sleep(15_000));
-  expect({ open: await scrape(), counts }).toEqual({ open: '1', counts: 3 });
+  counts = 0;
+  for (let n = 0; n < 8; n += 1) await scrape().then(() => bed.clock.sleep(15_000));
+  expect({ open: await scrape(), counts }).toEqual({ open: '1', counts: 0 });
   await mail(pod, 'later');
   for (let n = 0; n < 10; n += 1) await scrape().then(() => bed.clock.sleep(15_000));
   expect(await scrape()).toBe('2');

@@ -1,5 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { shareRead } from '@tradewind/chassis/share-read.ts';
+import { readForGauges } from '@tradewind/chassis/gauge-source.ts';
 import { TracedHistogram } from '@tradewind/chassis/traced-histogram.ts';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { Staleness } from './consumer/staleness.ts';
@@ -17,6 +17,7 @@ interface Built {
 /** The metrics of all views of a process. Lag and parked records are those of each view's consumer group. */
 export class ViewMetrics {
   readonly #clock: ServiceRuntime['clock'];
+  readonly #registry: Registry;
   readonly #events: Counter;
   readonly #waits: Counter;
   readonly #waitSeconds: TracedHistogram<string>;
@@ -26,6 +27,7 @@ export class ViewMetrics {
 
   constructor({ metrics, clock }: ServiceRuntime) {
     this.#clock = clock;
+    this.#registry = metrics;
     this.#events = new Counter({
       name: 'view_events_total',
       help: 'Records that the live generation of a view took: applied, skipped without a handler, or a duplicate.',
@@ -75,7 +77,7 @@ export class ViewMetrics {
   }
 
   add(view: string, read: () => Promise<Built>): void {
-    this.#generations.set(view, shareRead(this.#clock, read));
+    this.#generations.set(view, readForGauges({ clock: this.#clock, metrics: this.#registry }, 'views', read));
     for (const outcome of ['applied', 'skipped', 'duplicate']) this.#events.inc({ view, outcome }, 0);
     for (const outcome of ['arrived', 'behind']) this.#waits.inc({ view, outcome }, 0);
     this.#waitSeconds.zero({ view });
@@ -107,6 +109,7 @@ export class ViewMetrics {
       registers: [registry],
       async collect() {
         const read = await Promise.all([...views].map(async ([view, load]) => ({ view, is: await load() })));
+        this.reset();
         for (const { view, is } of read) if (is) this.set({ view }, of(is));
       },
     });

@@ -1,5 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { shareRead } from '@tradewind/chassis/share-read.ts';
+import { readForGauges } from '@tradewind/chassis/gauge-source.ts';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { OutboxLane, Outbox } from '../outbox.ts';
 
@@ -39,7 +39,10 @@ export function relayMetrics({
     'outbox_takeovers_total',
     'How often this process began to publish a lane for all replicas.',
   );
-  const backlogs = lanes.map((lane) => ({ lane, read: shareRead(clock, () => outbox.backlog(lane)) }));
+  const backlogs = lanes.map((lane) => ({
+    lane,
+    read: readForGauges({ clock, metrics }, 'outbox', () => outbox.backlog(lane)),
+  }));
   const gauge = (name: string, help: string, valueOf: (backlog: { rows: number; oldestMs: number }) => number) =>
     new Gauge({
       name,
@@ -51,6 +54,7 @@ export function relayMetrics({
           backlogs.map(async ({ lane, read }) => {
             const backlog = await read();
             if (backlog) this.set({ lane }, valueOf(backlog));
+            else this.remove({ lane });
           }),
         );
       },

@@ -1,9 +1,10 @@
+import { readForGauges } from '@tradewind/chassis/gauge-source.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
-import { Gauge, type Registry } from 'prom-client';
+import { Gauge } from 'prom-client';
 import { z } from 'zod';
 import type { CreatedPart } from '../../parts/part.ts';
 import type { DeclaredService } from '../../services/service.ts';
@@ -22,7 +23,7 @@ export function createRetention(
   if (!retention || !needs.store || !store) return {};
   const readClock = async () => (await store.readClock?.()) ?? runtime.clock.now();
   const readGrace = async () => asOf((await graceLevel.read(store)).data, await readClock());
-  registerGauges(runtime.metrics, async () => {
+  registerGauges(runtime, async () => {
     const { inForce, pending } = await readGrace();
     return { pending, overdueMs: await readOverdueMs(store, pending ? inForce : retention, await readClock()) };
   });
@@ -37,33 +38,36 @@ export function createRetention(
   };
 }
 
-function registerGauges(metrics: Registry, read: () => Promise<Grace & { overdueMs: number }>): void {
-  const until = new Gauge({
-    name: 'retention_pending_until_timestamp_seconds',
-    help: 'When a new or shorter retention begins to delete; 0 unless one waits.',
-    registers: [metrics],
-  });
-  const before = new Gauge({
-    name: 'retention_pending_before_timestamp_seconds',
-    help: 'The time before which data goes once that wait has ended; 0 unless a retention waits.',
-    registers: [metrics],
-  });
-  new Gauge({
-    name: 'retention_overdue_seconds',
-    help: 'How much older than the retention the data is that its job has not looked at.',
-    registers: [metrics],
-    // The read is not awaited, so that a database which hangs holds up no scrape. The next scrape shows its result.
-    collect() {
-      read().then(
-        ({ overdueMs, pending }) => {
-          this.set(overdueMs / 1_000);
-          until.set(pending ? pending.until / 1_000 : 0);
-          before.set(pending ? horizonOf(pending) / 1_000 : 0);
-        },
-        () => undefined,
-      );
-    },
-  });
+type Figures = Grace & { overdueMs: number };
+
+function registerGauges(runtime: ServiceRuntime, readFigures: () => Promise<Figures>): void {
+  const read = readForGauges(runtime, 'retention', readFigures);
+  const register = (name: string, help: string, millisecondsOf: (figures: Figures) => number) =>
+    new Gauge({
+      name,
+      help,
+      registers: [runtime.metrics],
+      async collect() {
+        const figures = await read();
+        if (figures) this.set(millisecondsOf(figures) / 1_000);
+        else this.remove();
+      },
+    });
+  register(
+    'retention_pending_until_timestamp_seconds',
+    'When a new or shorter retention begins to delete; 0 unless one waits.',
+    ({ pending }) => pending?.until ?? 0,
+  );
+  register(
+    'retention_pending_before_timestamp_seconds',
+    'The time before which data goes once that wait has ended; 0 unless a retention waits.',
+    ({ pending }) => (pending ? horizonOf(pending) : 0),
+  );
+  register(
+    'retention_overdue_seconds',
+    'How much older than the retention the data is that its job has not looked at.',
+    ({ overdueMs }) => overdueMs,
+  );
 }
 
 function createGraceRoute(service: string, read: () => Promise<Grace>): Route {

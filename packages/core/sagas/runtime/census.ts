@@ -3,11 +3,15 @@ import { shareRead } from '@tradewind/chassis/share-read.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { countOverdueSagas, countWaitingSagas, type WaitingSagas } from '../timer.ts';
 
+/** The quickest of this many counts shows what a count costs. An outage or a busy moment makes only some of them slow. */
+const SAMPLES = 8;
 /** A count that is quicker than this is made for each scrape. */
 const QUICK_MS = 100;
-/** A slower count is used for this many times as long as it has taken. */
+/** A slower count is used for this many times as long as it costs. */
 const REUSE_FACTOR = 100;
 const MAX_REUSE_MS = 240_000;
+/** A count that takes this many times as long as it should is held up, and no longer just large. */
+const HELD_UP_FACTOR = 3;
 
 /** The open sagas of a store, as they were at the time `at`. */
 export interface Census {
@@ -16,25 +20,49 @@ export interface Census {
   overdue: { step: string; sagas: number }[];
 }
 
+interface Counted {
+  census: Census;
+  costMs: number;
+  /** When the next count is due, on the monotonic clock. */
+  dueAt: number;
+}
+
 /**
- * Counts open sagas for the gauges. That parses every timer, so it is done the more rarely the longer it takes, and a
- * scrape that cannot wait gets the count before. There is no count while the store fails.
+ * Counts open sagas for the gauges. That parses every timer, so a large store is counted more rarely, and a scrape that cannot
+ * wait for its count gets the one before.
+ * @returns a function that gives undefined while the store fails or hangs
  */
-export function createCensus(store: Pick<EventStore, 'countTimers'>, clock: Clock): () => Promise<Census | undefined> {
-  let last: Census | undefined;
-  let dueAt = -Infinity;
+export function createCensus(
+  store: Pick<EventStore, 'countTimers' | 'findLevels'>,
+  clock: Clock,
+): () => Promise<Census | undefined> {
+  let last: Counted | undefined;
+  let beganAt = 0;
+  let durations: number[] = [];
   const count = shareRead(clock, async () => {
-    const began = clock.elapsed();
+    beganAt = clock.elapsed();
     try {
-      last = { at: clock.now(), waiting: await countWaitingSagas(store), overdue: await countOverdueSagas(store) };
-      const tookMs = clock.elapsed() - began;
-      if (tookMs >= QUICK_MS) dueAt = began + Math.min(REUSE_FACTOR * tookMs, MAX_REUSE_MS);
-    } catch {
+      const census = {
+        at: clock.now(),
+        waiting: await countWaitingSagas(store),
+        overdue: await countOverdueSagas(store),
+      };
+      durations = [...durations, clock.elapsed() - beganAt].slice(-SAMPLES);
+      const costMs = Math.min(...durations);
+      const isDear = durations.length === SAMPLES && costMs >= QUICK_MS;
+      last = { census, costMs, dueAt: beganAt + (isDear ? Math.min(REUSE_FACTOR * costMs, MAX_REUSE_MS) : 0) };
+      return census;
+    } catch (error) {
       last = undefined;
+      throw error;
     }
   });
+  // Any quick read shows that the store answers.
+  const probe = shareRead(clock, () => store.findLevels(['census']));
   return async () => {
-    if (clock.elapsed() >= dueAt) await count();
-    return last;
+    if (last && clock.elapsed() < last.dueAt) return (await probe()) && last?.census;
+    const census = await count();
+    const isOnlyLarge = last !== undefined && clock.elapsed() - beganAt < HELD_UP_FACTOR * last.costMs;
+    return census ?? (isOnlyLarge ? last?.census : undefined);
   };
 }

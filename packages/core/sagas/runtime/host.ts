@@ -1,3 +1,4 @@
+import { watchGaugeSource } from '@tradewind/chassis/gauge-source.ts';
 import type { Part, PartContext, CreatedPart } from '../../parts/part.ts';
 import { LONGEST_TIMER_MS, toScheduleTimer } from '../../parts/schedule-names.ts';
 import { abilitiesOf } from '../abilities.ts';
@@ -36,7 +37,7 @@ export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
   const countEvents = createSagaMetrics(runtime.metrics, steps);
   const reporterOf = reportCourse(runtime);
   const timeouts = new TimeoutReports(context, definitions);
-  const readCensus = createCensus(store, runtime.clock);
+  const readCensus = watchGaugeSource(runtime.metrics, 'sagas', createCensus(store, runtime.clock));
   registerSagaProgress(runtime, steps, readCensus);
   registerOverdueSagas(runtime, steps, readCensus);
   const schedules = new Map<string, HandleSchedule>();

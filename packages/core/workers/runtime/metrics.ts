@@ -1,5 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { shareRead } from '@tradewind/chassis/share-read.ts';
+import { readForGauges } from '@tradewind/chassis/gauge-source.ts';
 import { Gauge } from 'prom-client';
 import { STATUSES } from '../../commands/runtime/backlog/state.ts';
 import type { Standing } from './standing.ts';
@@ -11,7 +11,7 @@ export function registerWorkerMetrics(
   readStandings: () => Promise<Standing[]>,
   { clock, metrics }: ServiceRuntime,
 ): void {
-  const read = shareRead(clock, readStandings);
+  const read = readForGauges({ clock, metrics }, 'workers', readStandings);
   const register = (name: string, help: string, labelNames: string[], samplesOf: (standing: Standing) => Sample[]) =>
     new Gauge({
       name,

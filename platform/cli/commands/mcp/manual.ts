@@ -1,10 +1,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { searchPages } from './search.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../../..');
 const PAGES = ['docs/README.md', 'docs/{start,build,operate,reference}/*.md', 'platform/cli/README.md'];
-const MOST_HITS = 40;
-const LONGEST_HIT = 300;
 
 /** Lists the manual's pages, by their paths from its first page, as that page links to them. */
 function listPages(): string[] {
@@ -30,16 +29,13 @@ export function readPage(link = 'README.md'): string {
   );
 }
 
-/** Finds the lines of the manual that have all of the words, those of the guides first. */
+/** Finds the sections of the manual that fit a question or some words best. */
 export function searchManual(query: string): string {
-  const words = query.toLowerCase().split(/\s+/);
-  const hits = listPages().flatMap((page) =>
-    read(page)
-      .split('\n')
-      .filter((line) => words.every((word) => line.toLowerCase().includes(word)))
-      .map((line) => `${page}: ${line.slice(0, LONGEST_HIT)}`),
+  const contents = read('README.md').split('\n');
+  const answersOf = (page: string) => contents.find((line) => line.includes(`](${page})`))?.split('|')[2] ?? '';
+  const pages = listPages().filter((page) => page !== 'README.md');
+  return searchPages(
+    pages.map((page) => ({ path: page, text: read(page), answers: answersOf(page) })),
+    query,
   );
-  if (hits.length === 0) return 'No line of the manual has all of these words.';
-  const more = hits.length > MOST_HITS ? [`${hits.length - MOST_HITS} more lines match.`] : [];
-  return [...hits.slice(0, MOST_HITS), ...more].join('\n');
 }

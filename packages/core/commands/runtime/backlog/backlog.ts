@@ -164,7 +164,7 @@ export class Backlog {
     const mayPass = isClear && this.#takesDirect && !isKeptAnyway(delivery.envelope);
     if (mayPass && (slots.takeIfFree() || (await slots.wait()))) return this.#runDirect(delivery, slots, handle);
     const turn: Turn = { type: 'none', isFirst: false, hasLease: () => false, begin: () => undefined };
-    return this.#keep(delivery, turn, await handle({ ...delivery, turn }).catch(retryAfterError));
+    return this.#keep(delivery, turn, await Promise.try(handle, { ...delivery, turn }).catch(retryAfterError));
   }
 
   /** 2. A direct call writes nothing here, unless it fails or takes long. */

@@ -55,7 +55,11 @@ export class CallWatch {
       if (hasBegun && outcome.type === 'retry') this.#noteFailure(call, outcome);
       return outcome;
     };
-    return { turn, abort, outcome: handle(turn).then(learn, (error: unknown) => learn(retryAfterError(error))) };
+    return {
+      turn,
+      abort,
+      outcome: Promise.try(handle, turn).then(learn, (error: unknown) => learn(retryAfterError(error))),
+    };
   }
 
   /** Forgets the failures once another process has ended the probing. */
