@@ -1,5 +1,6 @@
 import type { CallerTransaction } from '@tradewind/event-store/port.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { describePart } from '../parts/describe-part.ts';
 import type { Part, PartContext } from '../parts/part.ts';
 
 /** A worker's code for one command, in its real and in its simulated form. */
@@ -49,7 +50,5 @@ export function checkConfined(name: string, worker: Confinable): void {
   if (!worker.transaction) refuseDeclaration(`the worker ${name} is confined, so it needs a transaction`);
   const outside = worker.uses?.find((part) => !staysConfined(worker, part));
   if (outside)
-    refuseDeclaration(
-      `the worker ${name} uses the ${outside.kind} ${outside.name ?? 'part'}, which may have an effect: remove confined`,
-    );
+    refuseDeclaration(`the worker ${name} uses ${describePart(outside)}, which may have an effect: remove confined`);
 }

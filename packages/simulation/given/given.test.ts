@@ -244,3 +244,14 @@ describe('a view', () => {
     ['has another row for t2', () => both.thenRow('t2', { tripId: 't2' })],
   ])('it fails with "%s"', (says, scenario) => expect(scenario).toThrow(says));
 });
+
+test("an event goes to the step that waits for it, although a retired step has another contract's event of that name", () => {
+  const order = z.object({ orderId: z.string() });
+  const restaurants = contract('restaurants', { events: { Accepted: order } });
+  const kitchen = contract('kitchen', { events: { Accepted: order } });
+  const ordering = saga(contract('orders'), 'order', { input: order, id: 'orderId' })
+    .waitFor(restaurants.Accepted, { key: 'orderId', timeout: '5m', retired: true })
+    .waitFor(kitchen.Accepted, { name: 'kitchen', key: 'orderId', timeout: '5m' });
+  const accepted = given(ordering, { orderId: 'o1' }).when(kitchen.Accepted({ orderId: 'o1' }));
+  expect(() => accepted.thenConfirmed()).not.toThrow();
+});

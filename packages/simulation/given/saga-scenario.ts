@@ -20,7 +20,7 @@ import { show, showValue, Story } from './story.ts';
 /** A saga's status, as its `GET` route reports it. */
 export type SagaStatus = 'absent' | 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
 
-/** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
+/** Names the step that is meant. It is needed only if several steps have commands or answers of the same name. */
 interface WhichStep {
   step?: string;
   /** The key of a list's item. Default: the waiting item whose command has the same values as the answer. */
@@ -64,7 +64,7 @@ export class SagaScenario<Input = unknown> {
     const cause = this.#findSent(event.type, { ...which, data: event.data }, ({ step }) =>
       answersTo(step).some(isNamed),
     );
-    const known = (cause ? answersTo(cause.step) : uncausedEvents(run)).find(isNamed);
+    const known = (cause ? answersTo(cause.step) : uncausedEvents(run, which.step)).find(isNamed);
     if (!known) {
       const why = eventsReadBy(run.definition).some(isNamed) ? 'has sent no command whose answer is' : 'does not read';
       return story.with('when', [show(event)]).fail(`${why} ${event.type}`);
@@ -222,10 +222,24 @@ function agrees(command: unknown, answer: unknown): boolean {
   );
 }
 
-/** Lists the events that can reach a saga without being the answer to one of its commands. */
-function uncausedEvents({ definition: { steps, triggers } }: SagaRun): EventType[] {
+/**
+ * Lists the events that can reach a saga without being the answer to one of its commands. Two contracts may have events of one
+ * name, so the likeliest come first: those of the named step, then those that the saga waits for, and those of retired steps last.
+ */
+function uncausedEvents(
+  { definition: { steps, triggers, plan }, state }: SagaRun,
+  meant: string | undefined,
+): EventType[] {
   const keyed = [...steps.values()].filter(hasKey);
-  return [...keyed.flatMap(answersTo), ...triggers.map(({ event }) => event)];
+  const awaited = stepsAt(state).map(baseOf);
+  const planned = plan.steps.flat();
+  return [
+    ...keyed.filter(({ name }) => name === meant).flatMap(answersTo),
+    ...keyed.filter(({ name }) => awaited.includes(name)).flatMap(answersTo),
+    ...keyed.filter(({ name }) => planned.includes(name)).flatMap(answersTo),
+    ...triggers.map(({ event }) => event),
+    ...keyed.flatMap(answersTo),
+  ];
 }
 
 function describe(state: SagaState): string {

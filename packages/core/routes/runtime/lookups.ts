@@ -4,6 +4,7 @@ import { traceFields, withLogger } from '@tradewind/chassis/log-fields.ts';
 import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
+import { describePart } from '../../parts/describe-part.ts';
 import { isAggregate, type Aggregate } from '../../aggregates/aggregate.ts';
 import { exists } from '../../aggregates/runtime/commit-command.ts';
 import { isOwnedBy, toRuleCaller } from '../../http/write-request.ts';
@@ -54,7 +55,7 @@ export function createLookups(
   const inOrder = (lookup: Lookup): Lookup => (before ? (...given) => before().then(() => lookup(...given)) : lookup);
   const use = (used: Usable): unknown => {
     if (!own.uses.includes(used))
-      throw new TypeError(`${own.method} ${own.path} needs the ${used?.kind} ${used?.name ?? 'part'} in its "uses"`);
+      throw new TypeError(`${own.method} ${own.path} needs ${describePart(used)} in its "uses"`);
     const reader = readerOf(used, { context, caller, tenant, deadline, after, owner: ownerOf(own, used) });
     if (!reader) return context.use(used as Part);
     if (typeof reader === 'function') return inOrder(reader as Lookup);

@@ -13,6 +13,7 @@ import { topicOf } from '@tradewind/messages/names.ts';
 import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import { startRedrivingUnreadable } from '@tradewind/tasks/unreadable-letters.ts';
 import { z } from 'zod';
+import { describePart } from '../../parts/describe-part.ts';
 import { CommandWithdrawn } from '../../commands/withdrawal.ts';
 import { createFeed } from '../../feed/route.ts';
 import { attributeRoute } from '../../http/runtime/attribution.ts';
@@ -277,7 +278,7 @@ function createPartsOn(
       return given(ports.lot, 'a parking lot (groups)');
     },
     use<Value>(part: Part<Value>) {
-      const { value } = given(created.get(part), `the ${part.kind} ${part.name ?? 'part'} (uses)`);
+      const { value } = given(created.get(part), `${describePart(part)} (uses)`);
       return (isSettings(part) ? settings : isPort(part) ? ports.adapters?.get(part) : value) as Value;
     },
   };

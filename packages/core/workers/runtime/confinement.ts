@@ -1,3 +1,4 @@
+import { describePart } from '../../parts/describe-part.ts';
 import { workerErrors } from '../../commands/runtime/errors.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { staysConfined, type Confinable, type Uncommitted } from '../transactional.ts';
@@ -42,7 +43,7 @@ export class Confinement {
     };
     const worked = await call({
       use: (part) => {
-        if (!staysConfined(this.#definition, part)) interrupt(`the ${part.kind} ${part.name ?? 'part'}`);
+        if (!staysConfined(this.#definition, part)) interrupt(describePart(part));
         return use(part);
       },
       http: http && { send: (request) => (interrupt(`the part that calls ${request.service}`), http.send(request)) },

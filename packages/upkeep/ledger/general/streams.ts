@@ -8,6 +8,7 @@ import { EventDeleted, TenantDeleted } from '@tradewind/core/tenants/deletion-ev
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { kebabCase } from '@tradewind/messages/names.ts';
 import type { AuditContext, Handlers } from '../audit.ts';
 import { hashOf } from '../hash.ts';
 import type { Counts, KeptTable, Verdict } from '../tables.ts';
@@ -87,13 +88,17 @@ export class Streams {
    */
   #isLoaded(service: string, { type, subject, partitionkey }: Envelope): boolean {
     if (type.startsWith('tradewind.engine.')) return true;
-    const { parts = [] } = this.#context.system.services.find(({ name }) => name === service) ?? {};
+    const { parts = [], abandoned = [] } = this.#context.system.services.find(({ name }) => name === service) ?? {};
     if (subject.endsWith(`:${partitionkey}`) && /^[a-z0-9-]+$/.test(subject.slice(0, -partitionkey.length - 1)))
       return false;
+    // Hand-written code may load any stream, except what its service has given up.
+    const isAbandoned = abandoned.some(
+      (name) => subject.startsWith(`${name}-`) || parseWireType(type).type.endsWith(`.${kebabCase(name)}`),
+    );
     return parts.some(({ kind, storedAs }) =>
       kind === 'aggregate' || kind === 'saga'
         ? subject.startsWith(`${storedAs}-`)
-        : ['custom', 'handler', 'router'].includes(kind),
+        : !isAbandoned && ['custom', 'handler', 'router'].includes(kind),
     );
   }
 

@@ -20,7 +20,7 @@ function release(added: string, exported = "system('inn', { services: [owner, re
   const file = path.join(folder, `release-${readdirSync(folder).length}.ts`);
   writeFileSync(
     file,
-    `import { contract, part, service, system, versions, z } from 'tradewind';
+    `import { contract, part, route, service, system, versions, z } from 'tradewind';
      const rooms = contract('rooms', { events: { Added: ${added} } });
      const owner = service(rooms, []);
      const reader = service(contract('reports'), [part({ reads: [rooms.Added], create: () => ({}) })]);
@@ -92,4 +92,16 @@ test('no records, a damaged record and a file that declares nothing are one line
   mkdirSync(records);
   writeFileSync(path.join(records, 'rooms.json'), '<<<<<<< HEAD');
   expect(await contracts('check', release(ROOM))).toMatchObject(refusal('rooms.json is not a record of contracts'));
+});
+
+test('a system that could not start is refused, although its contracts are compatible', async () => {
+  const answering = (name: string, at: string) =>
+    `service(contract('${name}'), [route('GET', '${at}', { answers: { 200: z.int() }, read: () => ({ status: 200, body: 1 }) })])`;
+  const withPath = (at: string) =>
+    release(ROOM, `system('inn', { services: [${answering('desk', '/rooms')}, ${answering('office', at)}] })`);
+  await contracts('record', withPath('/staff'));
+  expect(await contracts('check', withPath('/rooms'))).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('GET /rooms is declared twice: by desk and by office'),
+  });
 });

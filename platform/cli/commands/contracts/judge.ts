@@ -1,6 +1,7 @@
 import path from 'node:path';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
-import { loadServices } from '@tradewind/core/systems/load.ts';
+import { loadServices, loadSystem } from '@tradewind/core/systems/load.ts';
+import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
 import { missingUpcasterOf } from '@tradewind/messages/contract.ts';
 import { describeFault } from '@tradewind/run/loader/faults/describe-fault.ts';
 import { noteImport } from '@tradewind/run/loader/user-modules.ts';
@@ -11,6 +12,9 @@ import { UserError } from '../../terminal.ts';
 import { RecordFolder } from './record-folder.ts';
 
 interface Judged {
+  file: string;
+  /** Whether the file declares a whole system, and not one service. */
+  isSystem: boolean;
   report: Report;
   folder: RecordFolder;
   services: DeclaredService[];
@@ -23,13 +27,23 @@ interface Judged {
  * @throws UserError
  */
 export async function checkFile(given: string | undefined, records: string | undefined): Promise<Report> {
-  const { report, folder, services } = await judge(given, records);
+  const { report, folder, services, file, isSystem } = await judge(given, records);
   // A wrong path must not pass as a system in which everything is new.
   if (services.length > 0 && folder.own.length + folder.others.length === 0)
     throw new UserError(
       `${folder.path} has no records: run \`tradewind contracts record\` on the code that is deployed`,
     );
+  if (isSystem && report.verdict === 'compatible') await checkStarts(file);
   return report;
+}
+
+/** Refuses what a start would, such as a route that two services declare. @throws UserError */
+async function checkStarts(file: string): Promise<void> {
+  try {
+    manifestOf(await loadSystem(file));
+  } catch (cause) {
+    throw new UserError(describeFault(cause), { cause });
+  }
 }
 
 /**
@@ -70,6 +84,8 @@ async function judge(given: string | undefined, records: string | undefined): Pr
       kind === 'system' ? folder.own.map(({ service }) => service).filter((name) => !isDeclared(name)) : [];
     return {
       report: checkContracts(services, recorded, removed, kind === 'system' ? abandoned : []),
+      file,
+      isSystem: kind === 'system',
       folder,
       services,
       removed,
@@ -77,6 +93,13 @@ async function judge(given: string | undefined, records: string | undefined): Pr
   } catch (cause) {
     const missing = missingUpcasterOf(cause);
     if (!missing) throw new UserError(describeFault(cause), { cause });
-    return { report: reportMissingUpcaster(missing, recorded), folder, services: [], removed: [] };
+    return {
+      report: reportMissingUpcaster(missing, recorded),
+      file,
+      isSystem: false,
+      folder,
+      services: [],
+      removed: [],
+    };
   }
 }

@@ -33,8 +33,11 @@ async function connect(...args: string[]) {
   const client = new Client({ name: 'test', version: '1' });
   assistants.push(client);
   await client.connect(new StdioClientTransport({ command: LAUNCHER, args: ['mcp', ...args], cwd: project, env }));
-  return async (name: string, input: Record<string, unknown> = {}) => {
-    const { content, isError = false } = await client.callTool({ name, arguments: input }, { timeout: 150_000 });
+  return async (name: string, input: Record<string, unknown> = {}, onprogress?: () => void) => {
+    const { content, isError = false } = await client.callTool(
+      { name, arguments: input },
+      { timeout: 150_000, onprogress },
+    );
     return { isError, text: content.map((each) => (each.type === 'text' ? each.text : '')).join('') };
   };
 }
@@ -118,7 +121,9 @@ test('an assistant finds a planted bug by `simulate`, reads its story, and sees 
   const seed = Number(/--seed (\d+)/.exec(found.text)?.[1]);
   expect(await use('story', { seed })).toEqual(answer('Withdrawn'));
   writeFileSync(file, cured);
-  expect(await use('simulate', { seeds: 3 })).toEqual(answer('no breach'));
+  let notices = 0;
+  expect(await use('simulate', { seeds: 3 }, () => (notices += 1))).toEqual(answer('no breach'));
+  expect(notices).toBeGreaterThan(0);
 });
 
 test('`reset` refuses while the system runs, and then lets it begin without data', async () => {

@@ -80,12 +80,14 @@ function reportProgress(command: Launched, { _meta, notify }: Request): Disposab
   const progressToken = _meta?.progressToken;
   if (progressToken === undefined) return undefined;
   let progress = 0;
-  return setInterval(() => {
-    progress += PROGRESS_EVERY_MS / 1_000;
+  const report = () => {
     const message = command.err.trim().split('\n').at(-1) || 'running';
     // A client that has left is noticed by the request's signal.
     notify({ method: 'notifications/progress', params: { progressToken, progress, message } }).catch(() => undefined);
-  }, PROGRESS_EVERY_MS);
+    progress += PROGRESS_EVERY_MS / 1_000;
+  };
+  report();
+  return setInterval(report, PROGRESS_EVERY_MS);
 }
 
 function toResult(text: string): CallToolResult {
