@@ -1,15 +1,22 @@
 import { expect, test } from '@jest/globals';
 import { pino } from 'pino';
-import { contract, id, service, z } from 'tradewind';
+import { aggregate, contract, id, saga, service, z } from 'tradewind';
+import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { checkStoredData, type StoredData } from './stored-data.ts';
 
-function releaseWith(field: string) {
-  const Sold = z.object({ orderId: id, [field]: z.int().optional() });
-  return service(contract('till', { events: { Sold } }), [] as never);
+const USUAL = { event: { discount: z.int().optional() } as z.ZodRawShape, input: 'gift', name: 'buyer' };
+
+function releaseWith(edit: Partial<typeof USUAL>): DeclaredService {
+  const { event, input, name } = { ...USUAL, ...edit };
+  const order = z.object({ orderId: id });
+  const till = contract('till', { commands: { Sell: order }, events: { Sold: order.extend(event) } });
+  const buyer = aggregate(till, name, { id: 'orderId', initial: {}, decide: { Sell: till.Sold }, evolve: {} });
+  const sale = saga(till, 'sale', { input: order.extend({ [input]: z.int().optional() }), id: 'orderId' } as never);
+  return service(till, [buyer, sale.wait('1s')] as never);
 }
 
-/** Starts a release with the field `discount` on an empty store, and then one that calls it `rebate`. */
-async function startRenamed(isAlone: boolean): Promise<void> {
+/** Starts the usual release on an empty store, and then the edited one. */
+async function startEdited(edit: Partial<typeof USUAL>, isRollout: boolean): Promise<void> {
   let history: unknown;
   const empty: StoredData = {
     readHistory: async () => history,
@@ -17,16 +24,24 @@ async function startRenamed(isAlone: boolean): Promise<void> {
     sampleEvents: async () => ({ events: [], isComplete: true }),
     sampleOpenSagas: async () => [],
     sampleViews: async () => [],
+    hasLivingProcess: async () => isRollout,
   };
-  const options = { logger: pino({ level: 'silent' }), servesAnyway: false, remembers: true, isAlone };
-  await checkStoredData(releaseWith('discount'), empty, options);
-  await checkStoredData(releaseWith('rebate'), empty, options);
+  const options = { logger: pino({ level: 'silent' }), servesAnyway: false, remembers: true, isAlone: false };
+  await checkStoredData(releaseWith({}), empty, options);
+  await checkStoredData(releaseWith(edit), empty, options);
 }
 
-test('a renamed field is refused on an empty store, since the old release may still write the event', async () => {
-  await expect(startRenamed(false)).rejects.toThrow("renamed(schema, { rebate: 'discount' })");
+test.each([
+  ['a renamed field', { event: { rebate: z.int().optional() } }, "renamed(schema, { rebate: 'discount' })"],
+  ['a field of another type', { event: { discount: z.string().optional() } }, 'whose discount no longer fits'],
+  ["a renamed field of a saga's input", { input: 'present' }, 'gift, which is gone, while present is new'],
+  ['a renamed aggregate', { name: 'client' }, "give it formerly: 'buyer'"],
+])('on an empty store, %s is refused only while the old release runs', async (_, edit, message) => {
+  await expect(startEdited(edit, true)).rejects.toThrow(message);
+  await expect(startEdited(edit, false)).resolves.toBeUndefined();
 });
 
-test('a process that runs alone may rename a field that was never stored', async () => {
-  await expect(startRenamed(true)).resolves.toBeUndefined();
+test('a new optional field rolls out', async () => {
+  const event = { ...USUAL.event, note: z.string().optional() };
+  await expect(startEdited({ event }, true)).resolves.toBeUndefined();
 });

@@ -25,6 +25,8 @@ export interface StoredData {
   /** Reads the first events of some of the sagas with these names that have not ended. */
   sampleOpenSagas(names: string[]): Promise<SampledEvent[]>;
   sampleViews(): Promise<SampledView[]>;
+  /** Whether a process of the service runs already. It may write further events after this check. */
+  hasLivingProcess(): Promise<boolean>;
 }
 
 export interface OrphanOptions {
@@ -33,7 +35,7 @@ export interface OrphanOptions {
   servesAnyway: boolean;
   /** Whether the store is to remember that this declaration has started. */
   remembers: boolean;
-  /** Whether no other process can run the service. Otherwise the last release may write further events after this check. */
+  /** Whether no other process can run the service, even if one that was killed is still registered. */
   isAlone: boolean;
 }
 
@@ -70,6 +72,7 @@ async function examineStore(
   if (isSettled(history, current)) return undefined;
   const sagas = sagasOf(declared).map(storedNameOf);
   const sample = await stored.sampleEvents([...aggregatesOf(declared).map(storedNameOf), ...sagas]);
+  const isRollout = !isAlone && (await stored.hasLivingProcess());
   const orphans = judgeStore({
     declared,
     current,
@@ -77,7 +80,8 @@ async function examineStore(
     hasRun: hasRun(history, current),
     hasRunExactly: hasRunExactly(history, current),
     events: sample.events,
-    isComplete: sample.isComplete && isAlone,
+    isComplete: sample.isComplete && !isRollout,
+    isRollout,
     openSagas: await stored.sampleOpenSagas(sagas),
   });
   return { orphans, history: withStart(history, current, orphans.length === 0) };

@@ -1,5 +1,5 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import type { CommandType, Named } from '@tradewind/messages/contract.ts';
+import { nameOf, type CommandType, type Named } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Owner } from './engine-events.ts';
@@ -23,8 +23,26 @@ export interface OwnerAttributes {
   ownerid?: string;
 }
 
-export function toOwnerAttributes(ownerfield: string, ownerid: unknown): OwnerAttributes | undefined {
-  return typeof ownerid === 'string' ? { ownerfield, ownerid } : undefined;
+/** The options of a reaction or a schedule, with the place of its declaration. */
+export type DeclaredReach = Reach & { declaredAt: Error };
+
+/**
+ * Checks the options of a reaction or a schedule that sends this command.
+ * @throws CodedError `declaration-invalid`
+ */
+export function toReach(subject: string, { owner, shared }: Reach, command: CommandType): DeclaredReach {
+  checkReach(subject, { owner, shared });
+  if (owner !== undefined && !hasField(command, owner))
+    refuseDeclaration(`${subject} has the owner ${owner}, which is not a field of ${nameOf(command)}`);
+  return { owner, shared, declaredAt: new Error(`${subject} is declared here`) };
+}
+
+/** Binds a command to the customer whom its own data names. One that names nobody reaches no aggregate that has an owner. */
+export function bindToNamedOwner(reach: Reach | undefined, data: unknown): OwnerAttributes | undefined {
+  const ownerfield = reach?.owner;
+  if (ownerfield === undefined) return undefined;
+  const named = asRecord(data)[ownerfield];
+  return { ownerfield, ownerid: typeof named === 'string' ? named : '' };
 }
 
 export function hasField({ definition }: CommandType, field: string): boolean {

@@ -2,7 +2,8 @@ import { nameOf, type CommandType, type DataOf, type EventType, type Named } fro
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { commandExchange, kebabCase, pascalCase } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
-import { checkReach, hasField } from '../commands/owner.ts';
+import { checkMarksAgree } from '../privacy/unmarked-copies.ts';
+import { toReach } from '../commands/owner.ts';
 import { hasOwnQueue } from '../commands/queues.ts';
 import { toBeginning, type Beginning } from '../parts/beginning.ts';
 import type { Decided, NamesIn } from '../parts/own-events.ts';
@@ -74,8 +75,7 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
   const subject = `the reaction to ${nameOf(event)}`;
   const { from = 'now', unsaid } = toBeginning(subject, options.from);
   if (options.name !== undefined) checkName(subject, options.name, MAX_NAME_LENGTH);
-  checkReach(subject, options);
-  const { order = 'stream', owner, shared } = options;
+  const { order = 'stream', owner } = options;
   if (order !== 'stream' && order !== 'any') refuseDeclaration(`the order of ${subject} must be 'stream' or 'any'`);
   const nameBy = (...messages: (EventType | CommandType)[]) =>
     options.name ?? messages.map(({ type, formerly = type }) => kebabCase(formerly)).join('-');
@@ -85,8 +85,7 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
     send(command, ...[toData = same]) {
       if (command?.kind !== 'command' || !hasOwnQueue(command) || typeof toData !== 'function')
         refuseDeclaration(`${subject} needs a command that has a queue, and then a function that makes its data`);
-      if (owner !== undefined && !hasField(command, owner))
-        refuseDeclaration(`${subject} has the owner ${owner}, which is not a field of ${nameOf(command)}`);
+      checkMarksAgree([event], [command]);
       return withWarnings(
         new Reaction<never>({
           name: nameBy(event, command),
@@ -96,7 +95,7 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
           unsaid,
           commandIn: () => command,
           toData,
-          reach: { owner, shared, declaredAt: new Error(`${subject} is declared here`) },
+          reach: toReach(subject, options, command),
         }),
         doubts,
       );

@@ -1,6 +1,6 @@
 import { nameOf, type CommandType, type Contract, type EventType } from '@tradewind/messages/contract.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import type { Reach } from '../commands/owner.ts';
+import type { DeclaredReach } from '../commands/owner.ts';
 import type { ReactionOutline } from '../parts/outline-types.ts';
 import { PartAdded } from '../parts/part-added.ts';
 import type { Needs, Part } from '../parts/part.ts';
@@ -14,7 +14,7 @@ export interface ReactionDefinition {
   /** Set if the declaration has no `from`: the refusal that is due if the reaction is new, and there are earlier events. */
   unsaid?: Error | undefined;
   /** For a reaction that sends a command: whose aggregate that may reach. */
-  reach?: Reach & { declaredAt: Error };
+  reach?: DeclaredReach;
   /** The worker that handles the command, if the reaction has its own. */
   worker?: Part;
   /** Returns the command that the reaction sends as a part of this service. */

@@ -10,10 +10,13 @@ import {
   Refusal,
   renamed,
   saga,
+  schedule,
   service,
   system,
+  worker,
   z,
 } from 'tradewind';
+import { bindToNamedOwner, checkSameOwner } from '../commands/owner.ts';
 import { ending, expectLedgerToHold } from '../../../test/harness/endings.ts';
 import { SystemTestBed } from '../../../test/harness/system-test-bed.ts';
 import { assembleSystem } from '../systems/system.ts';
@@ -111,6 +114,57 @@ describe("a customer's saga", () => {
     await bed.request(atBank, 'POST /accounts', { body: { accountId: 'a2', customerId, cents: 1 } });
     await expectLedgerToHold(bed, guarded, declared);
     expect(bed.happened('bank').includes('taken')).toBe(reaches);
+  });
+
+  const toMove = ({ accountId, cents }: z.output<typeof owned>) => ({ accountId, cents });
+  const daily = { every: 'day', missed: 'all', startOn: bank.Opened, key: 'accountId', atStart: true } as const;
+  const readOnly = service(bank, [account, get('/accounts/{id}', account, { owner: 'customerId', shows: 'all' })]);
+
+  test.each<[string, typeof guarded, unknown]>([
+    ['a reaction to an account that customers only read', readOnly, on(bank.Opened).send(bank.Take)],
+    ['a reaction whose command names no customer', guarded, on(bank.Opened).send(bank.Move, toMove)],
+    ['a step after an event whose command names no customer', guarded, afterOpening.step(bank.Move, TAKEN)],
+    ['a schedule that an event starts', guarded, schedule('fee', { ...daily, send: bank.Take })],
+  ])('%s must say whose account it may reach', (_, atBank, sender) => {
+    const services = [atBank, service(orders, [sender] as never)];
+    expect(() => assembleSystem(system('shop', { services }), services)).toThrow(
+      "to any account: give it owner: 'customerId'",
+    );
+  });
+
+  const fromEve = (data: z.output<typeof owned>) => ({ ...data, accountId: 'a1' });
+
+  test.each<[string, unknown]>([
+    [
+      'a schedule',
+      schedule('fee', { ...daily, send: bank.Take, owner: 'customerId', data: (_, data) => fromEve(data) }),
+    ],
+    [
+      'an item that names ada',
+      begin
+        .startOn(bank.Opened, (data) => ({ ...fromEve(data), orderId: data.accountId }), { from: 'now' })
+        .step(bank.Take, { ...TAKEN, owner: 'customerId', each: (data) => [{ ...data, customerId: 'ada' }] }),
+    ],
+  ])("%s does not reach ada's account for an event of eve", async (_, sender) => {
+    const atBank = await bed.start(guarded);
+    await bed.request(atBank, 'POST /accounts', { body: { accountId: 'a1', customerId: 'ada', cents: 9 } });
+    await bed.clock.sleep(120_000);
+    const declared = service(orders, [sender] as never);
+    await bed.start(declared);
+    await bed.request(atBank, 'POST /accounts', { body: { accountId: 'a2', customerId: 'eve', cents: 1 } });
+    await bed.clock.sleep(10_000);
+    await expectLedgerToHold(bed, guarded, declared);
+    expect(JSON.stringify(bed.stored('bank'))).toContain('aggregate-unknown');
+    expect(
+      bed
+        .stored('bank')
+        .filter(({ type, data }) => type.includes('.taken.') && JSON.stringify(data).includes('"cents":1')),
+    ).toEqual([]);
+  });
+
+  test('a command that leaves its owner out reaches no account that has one', () => {
+    const { ownerfield: field = '', ownerid = 'absent' } = { ...bindToNamedOwner({ owner: 'customerId' }, {}) };
+    expect(() => checkSameOwner({ field, id: ownerid }, 'account', { customerId: 'ada' })).toThrow('no such account');
   });
 
   test('is refused if an event starts it without a function that makes its input', () => {
@@ -270,5 +324,36 @@ describe('the detail of a cancellation', () => {
     expect(await ending(bed, pod, '/claims/c1')).toMatchObject({ detail: expect.stringMatching(detail) });
     expect(JSON.stringify(bed.stored('claims'))).not.toMatch(/asthma|Lovelace/i);
     await expectLedgerToHold(bed, declared);
+  });
+});
+
+describe("a reaction's copy of a personal value", () => {
+  const guest = z.object({ guestId: id, name: personal(z.string(), { subject: 'guestId' }) });
+  const desk = contract('desk', {
+    commands: { Register: guest, Greet: z.object({ guestId: id, name: z.string() }) },
+    events: { Registered: guest },
+  });
+
+  test('is refused at the start if the field has the same name, and no mark', () => {
+    expect(() => on(desk.Registered).send(desk.Greet)).toThrow('name is personal in desk.Registered');
+  });
+
+  test('is parked, and not sent, if it goes into another field without a mark', async () => {
+    const office = contract('post', { commands: { Mail: z.object({ to: z.string() }) } });
+    const only = contract('desk', { commands: { Register: guest }, events: { Registered: guest } });
+    const mailed: string[] = [];
+    const person = aggregate(only, 'guest', {
+      id: 'guestId',
+      initial: {},
+      decide: { Register: only.Registered },
+      evolve: {},
+    });
+    const mailing = on(only.Registered).send(office.Mail, ({ name }) => ({ to: name }));
+    await bed.start(service(office, [worker(office.Mail, { run: ({ to }) => void mailed.push(to) })]));
+    const pod = await bed.start(service(only, [person, mailing, post('/guests', only.Register)]));
+    await bed.request(pod, 'POST /guests', { body: { guestId: 'g1', name: 'Ada Lovelace' } });
+    await bed.clock.sleep(60_000);
+    expect(mailed).toEqual([]);
+    expect(bed.logged.join()).toContain('to of post.Mail has a personal value of desk.Registered');
   });
 });

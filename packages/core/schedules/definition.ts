@@ -1,4 +1,5 @@
 import type { CommandType, EventType } from '@tradewind/messages/contract.ts';
+import type { DeclaredReach } from '../commands/owner.ts';
 import type { Saga } from '../sagas/saga.ts';
 import type { Rule } from './events.ts';
 import type { Missed } from './ticks.ts';
@@ -18,7 +19,7 @@ export interface ScheduleDefinition {
   missed: Missed;
   retired: boolean;
   /** What each tick does. */
-  target: { start: Saga } | { send: CommandType };
+  target: { start: Saga } | { send: CommandType; reach: DeclaredReach };
   /** Makes the input of the saga, or the data of the command. */
   data(tick: Tick, event: unknown): unknown;
   /** Absent for a schedule of the whole system. */

@@ -4,6 +4,7 @@ import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-er
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { shapeOf } from '@tradewind/messages/shape.ts';
 import { z } from 'zod';
+import { toReach } from '../commands/owner.ts';
 import { hasOwnQueue } from '../commands/queues.ts';
 import type { Part } from '../parts/part.ts';
 import type { TextField } from '../parts/stream-id.ts';
@@ -33,6 +34,10 @@ interface ScheduleOptions<Start extends EventType, End extends EventType> {
   atStart?: boolean;
   /** Ends the schedule for all ids, so that a later release can delete it. */
   retired?: boolean;
+  /** For `send`: a field of the command. The aggregate refuses the command if its state has another customer's id in that field. */
+  owner?: string;
+  /** For `send`: says that the command may reach any customer's aggregate. */
+  shared?: boolean;
 }
 
 type EventData<Start extends EventType> = [Start] extends [never] ? unknown : DataOf<Start>;
@@ -95,6 +100,8 @@ const OPTIONS: KnownOptions<Untyped> = {
   data: 'plain',
   start: 'plain',
   send: 'plain',
+  owner: 'plain',
+  shared: 'plain',
 };
 
 function toDefinition(name: string, options: Untyped): ScheduleDefinition {
@@ -109,9 +116,12 @@ function toDefinition(name: string, options: Untyped): ScheduleDefinition {
   return { name, rule, missed, retired, target, data, ...(each && { each }) };
 }
 
-function toTarget(subject: string, { start, send }: Untyped): ScheduleDefinition['target'] {
+function toTarget(subject: string, options: Untyped): ScheduleDefinition['target'] {
+  const { start, send, owner } = options;
+  if (start && owner !== undefined)
+    refuseDeclaration(`${subject} starts a saga, so give the owner to that saga's steps`);
   if (start && !send && isSaga(start)) return { start };
-  if (!start && send?.kind === 'command' && hasOwnQueue(send)) return { send };
+  if (!start && send?.kind === 'command' && hasOwnQueue(send)) return { send, reach: toReach(subject, options, send) };
   return refuseDeclaration(`${subject} needs either start, with a saga, or send, with a command that has a queue`);
 }
 

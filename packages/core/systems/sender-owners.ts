@@ -9,6 +9,7 @@ import { isOwnRoute, isSharedIn } from '../routes/own-route.ts';
 import type { CommandStep, SagaDefinition } from '../sagas/definition.ts';
 import { isSaga } from '../sagas/saga.ts';
 import { chooserOf } from '../sagas/step-flow.ts';
+import { isSchedule } from '../schedules/part.ts';
 import type { DeclaredService } from '../services/service.ts';
 
 /** A route by which customers start a saga as its owners. */
@@ -18,7 +19,7 @@ interface OwnedStart {
   saga: SagaDefinition;
 }
 
-/** A step or a reaction, with the aggregate that gets its command. */
+/** A step, a reaction or a schedule, with the aggregate that gets its command. */
 interface Sender extends Reach {
   /** Such as `the step take`. */
   title: string;
@@ -28,7 +29,7 @@ interface Sender extends Reach {
 }
 
 /**
- * Refuses a saga's step or a reaction if it is not clear whether its command may reach another customer's aggregate.
+ * Refuses a saga's step, a reaction or a schedule if it is not clear whether its command may reach another customer's aggregate.
  * @throws CodedError `declaration-invalid`
  */
 export function checkSenderOwners(services: readonly DeclaredService[]): void {
@@ -49,7 +50,7 @@ export function checkSenderOwners(services: readonly DeclaredService[]): void {
       check(toSending(step), (sender) =>
         findUnboundAfterEvent(`the saga ${title} starts on an event or a schedule`, sender, parts),
       );
-  for (const sending of services.flatMap(sendingReactionsOf))
+  for (const sending of [...services.flatMap(sendingReactionsOf), ...sendingSchedulesOf(parts)])
     check(sending, (sender) => findUnboundAfterEvent('an event acts for no customer', sender, parts));
 }
 
@@ -63,6 +64,22 @@ function sendingReactionsOf({ name: service, parts }: DeclaredService): Omit<Sen
     .flatMap(({ definition: { name, reach, commandIn } }) =>
       reach ? { ...reach, title: `the reaction ${name}`, send: commandIn(service) } : [],
     );
+}
+
+/** No request can choose the ids of a schedule that no event starts. */
+function sendingSchedulesOf(parts: readonly Part[]): Omit<Sender, 'aggregate'>[] {
+  return parts
+    .filter(isSchedule)
+    .flatMap(({ definition: { name, target, each } }) =>
+      'send' in target && (each ?? target.reach.owner)
+        ? { ...target.reach, title: `the schedule ${name}`, send: target.send }
+        : [],
+    );
+}
+
+/** Lists the fields by which routes keep customers from reading another's aggregate. */
+function readGuardsOf(aggregate: Aggregate, parts: readonly Part[]): string[] {
+  return parts.flatMap(({ readsOwned, uses }) => (readsOwned && uses?.includes(aggregate) ? readsOwned : []));
 }
 
 function sagasWithoutCaller(parts: readonly Part[]): { title: string; steps: CommandStep[] }[] {
@@ -94,20 +111,22 @@ function findUnboundAfterRequest(
   const guards = guardsOf(aggregate, parts);
   const isClear = hasField(step.send, field) && chooserOf(step) !== 'unclear';
   if (isClear && [aggregate.rules.id, ...guards].includes(field)) return undefined;
-  const ofReads = parts.flatMap(({ readsOwned, uses }) => (readsOwned && uses?.includes(aggregate) ? readsOwned : []));
-  const candidate = fields.includes(field) ? field : [...guards, ...ofReads][0];
+  const candidate = fields.includes(field) ? field : [...guards, ...readGuardsOf(aggregate, parts)][0];
   return candidate && `${path} has the owner ${field}, and ${describeChoice(sender, candidate)}`;
 }
 
 /** An event does not say for whom it acts, but a customer's request may have chosen its ids. */
 function findUnboundAfterEvent(cause: string, sender: Sender, parts: readonly Part[]) {
   const { aggregate, send } = sender;
-  const field = guardsOf(aggregate, parts).find((each) => each !== aggregate.rules.id && hasField(send, each));
+  const guards = [...guardsOf(aggregate, parts), ...readGuardsOf(aggregate, parts)];
+  const fields = guards.filter((each) => each !== aggregate.rules.id);
+  const field = fields.find((each) => hasField(send, each)) ?? fields[0];
   return field && `${cause}, and ${describeChoice(sender, field)}`;
 }
 
 function describeChoice({ title, send, aggregate }: Sender, field: string): string {
-  return `${title} sends ${nameOf(send)} to any ${aggregate.rules.name}: give it owner: '${field}' if that must be the customer's own, or shared: true if it may be anybody's`;
+  const withField = hasField(send, field) ? '' : ` (without a customer, the command needs that field too)`;
+  return `${title} sends ${nameOf(send)} to any ${aggregate.rules.name}: give it owner: '${field}' if that must be the customer's own${withField}, or shared: true if it may be anybody's`;
 }
 
 function ownedStartsOf(part: Part): OwnedStart[] {

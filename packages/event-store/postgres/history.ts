@@ -5,6 +5,9 @@ import { LEVEL_KINDS } from '../levels/kinds.ts';
 const LEVEL = LEVEL_KINDS.history.name;
 
 const READ = `select data from levels where name = '${LEVEL}'`;
+const FIND_LIVING = `
+  select from levels, jsonb_each(data::jsonb) as process
+  where name = '${LEVEL_KINDS.retentionProcess.name}all' and (process.value->>'until')::numeric > extract(epoch from now()) * 1000`;
 const WRITE = `
   insert into levels as l (name, revision, free, held, spent, data) values ('${LEVEL}', 1, 0, 0, 0, $1)
   on conflict (name) do update set revision = l.revision + 1, data = excluded.data`;
@@ -16,4 +19,9 @@ export async function readHistory(connection: Connection): Promise<unknown> {
 
 export async function writeHistory(connection: Connection, history: unknown): Promise<void> {
   await connection.query({ text: WRITE, values: [JSON.stringify(history)] });
+}
+
+/** Whether a process is registered in this store. One that was killed counts until its registration expires. */
+export async function hasLivingProcess(connection: Connection): Promise<boolean> {
+  return (await connection.query(FIND_LIVING)).rows.length > 0;
 }

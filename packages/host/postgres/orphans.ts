@@ -1,5 +1,5 @@
 import { sampleViews } from '@tradewind/core/views/store/postgres/sample.ts';
-import { readHistory, writeHistory } from '@tradewind/event-store/postgres/history.ts';
+import { hasLivingProcess, readHistory, writeHistory } from '@tradewind/event-store/postgres/history.ts';
 import { sampleEvents, sampleOpenSagas } from '@tradewind/event-store/postgres/sample.ts';
 import { checkStoredData, type OrphanOptions, type StoredData } from '../stored-data.ts';
 import type { ServiceDatabase } from './ownership.ts';
@@ -14,6 +14,7 @@ export function checkOrphans({ declared, connection }: ServiceDatabase, options:
     writeHistory: (history) => writeHistory(connection, history),
     sampleEvents: (owners) => sampleEvents(connection, owners),
     sampleOpenSagas: (names) => sampleOpenSagas(connection, names),
+    hasLivingProcess: () => hasLivingProcess(connection),
     sampleViews: () => sampleViews(connection, declared.name),
   };
   return checkStoredData(declared, stored, options);

@@ -28,6 +28,7 @@ export function checkAtStart(
     writeHistory: async (history) => void simulation.startHistories.set(name, history),
     sampleEvents: async () => ({ events: store.events.map(({ event }) => toSampled(event)), isComplete: true }),
     sampleOpenSagas: async (sagas) => sagas.flatMap((saga) => listOpenSagas(store, saga)),
+    hasLivingProcess: async () => true,
     sampleViews: async () => listLiveRows(ports.get(viewStore) as DurableViews | undefined),
   };
   const servesAnyway = simulation.settingsOf(name, version)['ON_ORPHANED_DATA'] === 'serve';

@@ -125,7 +125,7 @@ declare module 'tradewind/chassis/keyed-queue.ts' {
    */
   export class KeyedQueue {
     #private;
-    /** The work never begins before this call has returned. */
+    /** The work never begins before this call has returned. The caller must handle a rejection, since nothing else reports it. */
     run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
     isBusy(key: string): boolean;
     /** Joins the line of a key. @returns the function that ends the turn, and what to wait for if the key is busy */
@@ -5280,6 +5280,10 @@ declare module 'tradewind/internal/core/schedules/schedule.ts' {
     atStart?: boolean;
     /** Ends the schedule for all ids, so that a later release can delete it. */
     retired?: boolean;
+    /** For `send`: a field of the command. The aggregate refuses the command if its state has another customer's id in that field. */
+    owner?: string;
+    /** For `send`: says that the command may reach any customer's aggregate. */
+    shared?: boolean;
   }
   type EventData<Start extends EventType> = [Start] extends [never] ? unknown : DataOf<Start>;
   type RequiredKeys<Data> = {
@@ -9465,7 +9469,7 @@ declare module 'tradewind/internal/simulation/given/saga-scenario.ts' {
   import { type Duration } from 'tradewind/internal/messages/duration.ts';
   /** A saga's status, as its `GET` route reports it. */
   export type SagaStatus = 'absent' | 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
-  /** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
+  /** Names the step that is meant. It is needed only if several steps have commands or answers of the same name. */
   interface WhichStep {
     step?: string;
     /** The key of a list's item. Default: the waiting item whose command has the same values as the answer. */

@@ -3,6 +3,7 @@ import { partNamed } from '../design/lookups.ts';
 import { SECRET, toMark } from '../design/visits.ts';
 import { code, toSource, type Options } from './code.ts';
 import type { Printed, Printer } from './printer.ts';
+import { reachOf } from './worker.ts';
 
 /** The mark of a tick is that of the event which has started its schedule, followed by `-at` and its time. */
 export function printSchedule(printer: Printer, part: Schedule): Printed {
@@ -13,7 +14,7 @@ export function printSchedule(printer: Printer, part: Schedule): Printed {
     ...(part.isDaily ? { every: 'day' } : { cron: printer.settings.cron }),
     missed: part.missed,
     ...(each && keyedOptions(printer, each)),
-    ...(isSaga ? { start: code(to) } : { send: code(printer.message('Do', to)) }),
+    ...(isSaga ? { start: code(to) } : { send: code(printer.message('Do', to)), ...reachOf(printer, to) }),
     data: code(
       `({ runId, at }, ${each ? 'event' : `_, event = ${toSource(standingOrder(printer))}`}) => ({ ...event, ${tick} })`,
     ),

@@ -84,7 +84,8 @@ export function printReaction(printer: Printer, part: Reaction): Printed {
   return { source: `const ${name} = ${reaction}.${effect};`, listed: [name] };
 }
 
-function reachOf(printer: Printer, to: string): Options {
+/** Returns the options that say whose aggregate the command of a reaction or a schedule may reach. */
+export function reachOf(printer: Printer, to: string): Options {
   const target = partNamed(printer.design, to);
   const isOwned = target.kind === 'aggregate' && isPrivate(target.access);
   return isOwned ? { owner: 'customerId' } : { shared: printer.extra('step.shared', true) };

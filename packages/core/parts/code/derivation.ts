@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
+import { fieldsRenamedBy } from '@tradewind/messages/renamed.ts';
 import { fieldsAddedBy, fieldsNamedIn } from './added-fields.ts';
 import { lineOf, printOfData, printOfFunction, type Print } from './function-print.ts';
 import type { Code } from './syntax.ts';
@@ -27,7 +28,7 @@ export function ingredientsOfHandlers(
   return handlers.flatMap(({ event, handle }) => {
     const { type, upcasters, versions } = event.definition;
     const matters = (upcast: Code, at: number) => {
-      const added = readers && fieldsAddedBy(upcast, versions[at]);
+      const added = readers && (fieldsRenamedBy(upcast) ?? fieldsAddedBy(upcast, versions[at]));
       const later = upcasters.slice(at + 1);
       return !added || added.some((field) => [handle, ...later, ...readers].some((each) => names(each, field)));
     };

@@ -40,6 +40,7 @@ test.each([
     '(a) => [a.includes(1), !a.includes(2)]',
   ],
   ['sorted keys of a table', 'const R = { b: 1, a: 2 }; (k) => R[k]', 'const R = { a: 2, b: 1 }; (k) => R[k]'],
+  ['an optional chain', '(r, n) => (r && r.first) || n', '(r, n) => r?.first || n'],
   ['a needless choice', '(a) => (a ? a : 1)', '(a) => a || 1'],
   ['newer built-ins', '(a) => [Math.pow(a, 2), parseInt(a)]', '(a) => [a ** 2, Number.parseInt(a)]'],
   ['a spread for assign', '(a) => Object.assign({}, a, { n: 1 })', '(a) => ({ ...a, n: 1 })'],

@@ -1,14 +1,13 @@
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { correlationKey } from '@tradewind/log/correlation-key.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
-import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import type { BacklogAttributes } from '../../commands/engine-events.ts';
-import { toOwnerAttributes, type OwnerAttributes } from '../../commands/owner.ts';
+import { bindToNamedOwner } from '../../commands/owner.ts';
 import type { Policy } from '../../commands/runtime/backlog/backlog.ts';
 import { streamOf, toStreamAttributes } from '../../commands/runtime/backlog/stream-place.ts';
 import { toUsualPlace, type Place, type PlacedTask } from '../../commands/runtime/backlog/turn.ts';
@@ -19,6 +18,7 @@ import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { createEventConsumer } from '../../parts/runtime/event-consumer.ts';
 import { findFirstStart, isSince, LATE_MS, readStarts } from '../../parts/runtime/first-start.ts';
 import { LeftOutEvents } from '../../parts/runtime/left-out.ts';
+import { checkNoCopy, type Made } from '../../privacy/unmarked-copies.ts';
 import { isOld, hasExpired } from '../../retention/runtime/late-messages.ts';
 import type { ReactionDefinition } from '../reaction.ts';
 import { positionOf } from './chains.ts';
@@ -120,7 +120,8 @@ function commandMaker(definition: ReactionDefinition, group: string, context: Pa
   return async (record: LogRecord): Promise<PlacedTask | 'left-out' | 'expired'> => {
     const { envelope } = record;
     const { time } = envelope;
-    const made = toData(decoder.check(envelope).data, { time });
+    const cause = decoder.check(envelope).data;
+    const made = toData(cause, { time });
     // A recovery may publish an old event again. Each reaction had read it before the horizon passed it.
     if (isOld(context, time) && (await hasExpired(context, time))) return 'expired';
     if (made === undefined) return 'left-out';
@@ -128,9 +129,10 @@ function commandMaker(definition: ReactionDefinition, group: string, context: Pa
     const isNewest = worker !== undefined && envelope.type === wireType(event.definition);
     const sent = isNewest ? { ...command, definition: { ...command.definition, writeOld: undefined } } : command;
     const data = checkMadeData(command, made, [event]);
+    checkKeepsMarks(definition, { message: command, data }, cause, time);
     const address = addressOf(group, envelope);
     const place = findPlace(context.backlogs?.of(command.queue)?.policy, order, data, address);
-    const owner = ownerOf(definition, data);
+    const owner = bindToNamedOwner(definition.reach, data);
     const attributes = {
       ...orderOf(group, record, order, place),
       ...owner,
@@ -141,8 +143,10 @@ function commandMaker(definition: ReactionDefinition, group: string, context: Pa
   };
 }
 
-function ownerOf({ reach }: ReactionDefinition, data: unknown): OwnerAttributes | undefined {
-  return reach?.owner === undefined ? undefined : toOwnerAttributes(reach.owner, asRecord(data)[reach.owner]);
+/** Throws if the reaction's function has copied a personal value of the event into a field without a mark. */
+function checkKeepsMarks({ event, toData }: ReactionDefinition, command: Made, data: unknown, time: string): void {
+  const makeFor = (other: unknown) => [{ message: command.message, data: toData(other, { time }) }];
+  checkNoCopy({ message: event, data }, [command], makeFor);
 }
 
 /**

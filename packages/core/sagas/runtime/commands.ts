@@ -157,7 +157,7 @@ export class SagaCommands {
             ...writer.message(send, data, address.id),
             ...undoing,
             ...copy,
-            ...ownerAttributesOf(step, this.#ownerOf(saga), data),
+            ...ownerAttributesOf(step, this.#ownerOf(saga), { data, readInput: () => this.inputOf(saga) }),
           },
           address.subject,
         ),

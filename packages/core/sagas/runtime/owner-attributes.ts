@@ -1,6 +1,6 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Owner } from '../../commands/engine-events.ts';
-import { toOwnerAttributes, type OwnerAttributes } from '../../commands/owner.ts';
+import { bindToNamedOwner, type OwnerAttributes } from '../../commands/owner.ts';
 import type { CommandStep } from '../definition.ts';
 import { chooserOf } from '../step-flow.ts';
 
@@ -11,15 +11,20 @@ import { chooserOf } from '../step-flow.ts';
 export function ownerAttributesOf(
   step: CommandStep,
   owner: Owner | undefined,
-  data: unknown,
+  { data, readInput }: { data: unknown; readInput(): unknown },
 ): OwnerAttributes | undefined {
-  const ownerfield = step.owner ?? owner?.field;
-  if (ownerfield === undefined || step.shared || step.undoes !== undefined) return undefined;
-  return toOwnerAttributes(ownerfield, ownerIdOf(step, owner, asRecord(data)[ownerfield]));
+  if (step.shared || step.undoes !== undefined) return undefined;
+  if (step.owner === undefined) return owner && bindByRoute(step, owner, data);
+  if (owner) return { ownerfield: step.owner, ownerid: owner.id };
+  // A customer may have chosen the items of a list, so the input's own field goes first.
+  const input = step.list === undefined ? {} : asRecord(readInput());
+  return bindToNamedOwner(step, typeof input[step.owner] === 'string' ? input : data);
 }
 
-/** @param named the id in the owner's field of the command. */
-function ownerIdOf(step: CommandStep, owner: Owner | undefined, named: unknown): unknown {
-  if (step.owner !== undefined) return owner?.id ?? named;
-  return chooserOf(step) === 'step' || named === undefined ? named : owner?.id;
+/** A step without `owner` is bound if its command has the field of the route's `owner`. */
+function bindByRoute(step: CommandStep, { field, id }: Owner, data: unknown): OwnerAttributes | undefined {
+  const named = asRecord(data)[field];
+  if (named === undefined) return undefined;
+  const ownerid = chooserOf(step) === 'step' ? named : id;
+  return typeof ownerid === 'string' ? { ownerfield: field, ownerid } : undefined;
 }

@@ -7,6 +7,7 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { aboutScoped, scopedId, tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
+import { bindToNamedOwner } from '../../commands/owner.ts';
 import { commandTask } from '../../commands/runtime/command-task.ts';
 import { checkMadeData, EventWriter } from '../../parts/own-events.ts';
 import type { PartContext } from '../../parts/part.ts';
@@ -226,12 +227,9 @@ export class ScheduleRuns {
     if ('send' in target) {
       const address = { id: causationid, ...about, causationid };
       const series = missed === 'all' ? {} : { series: `${this.#context.contract.service}/${streamOf(name, id)}` };
-      return [
-        commandTask(this.#context, target.send, checkMadeData(target.send, made, sources), {
-          ...address,
-          attributes: series,
-        }),
-      ];
+      const command = checkMadeData(target.send, made, sources);
+      const attributes = { ...series, ...bindToNamedOwner(target.reach, command) };
+      return [commandTask(this.#context, target.send, command, { ...address, attributes })];
     }
     const { input, id: field } = target.start.definition;
     if (asRecord(made)[field] !== runId)

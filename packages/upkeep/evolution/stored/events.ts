@@ -35,7 +35,9 @@ export function judgeEvents(evidence: Evidence): Orphan[] {
     ...sagasOf(declared).flatMap((saga) => {
       const open = openSagas.filter((event) => ownerOf(event) === saga.storedAs);
       const inputs = open.flatMap((event) => (startOf(event) ? [{ ...event, ...startOf(event)?.input }] : []));
-      return inputs.length > 0 ? judgeMessage(evidence, inputOf(declared.name, saga), inputs) : [];
+      return inputs.length > 0 || evidence.isRollout
+        ? judgeMessage(evidence, inputOf(declared.name, saga), inputs)
+        : [];
     }),
   ];
 }
@@ -116,20 +118,32 @@ interface Version {
  */
 function judgeVersion(evidence: Evidence, of: Version, sample: SampledEvent[]): Orphan[] {
   const edits = evidence.hasRun ? [] : findEdits(evidence, of);
-  const subject = `stored values of ${of.message.type} v${of.version}`;
+  const name = `${of.message.type} v${of.version}`;
+  const subject = `stored values of ${name}`;
   const misfitting = findMisfitting(of, sample);
   const [first] = misfitting;
   if (first) {
-    const isEdited = edits.some(({ kind }) => kind !== 'ignored' && kind !== 'unknown');
+    const isEdited = edits.some(isBreaking);
     const harms = isEdited || misfitting.slice(0, 20).some(({ event }) => breaksState(evidence, event));
     return [{ harms, text: `${subject} ${describeLack(first.lack)}: ${NEW_VERSION}` }];
   }
   if (sample.length === 0 && evidence.isComplete) return [];
-  const missing = edits.find(({ kind }) => kind === 'missing');
-  if (missing && sample.length === 0)
-    return [{ harms: true, text: `any ${subject} lack the field ${missing.field}: ${NEW_VERSION}` }];
+  const unseen = sample.length === 0 && describeUnseen(evidence, name, edits);
+  if (unseen) return [{ harms: true, text: `${unseen}: ${NEW_VERSION}` }];
   const dropped = edits.find(({ kind }) => kind === 'ignored');
   return dropped ? [judgeDropped(evidence, of, subject, dropped.field)] : [];
+}
+
+/** Says what would not fit of a message that is not in the sample, but may be stored, or be stored soon. */
+function describeUnseen({ isRollout }: Evidence, name: string, edits: Misfit[]): string | undefined {
+  const missing = edits.find(({ kind }) => kind === 'missing');
+  if (missing) return `any stored values of ${name} lack the field ${missing.field}`;
+  const unfit = isRollout ? edits.find(isBreaking) : undefined;
+  return unfit && `the running release may store values of ${name} whose ${unfit.field} no longer fits`;
+}
+
+function isBreaking({ kind }: Misfit): boolean {
+  return kind !== 'ignored' && kind !== 'unknown';
 }
 
 /** A field that goes while another comes was probably renamed, and its stored values would no longer count. */

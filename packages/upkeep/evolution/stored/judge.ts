@@ -8,12 +8,13 @@ import { findIgnoredEvents, findMovedEvents, findPart, keepEvolving, type PartRe
 import type { ServiceRecord } from '../record.ts';
 import { judgeEvents } from './events.ts';
 import { isOfEngine, ownerOf, type Evidence, type Orphan, type SampledEvent } from './orphan.ts';
-import { judgeStreams } from './streams.ts';
+import { judgeStreams, judgeUnwrittenStreams } from './streams.ts';
 
 /** Finds what a service has stored, and would miss or misread as it is declared now. */
 export function judgeStore(evidence: Evidence): Orphan[] {
   return [
     judgeStreams,
+    judgeUnwrittenStreams,
     judgeEvents,
     judgeMovedEvents,
     judgeIgnoredEvents,

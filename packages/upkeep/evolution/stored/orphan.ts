@@ -32,6 +32,8 @@ export interface Evidence {
   events: SampledEvent[];
   /** Whether the sample has all events, and no process of an earlier release can add one. */
   isComplete: boolean;
+  /** Whether the last release still runs, and so may store anything that its declaration allows. */
+  isRollout?: boolean;
   /** The first events of some sagas that have not ended. */
   openSagas: SampledEvent[];
 }

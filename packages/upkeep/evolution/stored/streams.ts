@@ -4,7 +4,7 @@ import type { Saga } from '@tradewind/core/sagas/saga.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
-import { aggregatesOf, evolvedBy, findPart, sagasOf, takesField } from '../part-record.ts';
+import { aggregatesOf, evolvedBy, findPart, type PartRecord, sagasOf, takesField } from '../part-record.ts';
 import { isOfEngine, ownerOf, startOf, type Evidence, type Orphan, type SampledEvent } from './orphan.ts';
 
 type Owner = Aggregate | Saga;
@@ -26,6 +26,22 @@ export function judgeStreams(evidence: Evidence): Orphan[] {
     if (name === undefined || declared.abandoned?.includes(name)) return [];
     const owner = owners.find((part) => storedNameOf(part) === name);
     return owner ? judgeId(evidence, owner, sample) : judgeStray(evidence, name, sample, unused);
+  });
+}
+
+/** Finds an aggregate or a saga that seems to be renamed during a rollout, while the running release has no stream of it yet. */
+export function judgeUnwrittenStreams({ declared, last, current, events, isRollout, hasRun }: Evidence): Orphan[] {
+  if (!isRollout || hasRun) return [];
+  const hasStreams = (name: string) => events.some((event) => ownerOf(event) === name);
+  const isOwner = (part: PartRecord) => part.kind === 'aggregate' || part.kind === 'saga';
+  const onlyIn = (parts: PartRecord[] = [], others: PartRecord[] | undefined) =>
+    parts.filter(isOwner).filter(({ kind, name }) => !findPart(others, kind, name) && !hasStreams(name));
+  const added = onlyIn(current.parts, last?.parts);
+  return onlyIn(last?.parts, current.parts).flatMap(({ kind, name, id }) => {
+    const heir = added.find((part) => part.kind === kind && part.id === id);
+    if (!heir || declared.abandoned?.includes(name)) return [];
+    const text = `the ${kind} ${heir.name} would not find the streams ${name}-ID that the running release may write: give it formerly: '${name}', or, if nobody needs them, ${abandonPart(name)}`;
+    return { harms: true, text };
   });
 }
 

@@ -70,13 +70,14 @@ async function run(invocation: Invocation, options: ServerOptions, request: Requ
     env,
     signal: request.signal,
   });
-  using _ = reportProgress(command, request);
+  const reporting = reportProgress(command, request);
   const { code, out, err } = await command.ended;
+  clearInterval(reporting);
   return { ...toResult(`${out}${err}`.trim()), isError: code === null || !ANSWERED.includes(code) };
 }
 
 /** A client ends a request that is silent for a minute. So one that has asked for progress gets the seconds, with the command's last line. */
-function reportProgress(command: Launched, { _meta, notify }: Request): Disposable | undefined {
+function reportProgress(command: Launched, { _meta, notify }: Request): NodeJS.Timeout | undefined {
   const progressToken = _meta?.progressToken;
   if (progressToken === undefined) return undefined;
   let progress = 0;

@@ -17,6 +17,7 @@ export const EXPRESSIONS: Record<string, Rule> = {
   ConditionalExpression: conditional,
   AssignmentExpression: assignment,
   CallExpression: call,
+  LogicalExpression: optionalChain,
   MemberExpression: (node) =>
     ALSO_GLOBAL.includes(pathOf(node) ?? '') ? { type: 'Identifier', name: keyOf(node) } : undefined,
   ObjectExpression: (node) => ({ ...node, properties: sorted(listOf(node['properties'])) }),
@@ -57,6 +58,13 @@ export function assignment(node: Node): Node {
   const isOperation = is(right, 'BinaryExpression') || is(right, 'LogicalExpression');
   if (operator !== '=' || !isOperation || !isSamePath(left, operation['left'])) return node;
   return { ...node, operator: `${String(operation['operator'])}=`, right: operation['right'] };
+}
+
+/** Writes `row && row.first` as `row?.first`. */
+function optionalChain({ operator, left, right }: Node): Node | undefined {
+  const member = asRecord(right);
+  if (operator !== '&&' || !is(member, 'MemberExpression') || !isSamePath(left, member['object'])) return undefined;
+  return { type: 'ChainExpression', expression: { ...member, optional: true } };
 }
 
 function unary({ operator, argument }: Node): Node | undefined {
