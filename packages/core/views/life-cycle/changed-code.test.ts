@@ -1,3 +1,4 @@
+import { renamed } from '@tradewind/messages/renamed.ts';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { contract } from '@tradewind/messages/contract.ts';
 import { versions } from '@tradewind/messages/versions.ts';
@@ -73,6 +74,15 @@ test('a new upcaster is a change, unless it only adds a field that the view does
   await expect(through((old) => ({ ...old, note: '', cents: 100 * old.cents }))).rejects.toThrow(
     'the upcaster to version 2 of till.Sold is new',
   );
+});
+
+test('a renamed field is a change only for a view that names it', async () => {
+  const through = (Sold: unknown) => {
+    const from = [contract('till', { events: { Sold: Sold as typeof sale } })];
+    return owedUnder(view('debts', { from, row, key: 'buyer', on: { Sold: net } }));
+  };
+  expect(await through(renamed(sale.omit({ tax: true }).extend({ vat: z.int() }), { vat: 'tax' }))).toBe(100);
+  await expect(through(renamed(sale, { cents: 'tax', tax: 'cents' }))).rejects.toThrow('the upcaster to version 2');
 });
 
 test('`start` builds a changed view again, also when the change is taken back', async () => {
