@@ -20,6 +20,8 @@ export class IdentifyScenario {
     const { playRoute } = await import('./play-route.ts');
     const route = { method: 'POST', path: IDENTIFY_PATH, uses: this.#part.definition.uses } as const;
     const request = { body, customer: null, headers: { 'x-caller': 'service:gateway' } };
-    return ((await playRoute(this.#part, route, this.#history, request)).body as Verdict).user;
+    return (
+      (await playRoute(this.#part, route, { history: this.#history, standIns: new Map() }, request)).body as Verdict
+    ).user;
   }
 }

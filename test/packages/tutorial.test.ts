@@ -67,6 +67,6 @@ test('the tutorial leads from an empty folder to a bug that a seed finds, and fi
 
 test('the examples of the page about testing pass on that hotel, and all of it fits the types', () => {
   const files = writeFilesOf('docs/build/testing.md', project);
-  expect(project.runSync('npx', 'tradewind', 'test', ...files)).toMatch(/^ℹ pass 5$/m);
+  expect(project.runSync('npx', 'tradewind', 'test', ...files)).toMatch(/^ℹ pass 6$/m);
   project.runSync('npm', 'run', 'check');
 });

@@ -185,7 +185,7 @@ function tenantNeeds(contract: Contract, ofParts: Needs[], { tenants }: ServiceO
   return tenants && mergeNeeds(contract, ofParts).store ? { publishes: [TenantDeleted] } : {};
 }
 
-function withUsedParts(name: string, listed: readonly Part[]): Part[] {
+export function withUsedParts(name: string, listed: readonly Part[]): Part[] {
   const all = new Set<Part>();
   const add = (each: Part): void => {
     if (!isDeclaredKind(each?.kind) && typeof each?.create !== 'function')

@@ -25,7 +25,9 @@ export function given(part: { kind: string }, ...history: unknown[]): AggregateS
   if (part && isView(part))
     return (history as Named[]).reduce((each, event) => each.when(event), ViewScenario.of(part));
   if (!part || !isSaga(part))
-    throw new TypeError('given takes an aggregate, a saga or a view first: export that from the file of its service');
+    throw new TypeError(
+      'given takes an aggregate, a saga, a view or another declared part first: export that from the file of its service',
+    );
   const [input, ...events] = history as [unknown, ...Named[]];
   const absent = SagaScenario.of(part);
   return history.length === 0 ? absent : events.reduce((each, event) => each.when(event), absent.whenStarted(input));

@@ -5390,7 +5390,7 @@ declare module 'tradewind/internal/core/services/runtime/service-ports.ts' {
   import type { ParkingLot } from 'tradewind/internal/log/parking/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
-  import type { PartContext, Port } from 'tradewind/internal/core/parts/part.ts';
+  import type { Part, PartContext, Port } from 'tradewind/internal/core/parts/part.ts';
   import type { KeyStore } from 'tradewind/internal/core/privacy/keys/port.ts';
   import type { Closures } from 'tradewind/internal/core/tenants/closures.ts';
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
@@ -5398,6 +5398,8 @@ declare module 'tradewind/internal/core/services/runtime/service-ports.ts' {
     /** Set by a simulation, which checks the limits of workers. */
     watchCall?: PartContext['watchCall'];
     reportBug?: PartContext['reportBug'];
+    /** Set by a test: what `use` gives in the place of these parts' values. */
+    standIns?: ReadonlyMap<Part, unknown>;
     rebuildsChanged?: PartContext['rebuildsChanged'];
     store?: (EventStore & Outbox) | undefined;
     /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */
@@ -8711,11 +8713,79 @@ declare module 'tradewind/internal/platform/run/embed/types.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/platform/simulator/effects/effects.ts' {
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Refusal } from 'tradewind/internal/messages/decider.ts';
+  import { type DefinedMessage, type Story } from 'tradewind/internal/simulation/given/story.ts';
+  interface Happened {
+    events?: readonly Named[];
+    sent?: readonly DefinedMessage[];
+    started?: readonly unknown[];
+    ticks?: readonly string[];
+    refusal?: Refusal;
+    use?<Value>(part: Part<Value>): Value;
+  }
+  /** What a worker, a reaction or a schedule has done in a test. Each `then…` checks at once. */
+  export class Effects {
+    #private;
+    constructor(story: Story, happened: Happened);
+    /** Returns what the code has got from `use`, such as a port's simulated adapter with all that it has recorded. */
+    use<Value>(part: Part<Value>): Value;
+    /** Asserts that it has returned exactly these events. Without arguments: none. */
+    thenEvents(...expected: Named[]): this;
+    /** Asserts that it has sent exactly these commands. A worker sends the command that it returns for an aggregate. */
+    thenSent(...expected: Named[]): this;
+    /** Asserts that it has thrown a `Refusal`, with this code if one is given. */
+    thenRefused(code?: string): this;
+    /** Asserts that a schedule has ticked at exactly these times. */
+    thenTicked(...times: string[]): this;
+    /** The inputs of the sagas that a schedule has started. */
+    get started(): readonly unknown[];
+    /** The commands that were sent, for a test that compares only some of their fields. */
+    get sent(): Named[];
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/platform/simulator/effects/scenario.ts' {
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Duration } from 'tradewind/internal/messages/duration.ts';
+  import { type StandIn, type StandIns } from 'tradewind/internal/platform/simulator/stand-ins.ts';
+  import type { Effects } from 'tradewind/internal/platform/simulator/effects/effects.ts';
+  /** How a test calls a worker, or the function of a reaction. */
+  export interface CallOptions {
+    /** Default: `'given'`. */
+    key?: string;
+    /** For a compensation: the key of the command that it undoes. */
+    undoes?: string;
+    tenant?: string;
+    /** Calls it this many times with the same key, as happens after a crash. The last result counts. Default 1. */
+    times?: number;
+  }
+  /** A test of a worker, a reaction or a schedule. Each `when…` begins with the given events and stand-ins alone. */
+  export class EffectScenario {
+    #private;
+    constructor(part: Part, history: readonly Named[], standIns?: StandIns);
+    /** Replaces what `use(part)` gives. Without this, a port has its simulated adapter, and settings have their defaults. */
+    using<Value>(part: Part<Value>, standIn: NoInfer<StandIn<Value>>): EffectScenario;
+    /** Gives a worker its command, or a reaction its event. @throws what your code throws, unless that is a refusal */
+    when(message: Named, options?: CallOptions): Promise<Effects>;
+    /** Lets a schedule run from 2030-01-01T00:00:00Z, or from `from`, when the given events have happened too. */
+    whenTimePasses(duration: Duration, { from }?: {
+      from?: string;
+    }): Promise<Effects>;
+  }
+}
+
 declare module 'tradewind/internal/platform/simulator/given.ts' {
   import { type Identify } from 'tradewind/internal/core/identify/identify.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
   import { type Projection } from 'tradewind/internal/core/tables/projection/definition.ts';
   import type { Named } from 'tradewind/internal/messages/contract.ts';
   import { given as givenInMemory } from 'tradewind/internal/simulation/given/given.ts';
+  import { EffectScenario } from 'tradewind/internal/platform/simulator/effects/scenario.ts';
   import { IdentifyScenario } from 'tradewind/internal/platform/simulator/identify-scenario.ts';
   import { ProjectionScenario } from 'tradewind/internal/platform/simulator/projections/scenario.ts';
   import { RouteScenario } from 'tradewind/internal/platform/simulator/route-scenario.ts';
@@ -8730,8 +8800,12 @@ declare module 'tradewind/internal/platform/simulator/given.ts' {
     }, ...events: Named[]): RouteScenario;
     (identify: Identify, ...events: Named[]): IdentifyScenario;
   }
-  /** Begins a given-when-then test of an aggregate, a saga, a view, a projection or a route. */
-  export const given: GivenProjection & GivenRoute & typeof givenInMemory;
+  interface GivenEffects {
+    /** Begins a test of a worker, a reaction or a schedule. The events are those of the parts that it uses, or start the schedule. */
+    (part: Part<undefined>, ...events: Named[]): EffectScenario;
+  }
+  /** Begins a given-when-then test of one part. */
+  export const given: GivenProjection & GivenRoute & typeof givenInMemory & GivenEffects;
   export {};
 }
 
@@ -8787,13 +8861,17 @@ declare module 'tradewind/internal/platform/simulator/projections/scenario.ts' {
 }
 
 declare module 'tradewind/internal/platform/simulator/route-scenario.ts' {
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
   import type { OwnRoutePart } from 'tradewind/internal/core/routes/own-route.ts';
   import type { Named } from 'tradewind/internal/messages/contract.ts';
   import type { RouteTestRequest, RouteTestResult } from 'tradewind/internal/platform/simulator/route-test.ts';
+  import { type StandIn, type StandIns } from 'tradewind/internal/platform/simulator/stand-ins.ts';
   /** A test of one route, whose aggregates and views have had some events. Each request begins with those alone. */
   export class RouteScenario {
     #private;
-    constructor(part: OwnRoutePart, history: readonly Named[]);
+    constructor(part: OwnRoutePart, history: readonly Named[], standIns?: StandIns);
+    /** Replaces what `use(part)` gives for a question, a port or settings. */
+    using<Value>(part: Part<Value>, standIn: NoInfer<StandIn<Value>>): RouteScenario;
     /** Sends a request. @throws what a function of the route throws, unless that is a refusal */
     request(request?: RouteTestRequest): Promise<RouteTestResult>;
   }
@@ -8857,6 +8935,13 @@ declare module 'tradewind/internal/platform/simulator/simulate-in-test.ts' {
    * @throws Error whose message is the story of the first breach, or the line that says why no seed could be played
    */
   export function simulate(file: string | URL, options?: SimulateInTestOptions): Promise<SimulatedInTest>;
+}
+
+declare module 'tradewind/internal/platform/simulator/stand-ins.ts' {
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  /** What a test gives in the place of a part's value: a function for a question, and the members that it needs of anything else. */
+  export type StandIn<Value> = Value extends (...given: never[]) => unknown ? Value : Partial<Value>;
+  export type StandIns = ReadonlyMap<Part, unknown>;
 }
 
 declare module 'tradewind/internal/services/notifications/sender.ts' {
@@ -9514,6 +9599,45 @@ declare module 'tradewind/internal/simulation/given/saga-scenario.ts' {
     thenStatus(status: SagaStatus): this;
     /** Asserts that the saga waits for exactly the steps with these names, in any order. */
     thenWaitsFor(...steps: string[]): this;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/simulation/given/story.ts' {
+  import type { Contract, EventType, Named } from 'tradewind/internal/messages/contract.ts';
+  import type { MessageDefinition } from 'tradewind/internal/messages/define-message.ts';
+  type Line = readonly [label: string, text: string];
+  /** The steps of a scenario so far, recorded for the message of a failed assertion. */
+  export class Story {
+    #private;
+    /** @param subject the thing under test, such as `the aggregate room`. */
+    constructor(subject: string, lines?: readonly Line[]);
+    /** Returns the story with a line added for each text. Only the first line gets the label. */
+    with(label: string, texts: readonly string[]): Story;
+    /**
+     * Throws a `ScenarioFailure` with the story so far.
+     * @param fault the rest of a sentence that begins with the subject.
+     */
+    fail(fault: string): never;
+    /** Throws a `ScenarioFailure` that shows the expected and the actual values. */
+    mismatch(fault: string, expected: readonly string[], actual: readonly string[]): never;
+    /**
+     * Compares messages. The expected ones are parsed by their schemas first, as real ones are. A converted value may be
+     * written as it is stored, or as the user's code has given it.
+     */
+    expectMessages(fault: string, expected: readonly Named[], actual: readonly DefinedMessage[]): void;
+    /**
+     * Compares two values deeply.
+     * @param name of the value, with which the path of each difference begins.
+     */
+    expectValue(fault: string, name: string, expected: unknown, actual: unknown): void;
+    /** Finds a test's event among those that a part handles. It fails if that takes `from`, which is not given. */
+    findEvent(handled: readonly EventType[], event: Named, from: Contract | undefined): EventType | undefined;
+    /** Parses the data of a message from a test: a command as a request gives it, an event as the user's code does. */
+    parse({ type, data }: Named, { schema, passed }: MessageDefinition): Named;
+  }
+  export interface DefinedMessage extends Named {
+    definition: MessageDefinition;
   }
   export {};
 }

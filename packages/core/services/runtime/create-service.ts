@@ -279,6 +279,7 @@ function createPartsOn(
     },
     use<Value>(part: Part<Value>) {
       const { value } = given(created.get(part), `${describePart(part)} (uses)`);
+      if (ports.standIns?.has(part)) return ports.standIns.get(part) as Value;
       return (isSettings(part) ? settings : isPort(part) ? ports.adapters?.get(part) : value) as Value;
     },
   };

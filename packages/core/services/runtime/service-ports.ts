@@ -7,7 +7,7 @@ import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
-import type { PartContext, Port } from '../../parts/part.ts';
+import type { Part, PartContext, Port } from '../../parts/part.ts';
 import type { KeyStore } from '../../privacy/keys/port.ts';
 import type { Closures } from '../../tenants/closures.ts';
 import type { DeclaredService } from '../service.ts';
@@ -17,6 +17,8 @@ export interface ServicePorts {
   /** Set by a simulation, which checks the limits of workers. */
   watchCall?: PartContext['watchCall'];
   reportBug?: PartContext['reportBug'];
+  /** Set by a test: what `use` gives in the place of these parts' values. */
+  standIns?: ReadonlyMap<Part, unknown>;
   rebuildsChanged?: PartContext['rebuildsChanged'];
   store?: (EventStore & Outbox) | undefined;
   /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */

@@ -105,7 +105,7 @@ function withLineage(runtime: PartContext['runtime'], lineage: Lineage): PartCon
 }
 
 /** Calls the user's code, in a transaction if the worker asks for one. */
-async function perform<Command extends CommandType, Db, StandIn>(
+export async function perform<Command extends CommandType, Db, StandIn>(
   { run, simulate, transaction }: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>,
   data: DataOf<Command>,
   checkLease: () => void,
