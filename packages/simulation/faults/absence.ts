@@ -11,6 +11,8 @@ import { redriveDeadLetters } from './redrive-dead-letters.ts';
 
 /** The rest of the system works for this long between two jumps of the clocks. */
 const BETWEEN_JUMPS_MS = 1_000;
+/** A relay that has missed its hint finds an event with its next scan. A jump before that would make hours of those seconds. */
+const PUBLISHES_WITHIN_MS = 5_000;
 /** The jumps grow from this length by this factor, so that retries and timeouts get their turns early in an absence. */
 const FIRST_JUMP_MS = 10_000;
 const JUMP_GROWTH = 3;
@@ -87,6 +89,17 @@ export class Absence {
   async #pass(mostMs: number, passesPolls: boolean): Promise<void> {
     this.#jump(mostMs, passesPolls);
     await runUntil(this.#simulation, timeLimit(this.#simulation, BETWEEN_JUMPS_MS));
+    if (this.#canPublish())
+      await runUntil(this.#simulation, () => !this.#canPublish(), timeLimit(this.#simulation, PUBLISHES_WITHIN_MS));
+  }
+
+  /** Whether a service has an event that only waits for its relay, and not for the absentee. */
+  #canPublish(): boolean {
+    const { system, durable, activeFaults } = this.#simulation;
+    if (activeFaults.isDown('log')) return false;
+    return system.targets.services
+      .filter(({ name }) => name !== this.#away?.absentee && !activeFaults.isDown(`store:${name}`))
+      .some(({ name }) => durable.of(name).store.waitingEvents(0, 1).length > 0);
   }
 
   /** Jumps by up to `mostMs`, and stops at each time that a saga, a schedule or a visit waits for. */
