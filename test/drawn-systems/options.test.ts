@@ -32,6 +32,7 @@ const DECLARED = {
   step: [STEPS, 'CommandOptions', 'StepOptions', 'PlacementOptions', 'WhenOption', 'ListOptions'],
   undo: [STEPS, 'CommandOptions'],
   waitFor: [STEPS, 'WaitForOptions', 'PlacementOptions', 'WhenOption'],
+  waitForReply: [STEPS, 'ReplyOptions', 'PlacementOptions', 'WhenOption', 'ListOptions'],
   wait: [STEPS, 'PlacementOptions', 'WhenOption'],
   waitUntil: [STEPS, 'PlacementOptions', 'WhenOption'],
   repeat: [STEPS, 'RepeatOptions'],
@@ -46,7 +47,7 @@ const DECLARED = {
 
 /** The options that their declarations check one by one, without such a list. */
 const UNLISTED = `worker.limits.each.by worker.limits.each.keep step.data step.tolerated undo.data undo.name undo.retired child.data
-  branch.when branch.then branch.otherwise branch.retired cancelIf.retired startOn.from cancelOn.early confirm on.send on.run
+  branch.when branch.then branch.otherwise branch.retired cancelIf.retired startOn.from cancelOn.early confirm denyCancel.name on.send on.run
   unique.version unique.acrossTenants tenants.first versions.writeOld ask.timeout RetryAfter.holds RetryAfter.effect
   CallFailure.effect CallFailure.permanent counter.help counter.by`;
 

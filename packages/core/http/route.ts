@@ -18,7 +18,9 @@ export interface Readable<Thing = unknown> {
 }
 
 /** A part that can serve a `POST` route, such as a saga. */
-export interface Writable<Thing = unknown> extends Pick<Readable<Thing>, 'thing'> {
+export interface Writable<Thing = unknown, State = unknown> extends Pick<Readable<Thing>, 'thing'> {
+  /** A phantom field for the type of a rule's third argument. */
+  readonly ruledState?: State;
   post(route: RouteSpec): Part<unknown, never>;
 }
 

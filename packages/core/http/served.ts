@@ -1,7 +1,7 @@
 import type { RouteSpec } from './spec.ts';
 
-/** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`), query or view (`get`, `list`, `totals`). */
-export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals' | 'query';
+/** What a declared route does with its saga (`start`, `cancel`, `reply`, `progress`), command (`send`), query or view (`get`, `list`, `totals`). */
+export type RouteAction = 'start' | 'cancel' | 'reply' | 'progress' | 'send' | 'get' | 'list' | 'totals' | 'query';
 
 /** Says what a declared route serves. */
 export interface Served<Target extends object = object> {

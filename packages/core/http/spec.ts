@@ -29,7 +29,7 @@ export interface RuledOptions<Thing, State = unknown> extends RouteOptions {
   /**
    * A rule that a caller must pass besides `roles` and `owner`, operators too. It must be pure.
    * @param thing the row, the aggregate's state, the saga's input or the command's data.
-   * @param state for a command: the state of its aggregate.
+   * @param state for a command: the state of its aggregate. For a reply: the saga's input and answers.
    */
   allow?(caller: RuleCaller, thing: Thing, state: State): boolean;
 }

@@ -106,7 +106,7 @@ export interface TimeLimit {
 
 export interface StepOutline {
   name: string;
-  /** A `decision` is a branch, a `cancelIf`, or the end of a round. */
+  /** A `decision` is a branch, a `cancelIf`, a `denyCancel`, or the end of a round. */
   kind: 'command' | 'event' | 'time' | 'child' | 'decision';
   /** The command that the step sends, or the event that it waits for. */
   message?: { service: string; name: string };

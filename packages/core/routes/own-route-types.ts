@@ -1,6 +1,6 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { AppendEffects } from '@tradewind/event-store/port.ts';
-import type { Contract, EventIn } from '@tradewind/messages/contract.ts';
+import type { Contract, EventIn, Named } from '@tradewind/messages/contract.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import type { z } from 'zod';
 import type { RouteOptions, RouteSpec, RuleCaller } from '../http/spec.ts';
@@ -126,13 +126,14 @@ type Deciding<C extends Contract, State, Decides> = {
   types?: { state: State; decides: Decides };
 };
 
-/** The one write of a request: a command for an aggregate in `uses`, or the start or the cancellation of a saga there. */
+/** The one write of a request: a command for an aggregate in `uses`, or the start or the cancellation of a saga there, or a reply to it. */
 export type WriteTo<Used> =
   Used extends Deciding<infer C, unknown, infer Decides>
     ? ReturnType<C['commands'][Decides & keyof C['commands']]>
     : Used extends { kind: 'saga'; types?: { input: infer Input; names: infer Names } }
       ? | { start: Used; input: Input | (Names extends { sent: infer Sent } ? Sent : never) }
         | { cancel: Used; id: string }
+        | { reply: Used; event: Named }
       : never;
 
 /** A write that a hand-written part commits. The route's `answer` gets its `Result`. */

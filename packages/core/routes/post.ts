@@ -6,7 +6,7 @@ import { declareRoute, type Emitting, type RouteTo, type Writable } from '../htt
 import type { FieldOptions, RouteOptions, RuledOptions } from '../http/spec.ts';
 import type { Part } from '../parts/part.ts';
 
-/** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
+/** Declares a `POST` that hands a command to an aggregate of this service, or starts, cancels or replies to a saga. */
 export function post<
   Emits extends string = never,
   Thing = unknown,
@@ -19,7 +19,7 @@ export function post<
   Shows extends string = string,
 >(
   path: Path,
-  target: Target & ((CommandType & ((data: never) => { data: Thing })) | (Writable<Thing> & Emitting<Emits>)),
+  target: Target & ((CommandType & ((data: never) => { data: Thing })) | (Writable<Thing, State> & Emitting<Emits>)),
   options?: RuledOptions<NoInfer<Thing>, State> & { owner?: Owner } & FieldOptions<
       Takes,
       Record<Fixed, unknown>,

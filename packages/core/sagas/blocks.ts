@@ -23,6 +23,22 @@ export function addCheck(draft: Draft, name: string, condition: unknown, options
   };
 }
 
+/** Adds the step from which on callers cannot cancel the saga. */
+export function addCutoff(draft: Draft, options: { name?: string; retired?: boolean }): Draft {
+  const what = `denyCancel of the saga ${draft.name}`;
+  checkOptions(what, options, 'name retired');
+  if (draft.section === 'afterwards') refuseDeclaration(`${what} comes after confirm(), where nothing is cancelled`);
+  const { name = 'deny-cancel' } = options;
+  return {
+    ...addStep(
+      draft,
+      decision(name, () => true, 'cutoff'),
+      options,
+    ),
+    last: undefined,
+  };
+}
+
 export function addBranch(
   draft: Draft,
   name: string,

@@ -1,3 +1,5 @@
+import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
 import { checkExposure } from '../http/exposure.ts';
 import { checkOwner, refuseFieldOptions, type RouteSpec } from '../http/route.ts';
@@ -6,6 +8,7 @@ import { checkShown } from '../http/shown-fields.ts';
 import { idParam, WriteRequest } from '../http/write-request.ts';
 import type { Part } from '../parts/part.ts';
 import type { SagaDefinition } from './definition.ts';
+import { replyStepsOf } from './reply-step.ts';
 import type { Sagas } from './runtime/sagas.ts';
 
 type SagaPart = Part<Sagas> & { definition: SagaDefinition };
@@ -14,6 +17,7 @@ type SagaPart = Part<Sagas> & { definition: SagaDefinition };
 type SagaOperation =
   | { action: 'start'; reader: WriteRequest }
   | { action: 'cancel'; param: ReturnType<typeof idParam> }
+  | { action: 'reply'; event: EventType; reader: WriteRequest; owner: string | undefined }
   | { action: 'progress' };
 
 export interface SagaRoutePart extends Part<undefined, never> {
@@ -45,6 +49,39 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): SagaRoutePart {
   return toPart(saga, route, { action: 'cancel', param });
 }
 
+/**
+ * Declares the route that gives a saga a reply. The route's `owner` is filled in where the event has that field, and
+ * compared where the saga's input has it.
+ */
+export function replyRoute(saga: SagaPart, event: EventType, route: RouteSpec): SagaRoutePart {
+  const { title: name, id: idField } = saga.definition;
+  const steps = event?.kind === 'event' ? replyStepsOf(saga.definition, event) : [];
+  if (event?.service !== saga.definition.contract.service || steps.length === 0)
+    refuseDeclaration(
+      `POST ${route.path} replies with ${nameOf(event)}, but no waitForReply of the saga ${name} takes that`,
+    );
+  if (!route.params.includes(idField)) refuseDeclaration(`POST ${route.path} needs {${idField}} in its path`);
+  refuseFieldOptions(route, ['shows'], 'its answer has no field of the saga');
+  const { schema } = event.definition;
+  const takes = fieldsOf(schema);
+  const [ofInput] = inputFieldsOf(saga.definition);
+  checkOwner(route, [...takes, ...ofInput], `${nameOf(event)} or of the input of a ${name}`);
+  const { owner: named, ...unowned } = route;
+  const reader = new WriteRequest(schema, named !== undefined && takes.includes(named) ? route : unowned, idField);
+  const owner = ofInput.find((field) => field === named);
+  const isBound = owner !== undefined || steps.every(({ from }) => from);
+  checkExposure(
+    { ...unowned, ...(isBound && { shared: true }) },
+    {
+      method: 'POST',
+      reach: `every ${name}`,
+      guards: `from to its waitForReply, an owner that the input of a ${name} has, or allow`,
+      takes: takes.filter((field) => field !== named),
+    },
+  );
+  return toPart(saga, route, { action: 'reply', event, reader, owner });
+}
+
 /** Declares the route that returns a saga's current status from its store. */
 export function readRoute(saga: SagaPart, route: RouteSpec): SagaRoutePart {
   checkOwner(route, ...inputFieldsOf(saga.definition));
@@ -59,10 +96,11 @@ function toPart(saga: SagaPart, route: RouteSpec, operation: SagaOperation): Sag
 }
 
 function inputFieldsOf({ title, input: { definition } }: SagaDefinition): [fields: string[], what: string] {
-  return [
-    definition.schema instanceof z.ZodObject ? Object.keys(definition.schema.shape) : [],
-    `the input of a ${title}`,
-  ];
+  return [fieldsOf(definition.schema), `the input of a ${title}`];
+}
+
+function fieldsOf(schema: z.ZodType): string[] {
+  return schema instanceof z.ZodObject ? Object.keys(schema.shape) : [];
 }
 
 export function isStartRoute(part: Part): part is SagaRoutePart {

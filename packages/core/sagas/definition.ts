@@ -35,7 +35,7 @@ export interface SagaDefinition {
   operatorRoutes?: boolean;
 }
 
-export type StepDefinition = CommandStep | EventStep | TimeStep | ChildStep | ControlStep;
+export type StepDefinition = CommandStep | EventStep | ReplyStep | TimeStep | ChildStep | ControlStep;
 
 /** A function of the declaration, with its types removed. `occasion` has the round, and the item or the time. */
 export type StepFunction<Result> = (input: unknown, answers: Record<string, unknown>, occasion: object) => Result;
@@ -84,6 +84,17 @@ export interface EventStep extends AnyStep {
   others?: readonly EventType[];
   key: string;
   early?: boolean;
+  match?(event: unknown, ...known: Parameters<StepFunction<unknown>>): unknown;
+}
+
+/** A step that waits for a person. A route stores the reply in the saga's own stream. */
+export interface ReplyStep extends AnyStep {
+  kind: 'reply';
+  events: readonly EventType[];
+  /** The field of each event that holds the saga's id. */
+  idField: string;
+  from?: StepFunction<unknown>;
+  asked?: StepFunction<unknown>;
 }
 
 export interface TimeStep extends AnyStep {
@@ -98,7 +109,7 @@ export interface ChildStep extends AnyStep {
   reason: string;
 }
 
-/** A step that sends nothing: a branch, a check or the end of a round, or the wait of a child saga for its parent. */
+/** A step that sends nothing: a branch, a check, a cutoff or the end of a round, or the wait of a child saga for its parent. */
 export interface ControlStep extends AnyStep {
   kind: 'decision' | 'parent';
 }

@@ -48,6 +48,10 @@ export function checkPivot(saga: string, step: StepDefinition, alongside: boolea
 }
 
 function checkChild(parent: string, child: SagaDefinition): void {
+  if ([...child.steps.values()].some(({ traits }) => traits?.includes('cutoff')))
+    refuseDeclaration(
+      `the saga ${child.title} has denyCancel(), but whoever cancels ${parent} cancels it too: move denyCancel() to ${parent}`,
+    );
   const [pivot] = pivotsOf(child);
   if (pivot)
     refuseDeclaration(

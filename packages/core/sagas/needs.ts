@@ -29,12 +29,18 @@ export function sagaNeeds(definition: SagaDefinition, { service }: Contract): Ne
 }
 
 export function eventsReadBy({ steps, triggers }: SagaDefinition): EventType[] {
-  return [...triggers.map(({ event }) => event), ...[...steps.values()].flatMap(answersTo)];
+  return [...triggers.map(({ event }) => event), ...[...steps.values()].flatMap(eventsReadFor)];
+}
+
+/** Returns the events that a step reads from the log. A reply comes by a route instead. */
+export function eventsReadFor(step: StepDefinition): EventType[] {
+  return step.kind === 'reply' ? [] : answersTo(step);
 }
 
 /** Returns the events that end a step. */
 export function answersTo(step: StepDefinition): EventType[] {
   if (step.kind === 'command') return [...step.done, ...step.rejected, ...(step.tolerated ?? [])];
+  if (step.kind === 'reply') return [...step.events];
   return step.kind === 'event' ? [step.event, ...(step.others ?? [])] : [];
 }
 

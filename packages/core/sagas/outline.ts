@@ -5,6 +5,7 @@ import type { SagaDefinition, StepDefinition, Trigger } from './definition.ts';
 import type { Plan, Trait } from './domain/events.ts';
 import { flowOf, hasTrait } from './domain/flow.ts';
 import { isPivot } from './lasting-effects.ts';
+import { answersTo } from './needs.ts';
 
 /** Describes the steps that a new saga gets, as JSON for the console. */
 export function sagaOutline({ contract, title: name, plan, steps, triggers }: SagaDefinition): SagaOutline {
@@ -12,7 +13,8 @@ export function sagaOutline({ contract, title: name, plan, steps, triggers }: Sa
     const step = steps.get(stepName ?? '');
     if (!step || step.kind === 'parent') return [];
     const [undo] = describe(plan.undo[step.name]);
-    const { kind, timeoutMs } = step;
+    const { timeoutMs } = step;
+    const kind = step.kind === 'reply' ? 'event' : step.kind;
     const [notes, blocks] = [notesOf(step, plan), blocksOf(step.name, plan)];
     return [
       {
@@ -74,8 +76,11 @@ function notesOf(step: StepDefinition, plan: Plan): string[] {
     branch: 'chooses a branch',
     repeat: `goes back, for ${atMost} rounds at most`,
     check: 'may cancel the saga',
+    reply: "a person's reply",
+    match: 'only if it matches',
+    cutoff: 'callers can no longer cancel',
   };
-  const others = step.kind === 'event' ? (step.others ?? []) : [];
+  const others = step.kind === 'command' ? [] : answersTo(step).slice(1);
   const pivot = isPivot(step) ? ['the pivot'] : [];
   return [...others.map(({ type }) => `or ${type}`), ...traits.map((trait) => notes[trait]), ...pivot];
 }
@@ -94,8 +99,9 @@ function blocksOf(step: string, plan: Plan): NonNullable<StepOutline['blocks']> 
 }
 
 function messagesOf(step: StepDefinition): Pick<StepOutline, 'message' | 'done' | 'rejected'> {
-  if (step.kind !== 'command' && step.kind !== 'event') return { done: [], rejected: [] };
-  const { service, type: name } = step.kind === 'command' ? step.send : step.event;
+  const [message] = step.kind === 'command' ? [step.send] : answersTo(step);
+  if (!message) return { done: [], rejected: [] };
+  const { service, type: name } = message;
   const { done = [], rejected = [] } = step.kind === 'command' ? step : {};
   return { message: { service, name }, done: done.map(({ type }) => type), rejected: rejected.map(({ type }) => type) };
 }

@@ -7,6 +7,7 @@ import {
   type DataOf,
   type EventIn,
   type EventType,
+  type Named,
 } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
@@ -21,14 +22,15 @@ import type { Decided, NamesIn } from '../parts/own-events.ts';
 import type { Needs, Part } from '../parts/part.ts';
 import { toStoredName, type Renamable } from '../parts/stored-names.ts';
 import type { TextField } from '../parts/stream-id.ts';
-import { addBranch, addCheck, addRepeat, type Block } from './blocks.ts';
-import { cancelRoute, readRoute, startRoute } from './declared-routes.ts';
+import { addBranch, addCheck, addCutoff, addRepeat, type Block } from './blocks.ts';
+import { cancelRoute, readRoute, replyRoute, startRoute } from './declared-routes.ts';
 import type { SagaDefinition, SagaFormat, SagaSubject, Trigger } from './definition.ts';
 import type { Cancellation } from './domain/state.ts';
 import { sagaHost } from './host.ts';
 import { checkPivotIsLast } from './lasting-effects.ts';
 import { sagaNeeds } from './needs.ts';
 import { sagaOutline } from './outline.ts';
+import { replyStep, replyStepsOf } from './reply-step.ts';
 import type { Sagas } from './runtime/sagas.ts';
 import { checkOptions } from './step-flow.ts';
 import type {
@@ -48,6 +50,8 @@ import type {
   PlacementOptions,
   PointInTime,
   RepeatOptions,
+  RepliedSaga,
+  ReplyOptions,
   SagaNames,
   StepOptions,
   Steps,
@@ -117,7 +121,8 @@ export class Saga<
   constructor(definition: Draft) {
     this.name = definition.title;
     this.storedAs = definition.name;
-    const writers = [definition.started, definition.confirmed, definition.cancelled].filter(Boolean);
+    const ofReplies = replyStepsOf(definition).flatMap(({ events, asked }) => [...events, asked]);
+    const writers = [definition.started, definition.confirmed, definition.cancelled, ...ofReplies].filter(Boolean);
     // Hand-written code may read the stream of a saga with a format or a subject.
     this.expires = (definition.format ?? definition.subject) ? undefined : { idField: definition.id, writers };
     const children = [...definition.steps.values()].flatMap((step) => (step.kind === 'child' ? [step.saga] : []));
@@ -201,6 +206,26 @@ export class Saga<
     );
   }
 
+  /**
+   * Waits for a person, who gives one of these events of the service through the route of `reply`. With `each`, it does so
+   * for each item of a list.
+   */
+  waitForReply<
+    Event extends EventType,
+    Item = never,
+    From extends string | undefined = never,
+    Asked extends Decided<Named> = never,
+    Known extends AnswerName<Answers> = never,
+  >(
+    event: OneOrMore<Event> & AtLeastOne<NoInfer<Event>>,
+    options: PlacementOptions &
+      WhenOption<Input, Answers, Known> &
+      ListOptions<Input, Given<Answers, Known>, Item> &
+      ReplyOptions<Input, Given<Answers, Known>, NoInfer<Item>, From, Asked>,
+  ): Saga<Input, With<Answers, Event, Item>, Emits | Event['type'] | NamesIn<Asked>, Names> {
+    return new Saga(addStep(this.definition, replyStep(this.definition, event, options ?? {}), options ?? {}));
+  }
+
   /** Waits for some time. A function computes it when the saga gets here. */
   wait<Known extends AnswerName<Answers> = never>(
     duration: Duration | Decide<Input, Given<Answers, NoInfer<Known>>, Duration>,
@@ -250,6 +275,11 @@ export class Saga<
     return new Saga(addCheck(this.definition, reason, condition, options));
   }
 
+  /** From here on, the saga's routes refuse to cancel it. A failed step, `cancelOn` and an operator's tools still cancel it. */
+  denyCancel(options: { name?: string; retired?: boolean } = {}): Saga<Input, Answers, Emits, Names> {
+    return new Saga(addCutoff(this.definition, options));
+  }
+
   /** Confirms the saga here instead of at its end. Later steps cannot cancel it: they are sent until they are done. */
   confirm(): Saga<Input, Answers, Emits, Names> {
     if (this.definition.section === 'afterwards') refuseDeclaration(`the saga ${this.name} is confirmed twice`);
@@ -283,6 +313,13 @@ export class Saga<
   /** The target for a route that cancels the saga, as in `post('/bookings/{id}/cancel', booking.cancel)`. */
   get cancel(): Writable<Input> {
     return { post: (route) => cancelRoute(this, route) };
+  }
+
+  /** The target for a route that gives the saga a reply, as in `post('/orders/{orderId}/accept', order.reply(orders.Accepted))`. */
+  reply<Event extends EventType>(
+    event: Event,
+  ): Writable<DataOf<Event>, RepliedSaga<Input, Answers>> & { readonly replies: Event } {
+    return { replies: event, post: (route) => replyRoute(this, event, route) };
   }
 
   post(route: RouteSpec): Part<unknown, never> {
@@ -362,6 +399,7 @@ const WAIT_FOR = {
   timeout: 'guard',
   until: 'guard',
   early: 'guard',
+  match: 'guard',
   tolerated: 'plain',
 } as const;
 

@@ -125,6 +125,39 @@ export interface WaitForOptions<Input, Answers, Event extends EventType> {
   early?: boolean;
   /** Lets the saga go on at the deadline, without an answer. */
   tolerated?: boolean;
+  /** Says whether an event is meant for this wait, such as the answer of the courier who was asked in this round. */
+  match?(event: DataOf<Event>, input: Input, answers: Answers, occasion: { round: number }): boolean;
+}
+
+export interface ReplyOptions<Input, Answers, Item, From, Asked> {
+  /** Returns the id of the only user whose reply counts. Without it, the route of the reply says who may. */
+  from?(input: Input, answers: Answers, occasion: { round: number; item: Item }): From;
+  /** Makes events of the service's contract, which are published when the wait begins. `dueAt` is in epoch milliseconds. */
+  asked?(
+    input: Input,
+    answers: Answers,
+    occasion: {
+      round: number;
+      item: Item;
+      from: [From] extends [never] ? undefined : string;
+      dueAt: number | undefined;
+    },
+  ): Asked;
+  /** How long to wait before the saga is cancelled. Each item of a list has this long. */
+  timeout?: Duration;
+  /** Computes the deadline, in place of `timeout`. */
+  until?(input: Input, answers: Answers, occasion: { round: number; item: Item; now: number }): PointInTime;
+  /** Lets the saga go on at the deadline, without a reply. */
+  tolerated?: boolean;
+}
+
+/** What the `allow` of a reply's route knows of the saga. */
+export interface RepliedSaga<Input, Answers> {
+  input: Input;
+  answers: Answers;
+  round: number;
+  /** The item that is asked about, if the step has a list. */
+  item: unknown;
 }
 
 export interface RepeatOptions<Input, Answers> {

@@ -89,6 +89,7 @@ interface WaitOptions extends FlowOptions {
   timeout?: Duration;
   until?: unknown;
   early?: boolean;
+  match?: unknown;
 }
 
 export function eventStep(saga: string, awaited: EventType | readonly EventType[], options: WaitOptions): EventStep {
@@ -100,6 +101,11 @@ export function eventStep(saga: string, awaited: EventType | readonly EventType[
   checkFieldOfEach(`the key of ${what}`, key, [event, ...others]);
   const due = deadlineOf(what, options);
   const early = options.early === true;
+  const flowing = flowingOf(what, options, due);
+  const matching = options.match !== undefined && {
+    match: functionOf(what, 'match', options.match) as NonNullable<EventStep['match']>,
+    traits: [...flowing.traits, 'match' as const],
+  };
   return {
     kind: 'event',
     name,
@@ -107,12 +113,16 @@ export function eventStep(saga: string, awaited: EventType | readonly EventType[
     others,
     key,
     early,
-    ...flowingOf(what, options, due),
+    ...flowing,
+    ...matching,
     ...timeoutOf(what, timeout),
   };
 }
 
-function deadlineOf(what: string, { timeout, until, tolerated }: WaitOptions): StepDefinition['due'] {
+export function deadlineOf(
+  what: string,
+  { timeout, until, tolerated }: Omit<WaitOptions, 'key'>,
+): StepDefinition['due'] {
   if (timeout !== undefined && until !== undefined) refuseDeclaration(`${what} has timeout and until: keep one`);
   if (tolerated && (timeout ?? until) === undefined) refuseDeclaration(`${what} has no timeout to tolerate`);
   return until === undefined ? undefined : { returns: 'date', compute: functionOf(what, 'until', until) };
@@ -132,7 +142,7 @@ export function timeStep(
   return { kind: 'time', name, ...flowingOf(what, options, { returns, compute: functionOf(what, 'its date', end) }) };
 }
 
-function timeoutOf(what: string, timeout: Duration | undefined): { timeoutMs?: number } {
+export function timeoutOf(what: string, timeout: Duration | undefined): { timeoutMs?: number } {
   return timeout === undefined ? {} : { timeoutMs: toMilliseconds(timeout, `the timeout of ${what}`) };
 }
 
@@ -222,7 +232,7 @@ function checkPlace({ name, section, last }: Draft, step: StepDefinition, alongs
 }
 
 function whatCancels({ kind, timeoutMs, due, traits = [] }: StepDefinition): string | undefined {
-  if (kind === 'event') return (timeoutMs ?? due) === undefined ? undefined : 'timeout';
+  if (kind === 'event' || kind === 'reply') return (timeoutMs ?? due) === undefined ? undefined : 'timeout';
   return traits.find((trait) => trait === 'child' || trait === 'repeat' || trait === 'check');
 }
 

@@ -47,11 +47,12 @@ function listWaits({ parts }: DeclaredService, { data }: Timer): Wait[] {
 /**
  * Reports an event that would have ended a wait, and that its saga has not taken. It counts if it was stored after what started
  * the saga, and by the time `until`. A wait in a `repeat` is not judged, since an event may be meant for an earlier round.
+ * Nor is a wait with `match`.
  */
 export function checkWait(durable: SystemMemory, wait: Wait, until: number): Breach[] {
   const { definition, id, step } = wait;
   const declared = definition.steps.get(step);
-  if (declared?.kind !== 'event' || declared.within !== undefined) return [];
+  if (declared?.kind !== 'event' || declared.within !== undefined || declared.match) return [];
   const publishers = new Set(eventsReadBy(definition).map(({ service }) => service));
   const read = [...publishers].flatMap((service) => durable.of(service).store.events);
   const own = durable

@@ -69,6 +69,11 @@ export function deliver(run: SagaRun, event: EventType, data: unknown, cause?: S
   }, run);
 }
 
+/** Ends an instance that waits for a reply, as the route of that reply does. */
+export function reply(run: SagaRun, instance: string, event: EventType, data: unknown): SagaRun {
+  return apply(run, { type: 'done', step: instance, answer: toWritten(event.definition, data) });
+}
+
 /** Advances the time, and fires the saga's timer each time that it is due. */
 export function pass(run: SagaRun, ms: number): SagaRun {
   const end = run.now + ms;

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { CommandAnswered } from '@tradewind/core/commands/engine-events.ts';
 import { baseOf, names } from '@tradewind/core/sagas/domain/instance.ts';
+import { openRequestsOf } from '@tradewind/core/sagas/domain/replies.ts';
 import {
   cancellationOf,
+  isPastCutoff,
   itemKeyOf,
   outcomeOf,
   stepsAt,
@@ -10,11 +12,12 @@ import {
   type SagaState,
 } from '@tradewind/core/sagas/domain/state.ts';
 import { answersTo, eventsReadBy } from '@tradewind/core/sagas/needs.ts';
+import { replyStepsOf } from '@tradewind/core/sagas/reply-step.ts';
 import { hasKey } from '@tradewind/core/sagas/runtime/inputs.ts';
 import type { Saga } from '@tradewind/core/sagas/saga.ts';
 import type { CommandType, DataOf, EventType, Named } from '@tradewind/messages/contract.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
-import { apply, beginRun, deliver, pass, start, type SagaRun, type SentCommand } from './saga-run.ts';
+import { apply, beginRun, deliver, pass, reply, start, type SagaRun, type SentCommand } from './saga-run.ts';
 import { show, showValue, Story } from './story.ts';
 
 /** A saga's status, as its `GET` route reports it. */
@@ -74,6 +77,20 @@ export class SagaScenario<Input = unknown> {
     return this.#next(show({ type: event.type, data }), deliver(run, known, data, byId));
   }
 
+  /** Gives the saga a person's reply. The test fails if the reply would not count. `from` names the user who gives it. */
+  whenReplied(event: Named, which: WhichStep & { from?: string } = {}): SagaScenario<Input> {
+    const run = this.#started();
+    const { story } = this.#moment;
+    const steps = replyStepsOf(run.definition, event);
+    const known = steps.flatMap(answersTo).find(({ type }) => type === event.type);
+    const request = openRequestsOf(run.state, steps, run.now).find(
+      ({ instance, from }) => isMeant(run, instance, which) && (from === undefined || from === (which.from ?? from)),
+    );
+    if (!known || !request) return story.with('when', [show(event)]).fail(`does not wait for this reply`);
+    const { data } = story.parse(event, known.definition);
+    return this.#next(show({ type: event.type, data }), reply(run, request.instance, known, data));
+  }
+
   /** Tells the saga that the handler of a command threw a `Refusal`. */
   whenRefused(
     command: CommandType,
@@ -108,9 +125,11 @@ export class SagaScenario<Input = unknown> {
     return this.#next(`${duration} pass`, pass(this.#started(), toMilliseconds(duration, 'the time that passes')));
   }
 
-  /** Cancels the saga, as a request to its `cancel` route would. */
+  /** Cancels the saga, as a request to its `cancel` route would. A request that the route would refuse changes nothing. */
   whenCancelled(): SagaScenario<Input> {
-    return this.#next('it is told to cancel', apply(this.#started(), { type: 'cancel', reason: 'requested' }));
+    const run = this.#started();
+    const after = isPastCutoff(run.state) ? run : apply(run, { type: 'cancel', reason: 'requested' });
+    return this.#next('it is told to cancel', after);
   }
 
   /** Retries a failed compensation, as a person would by the saga's resume route. */
@@ -155,6 +174,13 @@ export class SagaScenario<Input = unknown> {
   thenWaitsFor(...steps: string[]): this {
     const isSame = [...new Set(stepsAt(this.#moment.run.state).map(baseOf))].sort().join() === [...steps].sort().join();
     return this.#expect(isSame, 'waits for other steps', `waiting for ${steps.join(' and ') || 'nothing'}`);
+  }
+
+  /** Asserts that the saga waits for the replies of exactly these users, in any order. */
+  thenAsks(...users: string[]): this {
+    const { run, story } = this.#moment;
+    const asked = openRequestsOf(run.state, replyStepsOf(run.definition), run.now).flatMap(({ from }) => from ?? []);
+    return isDeepStrictEqual(asked.toSorted(), users.toSorted()) ? this : story.mismatch('asks others', users, asked);
   }
 
   #expect(holds: boolean, fault: string, expected: string): this {

@@ -132,7 +132,9 @@ type Writing<
     >
   : Target extends Pick<Saga, 'kind'> & { types?: { names: { id: infer Id; sent: infer Input } } }
     ? Call<Body<Taken<Input, Params | Owner, Fields>, Params, Owner, Id>, Written & Outcome, Waiting>
-    : Call<Record<Params, string>, Written>;
+    : Target extends { replies: { definition: { schema: infer Schema } } }
+      ? Call<Body<Taken<z.input<Schema>, Params | Owner, Fields>, Params, Owner, never>, Written>
+      : Call<Record<Params, string>, Written>;
 
 type ShownEvent<Event, Shows> = string extends Shows
   ? Event

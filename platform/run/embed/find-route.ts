@@ -32,6 +32,7 @@ export interface Addressed {
 const DECLARATIONS: Record<RouteAction, string> = {
   start: "post('/PATH', saga)",
   cancel: "post('/PATH/{id}/cancel', saga.cancel)",
+  reply: "post('/PATH/{id}/VERB', saga.reply(event))",
   progress: "get('/PATH/{id}', saga)",
   send: "post('/PATH', command)",
   get: "get('/PATH/{key}', view)",

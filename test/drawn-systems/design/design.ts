@@ -123,8 +123,18 @@ export interface Saga extends Placed {
 
 export type Beginning = 'now' | 'beginning';
 export type Condition = { amountOver: number } | { answer: Verb; of: string };
-export type Verb = 'Did' | 'Denied' | 'Undid' | 'Started';
-export type Step = Send | WaitFor | Wait | Child | Branch | Repeat | CancelIf | { kind: 'confirm' };
+export type Verb = 'Did' | 'Denied' | 'Undid' | 'Started' | 'Asked' | 'Replied';
+export type Step =
+  | Send
+  | WaitFor
+  | WaitForReply
+  | Wait
+  | Child
+  | Branch
+  | Repeat
+  | CancelIf
+  | { kind: 'confirm' }
+  | { kind: 'denyCancel' };
 
 interface Changing {
   change?: 'added' | 'retired' | 'other-fee';
@@ -161,6 +171,19 @@ export interface WaitFor extends Placement {
   entries: string[];
   deadline?: { beats: number; isComputed?: true; tolerated?: true };
   early?: true;
+  /** Its `match` leaves out the events with this amount. */
+  ignores?: number;
+}
+
+/** A saga has at most one. Its reply is the saga's event `Replied`. */
+export interface WaitForReply extends Placement {
+  kind: 'waitForReply';
+  deadline?: WaitFor['deadline'];
+  /** It asks the customer of the saga's input. Otherwise the route has the saga's access. */
+  namesUser?: true;
+  /** It publishes the saga's event `Asked`. */
+  announces?: true;
+  each?: List;
 }
 
 export interface Wait extends Placement {

@@ -1,4 +1,4 @@
-import type { Access, Design, Edition, Part, Saga, Step } from './design.ts';
+import type { Access, Design, Edition, Part, Saga, Step, WaitForReply } from './design.ts';
 
 type OfKind<Kind> = Part & { kind: Kind };
 
@@ -36,6 +36,10 @@ export function flatten(steps: Step[]): Step[] {
 /** Lists the aggregates and workers that a saga or its children command. */
 export function targetsOf({ steps }: Saga): string[] {
   return flatten(steps).flatMap((step) => (step.kind === 'send' ? step.to : []));
+}
+
+export function replyStepOf({ steps }: Saga): WaitForReply | undefined {
+  return flatten(steps).find((step) => step.kind === 'waitForReply');
 }
 
 export function isScheduled(design: Design, { name }: Saga): boolean {

@@ -16,12 +16,12 @@ export interface Action {
   /** Its number in the visit, which is in its mark, and stays when shrinking leaves out others. */
   number: number;
   part: string;
-  does: 'do' | 'undo' | 'cancel' | 'read';
+  does: 'do' | 'undo' | 'cancel' | 'reply' | 'read';
   amount: number;
   discount?: number;
   afterMs?: number;
   afterBeats?: number;
-  /** A write names the other customer's thing. A read or a cancellation comes from the other customer. */
+  /** A write names the other customer's thing. A read, a reply or a cancellation comes from the other customer. */
   intrudes?: true;
   /** The request is sent a second time, with the same key. */
   isRepeated?: true;

@@ -1,4 +1,16 @@
-import type { Child, Condition, List, Part, Repeat, Saga, Send, Step, Wait, WaitFor } from '../design/design.ts';
+import type {
+  Child,
+  Condition,
+  List,
+  Part,
+  Repeat,
+  Saga,
+  Send,
+  Step,
+  Wait,
+  WaitFor,
+  WaitForReply,
+} from '../design/design.ts';
 import { partsOf, targetsOf } from '../design/lookups.ts';
 import type { Dice } from './dice.ts';
 import { alwaysDoes, commandable, drawAccess, entriesOf, type Draft } from './draw-parts.ts';
@@ -38,6 +50,7 @@ class Flow {
   /** The answers that a later condition may ask for. */
   #answers: Condition[] = [];
   #blocks = 0;
+  #hasReply = false;
 
   constructor(draft: Draft, saga: string, signals: Part[]) {
     this.#draft = draft;
@@ -50,6 +63,8 @@ class Flow {
   draw(): Step[] {
     const dice = this.#dice;
     const steps = this.#steps('saga', 4);
+    const last = steps.findLastIndex((step) => !('alongside' in step));
+    if (dice.flag('denyCancel')) steps.splice(last, 0, { kind: 'denyCancel' });
     const pivot = dice.flag('pivot') && this.#pivot();
     const afterwards = dice.flag('confirm') ? this.#afterwards() : [];
     return [...steps, ...(pivot ? [pivot] : []), ...afterwards];
@@ -72,6 +87,7 @@ class Flow {
     const dice = this.#dice;
     const block = within === 'saga' ? this.#block() : undefined;
     if (block) return block;
+    if (within !== 'child' && !this.#hasReply && dice.flag('replies', 0.35)) return this.#waitForReply();
     if (within !== 'child' && this.#signals.length > 0 && dice.chance(0.4)) return this.#waitFor();
     return this.#targets.length > 0 && dice.chance(0.85) ? this.#send() : this.#wait();
   }
@@ -138,18 +154,36 @@ class Flow {
   #waitFor(): WaitFor {
     const dice = this.#dice;
     const entries = this.#signals.splice(0, dice.flag('several events') ? 2 : 1).map(({ name }) => name);
-    const deadline = {
-      beats: dice.pick([0, 1, 1, 2]),
-      isComputed: dice.flag('until'),
-      tolerated: dice.flag('tolerated deadline', 0.6),
-    };
     // Which of several events has ended the wait depends on the order in which they are read.
     if (entries.length === 1) this.#answers.push({ answer: 'Did', of: entries[0]! });
     return {
       kind: 'waitFor',
       entries,
-      deadline: dice.chance(0.7) ? deadline : undefined,
+      deadline: this.#deadline(),
       early: dice.flag('early', 0.3),
+      ignores: dice.oneOf('match', [1, 2, 3]),
+    };
+  }
+
+  #waitForReply(): WaitForReply {
+    const dice = this.#dice;
+    this.#hasReply = true;
+    return {
+      kind: 'waitForReply',
+      deadline: this.#deadline(),
+      namesUser: dice.flag('from', 0.8),
+      announces: dice.flag('asked', 0.8),
+      each: this.#list(),
+    };
+  }
+
+  #deadline(): WaitFor['deadline'] {
+    const dice = this.#dice;
+    if (!dice.chance(0.7)) return undefined;
+    return {
+      beats: dice.pick([0, 1, 1, 2]),
+      isComputed: dice.flag('until'),
+      tolerated: dice.flag('tolerated deadline', 0.6),
     };
   }
 
@@ -209,5 +243,5 @@ function canRunAlongside(step: Step, earlier: Step[]): boolean {
   const group = [...earlier.slice(earlier.findLastIndex((each) => !('alongside' in each))), step];
   const hasList = group.some((each) => 'each' in each && each.each);
   const kinds = hasList ? ['send', 'child'] : ['send', 'child', 'waitFor', 'wait'];
-  return group.length > 1 && group.every(({ kind }) => kinds.includes(kind));
+  return group.length > 1 && group.every(({ kind }) => kind === 'waitForReply' || kinds.includes(kind));
 }

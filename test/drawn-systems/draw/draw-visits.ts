@@ -1,5 +1,5 @@
 import type { Design, Part } from '../design/design.ts';
-import { isPrivate, isScheduled, partsOf } from '../design/lookups.ts';
+import { isPrivate, isScheduled, partsOf, replyStepOf } from '../design/lookups.ts';
 import { CUSTOMERS, FIRST_OF_FLOOD, TENANTS, type Action, type Visit } from '../design/visits.ts';
 import type { Dice } from './dice.ts';
 
@@ -50,6 +50,9 @@ function drawActions(dice: Dice, design: Design): Action[] {
   const parts = dice.chance(0.85) ? chosen.toSorted((a, b) => starts(b) - starts(a)) : chosen;
   const writes = parts.flatMap((part) => drawWrites(dice, design, part));
   const others = [
+    ...partsOf(design, 'saga')
+      .filter(replyStepOf)
+      .flatMap(({ name }) => dice.times(0, 4, () => drawReply(dice, name))),
     ...partsOf(design, 'saga').flatMap(
       ({ name }) => dice.maybe('cancels', () => ({ part: name, does: 'cancel' }) as const) ?? [],
     ),
@@ -76,6 +79,10 @@ function drawWrites(dice: Dice, design: Design, part: Part): Omit<Action, 'numbe
   };
   if (part.kind !== 'aggregate' || dice.chance(0.6)) return [first];
   return [first, ...dice.times(1, 2, () => ({ part: part.name, does: dice.pick(['do', 'do', 'undo']) }))];
+}
+
+function drawReply(dice: Dice, part: string): Omit<Action, 'number' | 'amount'> {
+  return { part, does: 'reply', afterMs: dice.pick([50, 300, 800]), isRepeated: dice.flag('repeats', 0.2) };
 }
 
 /** Whether the routes of a part promise that no write reaches the thing of another customer. Anybody may create one that is gone. */

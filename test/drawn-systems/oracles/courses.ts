@@ -1,4 +1,15 @@
-import type { Child, Condition, Design, Edition, List, Repeat, Send, Step, WaitFor } from '../design/design.ts';
+import type {
+  Child,
+  Condition,
+  Design,
+  Edition,
+  List,
+  Repeat,
+  Send,
+  Step,
+  WaitFor,
+  WaitForReply,
+} from '../design/design.ts';
 import { changeIn, isIn } from '../design/lookups.ts';
 import type { Data } from '../design/visits.ts';
 import { answerTo, mayBeRefused, type Command } from './effects.ts';
@@ -23,6 +34,10 @@ export interface Course {
   reasons: string[];
   /** It waits for an event without a deadline. */
   isWaiting?: true;
+  /** The number of replies that have counted. */
+  replies: number;
+  /** How many commands had been sent when callers could no longer cancel. */
+  sentBeforeCutoff?: number;
 }
 
 /** What the steps of one saga depend on. */
@@ -42,7 +57,7 @@ export interface Setting {
   signalOf(entry: string, wait: WaitFor, times: { roundMs: number; deadlineMs: number }): 'never' | 'may' | 'must';
 }
 
-export const START: Course = { commands: [], answers: [], elapsedMs: 0, reasons: [] };
+export const START: Course = { commands: [], answers: [], elapsedMs: 0, reasons: [], replies: 0 };
 
 /** Lists all ways in which steps can go on from a course, if nobody cancels the saga. It is the model of a saga. */
 export function walk(steps: Step[], from: Course, setting: Setting): Course[] {
@@ -84,6 +99,8 @@ function run(step: Step, course: Course, setting: Setting): Course[] {
       return send(step, course, setting);
     case 'waitFor':
       return waitFor(step, course, setting);
+    case 'waitForReply':
+      return waitForReply(step, course, setting);
     case 'wait':
       return [{ ...course, elapsedMs: course.elapsedMs + step.beats * setting.beatMs }];
     case 'child':
@@ -91,11 +108,13 @@ function run(step: Step, course: Course, setting: Setting): Course[] {
         (courses, input) => courses.flatMap((each) => runChild(step, each, { ...setting, input }, course.elapsedMs)),
         [course],
       );
-    case 'confirm':
-      return [commit(course)];
     default:
-      return decide(step, course, setting);
+      return 'condition' in step ? decide(step, course, setting) : [pass(step, course)];
   }
+}
+
+function pass({ kind }: { kind: 'confirm' | 'denyCancel' }, course: Course): Course {
+  return kind === 'confirm' ? commit(course) : { ...course, sentBeforeCutoff: course.commands.length };
 }
 
 function decide(step: Extract<Step, { condition: Condition }>, course: Course, setting: Setting): Course[] {
@@ -158,6 +177,18 @@ function waitFor(step: WaitFor, course: Course, setting: Setting): Course[] {
   if (!deadline) return [...answered, { ...course, isWaiting: true }];
   const late = { ...course, elapsedMs: deadlineMs };
   return [...answered, deadline.tolerated ? late : cancel(late, 'step-timed-out')];
+}
+
+/** Any number of the items may get their replies. The saga's events tell which course it was. */
+function waitForReply({ each, deadline }: WaitForReply, course: Course, { input, beatMs }: Setting): Course[] {
+  const { length: items } = itemsOf(each, input);
+  return Array.from({ length: items + 1 }, (_, replies) => {
+    const replied = { ...course, replies: course.replies + replies };
+    if (replies === items) return replied;
+    if (!deadline) return { ...replied, isWaiting: true };
+    const late = { ...replied, elapsedMs: course.elapsedMs + deadline.beats * beatMs };
+    return deadline.tolerated ? late : cancel(late, 'step-timed-out');
+  });
 }
 
 /** A child that is cancelled has undone its own steps, and its parent's step is rejected. */

@@ -30,13 +30,20 @@ export interface Fact {
   };
 }
 
-const VERBS: Record<string, Verb> = { did: 'Did', denied: 'Denied', undid: 'Undid', started: 'Started' };
+const VERBS: Record<string, Verb> = {
+  did: 'Did',
+  denied: 'Denied',
+  undid: 'Undid',
+  started: 'Started',
+  asked: 'Asked',
+  replied: 'Replied',
+};
 
 /** Picks the events of the drawn contracts, and puts those of each stream in their order. */
 export function toFacts({ tenants }: Design, events: StoredEvent[]): Fact[] {
   const first = tenants?.hasFirst && TENANTS[0];
   const facts = events.flatMap(({ type, subject, streamversion = 0, time, tenant = first, data }) => {
-    const [, verb = '', part = ''] = /\.(did|denied|undid|started)-([a-z]+\d+)\.v\d+$/.exec(type) ?? [];
+    const [, verb = '', part = ''] = /\.(did|denied|undid|started|asked|replied)-([a-z]+\d+)\.v\d+$/.exec(type) ?? [];
     const fact = { verb: VERBS[verb]!, part, tenant, stream: subject, version: streamversion, at: Date.parse(time) };
     return part ? { ...fact, data: data as Fact['data'] } : [];
   });

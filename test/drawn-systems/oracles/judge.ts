@@ -8,6 +8,7 @@ import { judgeOrder } from './order.ts';
 import { judgePace } from './pace.ts';
 import { judgePrivacy } from './privacy.ts';
 import { judgeReactions } from './reactions.ts';
+import { judgeReplies } from './replies.ts';
 import { judgeRequests } from './requests.ts';
 import { judgeSagas } from './sagas.ts';
 import { judgeSchedules } from './schedules.ts';
@@ -16,7 +17,7 @@ import { judgeViews } from './views.ts';
 /** Asks all oracles about a run. */
 export function judge(observed: Observed): Finding[] {
   const effects = new Effects(observed.facts);
-  const ofCauses = [judgeRequests, judgeReactions, judgeSchedules, judgeSagas].flatMap((each) => [
+  const ofCauses = [judgeRequests, judgeReplies, judgeReactions, judgeSchedules, judgeSagas].flatMap((each) => [
     ...each(observed, effects),
   ]);
   const uncaused = effects.left.map((fact) => ({

@@ -62,6 +62,7 @@ function statusesOf(observed: Observed, part: Part, exchange: Exchange): number[
 }
 
 function statusesOfWrite({ design, exchanges }: Observed, part: Part, { action, request, data }: Exchange): number[] {
+  if (action.does === 'reply') return [202, 404, 409, ...(action.intrudes ? [403] : [])];
   if (part.kind === 'saga') {
     const starts = exchanges.filter((each) => each.action.part === part.name && each.action.does === 'do');
     return [200, 202, ...(starts.filter((each) => each.data.caseId === data.caseId).length > 1 ? [409] : [])];

@@ -17,6 +17,7 @@ export interface Start {
 
 /** An event that a saga waits for, or is cancelled by. */
 export interface Signal {
+  amount: number;
   /** It had been stored by this time. */
   storedBy: number;
   /** It is known to have come after the cause of the start, or it is kept if it comes before. */
@@ -65,6 +66,7 @@ export function listSignals(observed: Observed, start: Start, entry: string, isE
     .map((fact) => {
       const request = directOriginOf(observed, fact)!;
       return {
+        amount: fact.data.amount,
         storedBy: Math.min(request.answered.at, fact.at + observed.skewMs),
         isOwed: isKept || start.isBefore(request),
       };

@@ -92,10 +92,10 @@ class SagaRun {
   #settingOf(edition: Edition, waived: Rule | undefined): Setting {
     const { design, beatMs, skewMs, operatorsCancel, absent = [] } = this.#observed;
     const { tenant, input, earliest } = this.#start;
-    const signalOf: Setting['signalOf'] = (entry, { early }, { roundMs, deadlineMs }) => {
-      const signals = listSignals(this.#observed, this.#start, entry, early).filter(
-        ({ storedBy }) => roundMs === 0 || storedBy + skewMs >= earliest + roundMs || waived === RULES[1],
-      );
+    const signalOf: Setting['signalOf'] = (entry, { early, ignores }, { roundMs, deadlineMs }) => {
+      const signals = listSignals(this.#observed, this.#start, entry, early)
+        .filter(({ amount }) => amount !== ignores)
+        .filter(({ storedBy }) => roundMs === 0 || storedBy + skewMs >= earliest + roundMs || waived === RULES[1]);
       const { service } = partNamed(design, entry);
       const mayBeUnpublished = service !== this.#saga.service && absent.includes(service);
       const isInTime = (storedBy: number) =>
@@ -107,11 +107,13 @@ class SagaRun {
   }
 
   /** Lists the commands of each course that ends as the saga has. */
-  #fitting(courses: Course[], { status, outcome, reason = '' }: Progress, waived: Rule | undefined): SentCommand[][] {
+  #fitting(all: Course[], { status, outcome, reason = '' }: Progress, waived: Rule | undefined): SentCommand[][] {
     const toVoid = (commands: SentCommand[]) => commands.map((command) => ({ ...command, isVoid: true }));
     if (outcome && status !== 'ended') return [];
     if (outcome === 'cancelled' && this.#isInterruptedFor(reason))
-      return courses.map(({ commands }) => toVoid(commands.filter(({ isFinal }) => !isFinal)));
+      return all.map((course) => toVoid(this.#sentUntil(reason, course)));
+    const replies = this.#countReplies();
+    const courses = all.filter((course) => course.replies === replies);
     const cause = reason.endsWith('-rejected') || reason === REASONS.rejected ? 'rejected' : reason;
     if (outcome === 'cancelled')
       return courses.filter(({ reasons }) => reasons.includes(cause)).map(({ commands }) => toVoid(commands));
@@ -123,6 +125,19 @@ class SagaRun {
           waived === RULES[0] || !this.#isSignalledBefore(course.isWaiting ? Infinity : commit(course).committedMs!),
       )
       .map(({ commands }) => commands);
+  }
+
+  /** Lists the commands that a course may have sent before it was interrupted. An operator can cancel it after its cutoff too. */
+  #sentUntil(reason: string, { commands, sentBeforeCutoff }: Course): SentCommand[] {
+    const isByCaller = reason === 'requested' && this.#wasCancelled() && !this.#observed.operatorsCancel;
+    return commands.slice(0, isByCaller ? sentBeforeCutoff : undefined).filter(({ isFinal }) => !isFinal);
+  }
+
+  #countReplies(): number {
+    const { tenant, input } = this.#start;
+    return this.#observed.facts
+      .filter(({ verb, part }) => verb === 'Replied' && part === this.#saga.name)
+      .filter((fact) => fact.tenant === tenant && fact.data.caseId === input.caseId).length;
   }
 
   #isInterruptedFor(reason: string): boolean {

@@ -47,6 +47,8 @@ function toRequestWithToken(design: Design, visit: Visit, action: Action): Reque
   if (action.does === 'read') return { method: 'GET', path: `/${part.name}/${idIn(part, data)}`, ...caller };
   const post = { method: 'POST', key: `${visit.name}.${action.number}`, ...caller } as const;
   if (action.does === 'cancel') return { ...post, path: `/${part.name}/${data.caseId}/cancel`, body: {} };
+  const { caseId, ...reply } = data;
+  if (action.does === 'reply') return { ...post, path: `/${part.name}/${caseId}/reply`, body: reply };
   return { ...post, path: `/${part.name}/${action.does}`, ...contentOf(part, action, { tenant, data }) };
 }
 

@@ -1,5 +1,5 @@
 import type { Part } from '../design/design.ts';
-import { partsOf, publishes, servicesOf } from '../design/lookups.ts';
+import { partsOf, publishes, replyStepOf, servicesOf } from '../design/lookups.ts';
 import { code, toSource, type Value } from './code.ts';
 import { toFirstName, toVariable, type Printer } from './printer.ts';
 
@@ -93,7 +93,7 @@ function verbsOf(printer: Printer, part: Part): string[] {
     worker: answers,
     webhook: ['Did'],
     source: ['Did'],
-    saga: ofSaga,
+    saga: [...ofSaga, ...(part.kind === 'saga' && replyStepOf(part) ? ['Asked', 'Replied'] : [])],
   };
   return verbs[part.kind] ?? [];
 }

@@ -60,6 +60,8 @@ export const EXTRAS: Record<string, Value> = {
   'undo.rejected': undefined,
   'undo.detail': undefined,
   'waitFor.name': undefined,
+  'waitForReply.name': 'consent',
+  'denyCancel.name': 'no-way-back',
   'child.name': undefined,
   'child.reason': REASONS.rejected,
   'schedule.zone': 'Asia/Kolkata',

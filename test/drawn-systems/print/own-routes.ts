@@ -3,6 +3,8 @@ import { code, toSource, type Options } from './code.ts';
 import type { Printer } from './printer.ts';
 import { whoMayCall } from './routes.ts';
 
+const ACCEPTS = { answers: { 202: code('null') }, answer: code('() => ({ status: 202 })') };
+
 /** Prints the routes of an aggregate with `route`. They take what `post` would, and answer with its trail. */
 export function printOwnRoutes(printer: Printer, part: Aggregate): string[] {
   const { name } = part;
@@ -38,19 +40,33 @@ export function printOwnRoutes(printer: Printer, part: Aggregate): string[] {
 /** Prints the route that starts a saga, or cancels it, with `route`. */
 export function printOwnSagaRoute(printer: Printer, part: Saga, does: 'do' | 'cancel'): string {
   const { name } = part;
-  const common = { answers: { 202: code('null') }, answer: code('() => ({ status: 202 })') };
-  // A rule is a function of the declared routes, so these have an owner in its place.
-  const owned = { name, access: part.access?.who === 'rule' ? { who: 'owner' as const } : part.access };
+  const owned = withOwnerForRule(part);
   return does === 'do'
     ? printOwnRoute(printer, owned, `POST /${name}/do`, {
         ...writingOptions(printer),
         write: code(`({ body }) => ({ start: ${name}, input: body })`),
-        ...common,
+        ...ACCEPTS,
       })
     : printOwnRoute(printer, owned, `POST /${name}/{id}/cancel`, {
         write: code(`({ params }) => ({ cancel: ${name}, id: params.id })`),
-        ...common,
+        ...ACCEPTS,
       });
+}
+
+export function printOwnReplyRoute(printer: Printer, part: Saga): string {
+  const { name } = part;
+  return printOwnRoute(printer, withOwnerForRule(part), `POST /${name}/{caseId}/reply`, {
+    body: code('order.omit({ caseId: true })'),
+    write: code(
+      `({ params, body }) => ({ reply: ${name}, event: ${printer.message('Replied', name)}({ ...params, ...body }) })`,
+    ),
+    ...ACCEPTS,
+  });
+}
+
+/** A rule is a function of the declared routes, so those of `route` have an owner in its place. */
+function withOwnerForRule({ name, access }: Saga): { name: string; access?: Access } {
+  return { name, access: access?.who === 'rule' ? { who: 'owner' } : access };
 }
 
 function writingOptions(printer: Printer): Options {

@@ -10,10 +10,11 @@ import type {
   Step,
   Wait,
   WaitFor,
+  WaitForReply,
 } from '../design/design.ts';
-import { isIn, isScheduled, partNamed, partsOf, publishes, REASONS } from '../design/lookups.ts';
+import { isIn, isScheduled, partNamed, partsOf, publishes, REASONS, replyStepOf } from '../design/lookups.ts';
 import { code, toSource, type Code, type Options } from './code.ts';
-import { printOwnSagaRoute } from './own-routes.ts';
+import { printOwnReplyRoute, printOwnSagaRoute } from './own-routes.ts';
 import { toDuration, type Printed, type Printer } from './printer.ts';
 import { OWN_THING, printInspection, printRoute } from './routes.ts';
 import { printMapping } from './worker.ts';
@@ -55,8 +56,21 @@ function routesOf(printer: Printer, part: Saga): string[] {
   return [
     ...(part.startOn || isScheduled(printer.design, part) ? [] : [write('do')]),
     write('cancel'),
+    ...(replyStepOf(part) ? [printReplyRoute(printer, part)] : []),
     printRoute(printer, 'get', { ...common, path: `/${name}/{id}`, target: name, shown: ['caseId', 'mark'] }),
   ];
+}
+
+function printReplyRoute(printer: Printer, part: Saga): string {
+  if (part.ownShape) return printOwnReplyRoute(printer, part);
+  const { name, access } = part;
+  return printRoute(printer, 'post', {
+    path: `/${name}/{caseId}/reply`,
+    target: `${name}.reply(${printer.message('Replied', name)})`,
+    access: access && { who: access.who },
+    rule: '(caller, _, { input }) => caller.id === input.customerId',
+    takesData: true,
+  });
 }
 
 /** Prints the steps of one saga. Its children and shared functions go into the preamble. */
@@ -87,10 +101,21 @@ class FlowPrinter {
         return this.#send(step, isRepeated);
       case 'waitFor':
         return this.#waitFor(step);
+      case 'waitForReply':
+        return this.#waitForReply(step);
       case 'wait':
         return this.#wait(step);
       case 'child':
         return this.#child(step);
+      default:
+        return this.#control(step);
+    }
+  }
+
+  #control(step: Exclude<Step, Send | WaitFor | WaitForReply | Wait | Child>): string {
+    switch (step.kind) {
+      case 'denyCancel':
+        return this.#call('denyCancel', [], {});
       case 'branch':
         return this.#branch(step);
       case 'repeat':
@@ -187,15 +212,34 @@ class FlowPrinter {
   #waitFor(step: WaitFor): string {
     const { entries, deadline } = step;
     const events = entries.map((entry) => code(this.#printer.message('Did', entry)));
-    const ms = deadline && this.#printer.toMs(deadline.beats);
     return this.#call('waitFor', [toSource(events.length === 1 ? events[0] : events)], {
       key: 'caseId',
       name: this.#printer.extra('waitFor.name', `await-${entries[0]}`),
-      ...(deadline?.isComputed ? { until: code(`(input, _, { now }) => now + ${ms}`) } : { timeout: toDuration(ms) }),
-      tolerated: deadline?.tolerated,
+      ...this.#deadline(deadline),
       early: step.early,
+      match: step.ignores === undefined ? undefined : code(`(data) => data.amount !== ${step.ignores}`),
       ...this.#placement(step),
     });
+  }
+
+  #waitForReply(step: WaitForReply): string {
+    const message = (verb: 'Asked' | 'Replied') => this.#printer.message(verb, this.#part.name);
+    return this.#call('waitForReply', [message('Replied')], {
+      ...this.#list(step.each, 'slot'),
+      from: step.namesUser && code('(input) => input.customerId'),
+      asked: step.announces && code(`(input, _, { item }) => ${message('Asked')}({ ...input, ...item })`),
+      ...this.#deadline(step.deadline),
+      ...this.#placement(step),
+    });
+  }
+
+  #deadline(deadline: WaitFor['deadline']): Options {
+    if (!deadline) return {};
+    const ms = this.#printer.toMs(deadline.beats);
+    const end = deadline.isComputed
+      ? { until: code(`(input, _, { now }) => now + ${ms}`) }
+      : { timeout: toDuration(ms) };
+    return { ...end, tolerated: deadline.tolerated };
   }
 
   #wait(step: Wait): string {

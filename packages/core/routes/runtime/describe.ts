@@ -10,6 +10,7 @@ import { fromText } from '../../http/from-text.ts';
 import { toPathSchema } from '../../http/write-request.ts';
 import { decodeWrite } from '../../http/write-token.ts';
 import type { PartContext } from '../../parts/part.ts';
+import type { Trait } from '../../sagas/domain/events.ts';
 import { sagaProblems } from '../../sagas/routes/problems.ts';
 import { isSaga } from '../../sagas/saga.ts';
 import { viewProblems } from '../../views/problems.ts';
@@ -108,9 +109,13 @@ function responsesOf({ answers, write }: OwnRoute): Route['responses'] {
 function problemsOf({ uses, write, owner, refusals = {} }: OwnRoute): ProblemKinds {
   const has = (...kinds: string[]) => uses.some(({ kind }) => kinds.includes(kind));
   const writesTo = (kind: string) => write !== undefined && has(kind);
+  const steps = uses.filter(isSaga).flatMap(({ definition }) => [...definition.steps.values()]);
+  const hasTrait = (trait: Trait) => steps.some(({ traits }) => traits?.includes(trait));
   const brought: [applies: boolean, ...codes: string[]][] = [
     [has('view', 'query'), 'view-behind', 'view-rebuilding', 'view-unavailable'],
     [writesTo('saga'), 'saga-exists', 'saga-unknown', 'saga-confirmed', 'saga-at-pivot'],
+    [writesTo('saga') && hasTrait('reply'), 'saga-not-asking'],
+    [writesTo('saga') && hasTrait('cutoff'), 'saga-not-cancellable'],
     [writesTo('aggregate') && owner !== undefined, 'aggregate-unknown'],
     [writesTo('aggregate') && uses.some((each) => isAggregate(each) && each.rules.unique), 'value-taken'],
   ];

@@ -1,10 +1,11 @@
 import { jsonPointer, requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { serviceOfCommand, type Named } from '@tradewind/messages/contract.ts';
+import { serviceOfCommand, type EventType, type Named } from '@tradewind/messages/contract.ts';
 import { safeParseOnce } from '@tradewind/messages/conversions.ts';
 import type { z } from 'zod';
 import { isAggregate, type Aggregate } from '../../aggregates/aggregate.ts';
 import { ID_RULE, toStreamId } from '../../parts/stream-id.ts';
+import { replyStepsOf } from '../../sagas/reply-step.ts';
 import { isSaga, type Saga } from '../../sagas/saga.ts';
 import type { OwnRoute } from '../own-route-types.ts';
 
@@ -18,6 +19,7 @@ export type RouteWrite = { id: string } & (
     }
   | { type: 'start'; saga: Saga; input: unknown }
   | { type: 'cancel'; saga: Saga }
+  | { type: 'reply'; saga: Saga; event: EventType; data: unknown }
 );
 
 /**
@@ -31,7 +33,8 @@ export function readWrite(own: OwnRoute, returned: unknown, tenant: string | und
       own,
       'a list, but a request has one write: several commands are a saga, so start one with { start: saga, input }',
     );
-  const { start, cancel, input, id, type, data } = asRecord(returned);
+  const { start, cancel, reply, event, input, id, type, data } = asRecord(returned);
+  if (reply) return readReply(own, sagaOf(own, reply), event, tenant);
   if (cancel) return { type: 'cancel', saga: sagaOf(own, cancel), id: readId({ id }, 'id', tenant) };
   if (start) {
     const saga = sagaOf(own, start);
@@ -44,13 +47,22 @@ export function readWrite(own: OwnRoute, returned: unknown, tenant: string | und
   return { type: 'command', aggregate, command, hasOwner, id: readId(command.data, aggregate.rules.id, tenant) };
 }
 
+function readReply(own: OwnRoute, saga: Saga, given: unknown, tenant: string | undefined): RouteWrite {
+  const { type, data } = asRecord(given);
+  const taken = replyStepsOf(saga.definition).flatMap(({ events }) => events);
+  const event = taken.find((each) => each.type === type);
+  if (!event) return refuse(own, `the reply ${String(type)}, which no waitForReply of the saga ${saga.name} takes`);
+  const parsed = parse(own, event.definition.schema, data);
+  return { type: 'reply', saga, event, data: parsed, id: readId(parsed, saga.definition.id, tenant) };
+}
+
 function findDecider(own: OwnRoute, type: string, service: string | undefined) {
   for (const aggregate of own.uses.filter(isAggregate)) {
     const command = aggregate.commands.find((each) => each.type === type && each.service === (service ?? each.service));
     if (command) return { aggregate, schema: command.definition.schema };
   }
   if (service === undefined)
-    return refuse(own, 'something that is no command, no { start, input } and no { cancel, id }');
+    return refuse(own, 'something that is no command, no { start, input }, no { reply, event } and no { cancel, id }');
   return refuse(
     own,
     `${service}.${type}, which no aggregate in its "uses" decides: a command for a worker or for another service needs a saga`,

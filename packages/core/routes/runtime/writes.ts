@@ -20,6 +20,7 @@ import type { Part, PartContext } from '../../parts/part.ts';
 import { isSettings } from '../../parts/settings.ts';
 import { checkAbsent } from '../../sagas/routes/accept.ts';
 import { createStartCheck } from '../../sagas/routes/check-start.ts';
+import { giveReply, isUncountedReply } from '../../sagas/routes/give-reply.ts';
 import { checkCancellable } from '../../sagas/routes/saga-routes.ts';
 import { isSaga, type Saga } from '../../sagas/saga.ts';
 import { foldOf } from '../../state/fold.ts';
@@ -111,6 +112,8 @@ export class RouteWrites {
     { requestId }: RouteRequest,
     keep: Parameters<typeof keepRefusal>[2],
   ): Promise<RouteResponse> {
+    if (isUncountedReply(error))
+      return keepRefusal(this.#context, mapErrorToProblem(error, this.#problems, requestId).response, keep);
     if (!(error instanceof Refusal)) throw error;
     const { response } = mapErrorToProblem(error, this.#problems, requestId);
     const { kept = this.#decided.has(error) && response.status < 500 } = asRecord(this.#own.refusals?.[error.code]);
@@ -183,6 +186,13 @@ export class RouteWrites {
         return keep?.(response);
       },
     };
+    if (write.type === 'reply') {
+      const { event, data } = write;
+      if (guard.owner !== undefined && guard.owner in asRecord(data) && !isOwnedBy(caller, guard, data))
+        throw actsForAnother();
+      await giveReply(sagas, id, { event, data, caller, guards: guard }, options);
+      return response;
+    }
     if (write.type === 'cancel') {
       await sagas.cancel(id, 'requested', {
         ...options,
@@ -297,5 +307,5 @@ function actsForAnother(): Problem {
 /** A saga has no entity tag. A start never replaces a saga, so it keeps `If-None-Match` by itself. */
 function checkSagaConditions(type: RouteWrite['type'], headers: RouteRequest['headers']): void {
   if (headers['if-match'] !== undefined) throw hasNoVersion();
-  if (type === 'cancel' && headers['if-none-match'] !== undefined) throw conditionUnsupported('If-None-Match');
+  if (type !== 'start' && headers['if-none-match'] !== undefined) throw conditionUnsupported('If-None-Match');
 }

@@ -3,7 +3,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import type { PartContext } from '../../parts/part.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
-import { answersTo, eventsReadBy, qualifiedName } from '../needs.ts';
+import { eventsReadBy, eventsReadFor, qualifiedName } from '../needs.ts';
 import type { SagaInputs } from '../runtime/inputs.ts';
 import { mayPassCancellation } from './limits.ts';
 import { UnreadEvents, type HasUnread } from './unread-events.ts';
@@ -146,5 +146,5 @@ export class Deadlines {
 function sourcesOf(definition: SagaDefinition, steps: StepDefinition[]): string[] {
   const mayPass = steps.some((step) => mayPassCancellation(definition, step));
   const cancelling = definition.triggers.filter(({ type }) => mayPass && type === 'cancel').map(({ event }) => event);
-  return [...new Set([...steps.flatMap(answersTo), ...cancelling].map(({ service }) => service))];
+  return [...new Set([...steps.flatMap(eventsReadFor), ...cancelling].map(({ service }) => service))];
 }

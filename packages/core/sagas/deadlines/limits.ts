@@ -12,9 +12,9 @@ export interface OwnOutage {
 /** A timer is handled within this time after it is due, unless no process can handle it. */
 const PROMPT_MS = 1_000;
 
-/** Whether a step waits for an event until a deadline. */
+/** Whether a step waits for an event or a reply until a deadline. */
 export function hasDeadline({ kind, timeoutMs, due }: StepDefinition): boolean {
-  return kind === 'event' && (timeoutMs ?? due) !== undefined;
+  return (kind === 'event' || kind === 'reply') && (timeoutMs ?? due) !== undefined;
 }
 
 /** Whether a command's saga is cancelled after some attempts. Compensations and steps after the confirmation have no limit. */
@@ -22,9 +22,9 @@ export function countsAttempts(step: StepDefinition): step is StepDefinition & {
   return step.kind === 'command' && step.attempts !== Infinity && !step.afterwards && step.undoes === undefined;
 }
 
-/** Whether a step gives up when this wait for it expires. */
+/** Whether a step gives up on an answer from the log when this wait for it expires. */
 export function isLastWait(step: StepDefinition, { attempt }: AwaitedStep): boolean {
-  return countsAttempts(step) ? attempt >= step.attempts : hasDeadline(step);
+  return countsAttempts(step) ? attempt >= step.attempts : step.kind === 'event' && hasDeadline(step);
 }
 
 /** Whether a saga goes on after this wait, though an event that came during the wait may have cancelled it. */

@@ -1,3 +1,4 @@
+import { hasTrait } from './flow.ts';
 import { names } from './instance.ts';
 import { isDone, underway, type SagaState, type Underway } from './state.ts';
 import type { SagaInput, SagaRules } from './inputs.ts';
@@ -23,7 +24,10 @@ export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleO
   const early = saga.plan.flow
     ? forAnyOf(rivals.filter(isWait))
     : inputsOf(saga.stages.flat()).find((each) => !isDone(saga, each.step) && isWait(each));
-  return pending ?? early ?? NO_STEP;
+  if (!pending) return early ?? NO_STEP;
+  if (!hasTrait(saga.plan, pending.step, 'match')) return pending;
+  // An event that the pending wait does not match may end one of the others.
+  return forAnyOf([pending, ...rivals.filter((each) => each !== pending && isWait(each))]) ?? pending;
 }
 
 /** Returns the input for whichever of these waits the saga reaches first. */

@@ -6,7 +6,9 @@ const step = z.string();
 const stages = z.array(z.array(step));
 
 const stepFlowSchema = z.object({
-  traits: z.array(z.enum(['when', 'tolerated', 'each', 'date', 'child', 'branch', 'repeat', 'check'])),
+  traits: z.array(
+    z.enum(['when', 'tolerated', 'each', 'date', 'child', 'branch', 'repeat', 'check', 'reply', 'match', 'cutoff']),
+  ),
   atOnce: z.int().optional().meta({ description: 'For a list: the most items that are sent and not answered.' }),
   ifTrue: z.array(step).optional().meta({ description: 'For a branch: the steps that run if its condition holds.' }),
   ifFalse: z.array(step).optional(),
@@ -33,6 +35,7 @@ const decisionSchema = z.object({
   items: z.array(z.string()).optional().meta({ description: 'The keys of the items of a list.' }),
   children: z.array(z.string()).optional().meta({ description: 'The ids of the child sagas, one for each item.' }),
   dueAt: z.number().optional().meta({ description: 'The end of a wait, in epoch milliseconds.' }),
+  from: z.string().optional().meta({ description: 'The id of the user whose reply the step waits for.' }),
   ignores: z
     .object({ steps: z.array(step), before: z.number() })
     .optional()

@@ -17,7 +17,13 @@ export function hasTrait(plan: Plan, instance: string, trait: Trait): boolean {
 
 /** Whether the functions of the declaration must be asked before an instance begins. */
 export function needsDecision(plan: Plan, instance: string): boolean {
-  return positionOf(instance) === undefined && flowOf(plan, instance).traits.some((trait) => trait !== 'tolerated');
+  const { traits } = flowOf(plan, instance);
+  return positionOf(instance) === undefined && traits.some((trait) => trait !== 'tolerated' && trait !== 'match');
+}
+
+/** Whether an instance is an item that waits for a reply. Each such item is decided when its turn comes, and has its own deadline. */
+export function isReplyItem(plan: Plan, instance: string): boolean {
+  return positionOf(instance) !== undefined && hasTrait(plan, instance, 'reply');
 }
 
 /** Returns the stages with which a saga starts: each repeat has its first round, and each list is still one instance. */
@@ -45,7 +51,7 @@ export function stagesAfter(plan: Plan, stages: string[][], instance: string, { 
 
 /** Whether a step with this trait only decides, and takes no time. */
 function isInstant(trait: Trait): boolean {
-  return trait === 'branch' || trait === 'repeat' || trait === 'check';
+  return trait === 'branch' || trait === 'repeat' || trait === 'check' || trait === 'cutoff';
 }
 
 function nextRound(plan: Plan, repeat: string): string[][] {
@@ -93,7 +99,7 @@ export function runningOf(plan: Plan, open: string[]): string[] {
  */
 export function signaturesOf(step: string, traits: readonly Trait[]): string[] {
   if (traits.length === 0) return [step];
-  const isPlain = traits.every((trait) => trait === 'when' || trait === 'tolerated');
+  const isPlain = traits.every((trait) => trait === 'when' || trait === 'tolerated' || trait === 'match');
   return [...(isPlain ? [step] : []), ...traits.map((trait) => `${step}:${trait}`)];
 }
 

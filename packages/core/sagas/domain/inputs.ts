@@ -53,6 +53,7 @@ export type SagaInput =
 export type StepRule =
   | { kind: 'command'; attempts: number; reason: string }
   | { kind: 'event'; timeoutMs?: number; early?: boolean }
+  | { kind: 'reply'; timeoutMs?: number }
   | { kind: 'time'; timeoutMs?: number }
   | { kind: 'child'; reason: string }
   | { kind: 'decision' | 'parent' };
@@ -78,6 +79,8 @@ export interface SagaRules {
   pivots?: readonly string[];
   /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
   decide?(saga: Underway, step: string): Decision | { invalid: string };
+  /** Asks the `match` of a wait whether an event is meant for it. */
+  matches?(saga: Underway, step: string, event: WireMessage): boolean;
   /**
    * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
    */

@@ -19,7 +19,7 @@ export function ignoredAfter(
   const round = [...plan.steps, ...plan.afterwards].filter(
     ([first = '']) => flowOf(plan, first).within === baseOf(instance),
   );
-  const asks = (step: string) => ['command', 'child'].includes(rules.ruleOf(step).kind);
+  const asks = (step: string) => ['command', 'child', 'reply'].includes(rules.ruleOf(step).kind);
   const firstAsking = round.findIndex((stage) => stage.some(asks));
   const hasTimedOut = (wait: string) =>
     done.some(({ step, tolerated }) => tolerated && step === wait + suffixOf(instance));

@@ -1,7 +1,16 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
 import type { Owner } from '../../commands/engine-events.ts';
 import type { ByHand, Decision, EarlyEvent, FlowEvent, Parent, Plan, EngineEvent, Sent } from './events.ts';
-import { compensationStages, firstStages, needsDecision, PARENT_STEP, runningOf, stagesAfter } from './flow.ts';
+import {
+  compensationStages,
+  firstStages,
+  hasTrait,
+  isReplyItem,
+  needsDecision,
+  PARENT_STEP,
+  runningOf,
+  stagesAfter,
+} from './flow.ts';
 import { baseOf, positionOf, suffixOf, withoutItem } from './instance.ts';
 
 /**
@@ -74,6 +83,8 @@ export interface Ended {
   input?: WireMessage;
   parent?: Parent;
   cancellation?: Cancellation;
+  /** The users whom the saga has asked for a reply. */
+  askedUsers?: string[];
 }
 
 export interface Cancellation {
@@ -168,6 +179,19 @@ export function sentPivotOf(saga: SagaState, pivots: readonly string[] = []): st
   return pivots.find((step) => sent.includes(step) && !Object.hasOwn(saga.plan.undo, step));
 }
 
+/** Whether a saga has passed its `denyCancel()`. */
+export function isPastCutoff(saga: SagaState): boolean {
+  if (saga.status !== 'running') return false;
+  return Object.keys(saga.decided ?? {}).some((step) => hasTrait(saga.plan, step, 'cutoff'));
+}
+
+/** Returns the users whom a saga has asked for a reply so far. */
+export function askedUsersOf(state: SagaState): string[] {
+  if (state.status === 'ended') return state.askedUsers ?? [];
+  const decisions = Object.values(underway(state)?.decided ?? {});
+  return [...new Set(decisions.flatMap(({ from }) => from ?? []))];
+}
+
 /** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
 export function evolve(saga: SagaState, event: EngineEvent): SagaState {
   if (!('sent' in event.data)) return evolveProgress(saga, event);
@@ -250,8 +274,7 @@ function advance(saga: Underway): Underway {
   const open = firstOpenStage(saga);
   const isConfirmed = open.every((step) => plan.afterwards.some((steps) => steps.includes(baseOf(step))));
   const status = saga.status === 'running' && isConfirmed ? 'completing' : saga.status;
-  const isUndecided = (step: string) => needsDecision(plan, step) && !decisionOf(saga, step);
-  const deciding = status === 'compensating' ? undefined : open.find(isUndecided);
+  const deciding = status === 'compensating' ? undefined : findUndecided(saga, open);
   if (deciding !== undefined) return { ...saga, status, deciding };
   const pending = runningOf(plan, open).map(
     (step) => saga.pending.find((each) => each.step === step) ?? { step, attempt: 1, resumed: 0 },
@@ -259,6 +282,13 @@ function advance(saga: Underway): Underway {
   const next = { ...saga, status, pending };
   if (plan.flow) delete next.deciding;
   return next;
+}
+
+function findUndecided(saga: Underway, open: string[]): string | undefined {
+  const { plan } = saga;
+  const step = open.find((each) => needsDecision(plan, each) && !decisionOf(saga, each));
+  if (step !== undefined || !open.some((each) => isReplyItem(plan, each))) return step;
+  return runningOf(plan, open).find((each) => isReplyItem(plan, each) && !decisionOf(saga, each));
 }
 
 function firstOpenStage({ stages, done }: Underway): string[] {
@@ -291,7 +321,7 @@ function stepDone(saga: SagaState, done: DoneStep): SagaState {
   const before = underway(saga);
   if (!before) return saga;
   const pending = before.pending.filter(({ step }) => step !== done.step);
-  const used = keptFor(before, done.step);
+  const used = findUsed(before, done);
   const kept = used && { kept: before.kept?.filter((each) => each !== used) };
   const left = { ...before, done: [...before.done, done], pending, ...kept };
   const next = pending.length < before.pending.length ? nextItem(left, done.step) : undefined;
@@ -300,8 +330,8 @@ function stepDone(saga: SagaState, done: DoneStep): SagaState {
 }
 
 /** Finds the item that takes the place of one that is done. `advance` finds the same, at ten times the cost in a long list. */
-function nextItem({ stages, pending, done }: Underway, instance: string): string | undefined {
-  if (positionOf(instance) === undefined) return undefined;
+function nextItem({ plan, stages, pending, done }: Underway, instance: string): string | undefined {
+  if (positionOf(instance) === undefined || isReplyItem(plan, instance)) return undefined;
   const list = `${withoutItem(instance)}.`;
   const stage = stages.find((steps) => steps.includes(instance)) ?? [];
   const isOpen = (each: string) =>
@@ -309,9 +339,15 @@ function nextItem({ stages, pending, done }: Underway, instance: string): string
   return stage.slice(stage.indexOf(instance)).find((each) => each.startsWith(list) && isOpen(each));
 }
 
-/** Returns the oldest early event that ends a step. */
-export function keptFor({ kept }: Underway, step: string) {
-  return kept?.find(({ steps }) => steps.includes(baseOf(step)));
+/** Returns the oldest early event that ends a step. @param fits leaves out the events that the step does not match. */
+export function keptFor({ kept }: Underway, step: string, fits: (answer: WireMessage) => boolean = () => true) {
+  return kept?.find(({ steps, answer }) => steps.includes(baseOf(step)) && fits(answer));
+}
+
+/** Returns the early event that has ended a step. With `match`, that need not be the oldest, so the stored answer tells. */
+function findUsed(saga: Underway, { step, answer }: DoneStep) {
+  if (!hasTrait(saga.plan, step, 'match')) return keptFor(saga, step);
+  return keptFor(saga, step, (each) => JSON.stringify(each) === JSON.stringify(answer));
 }
 
 function changePending(saga: SagaState, step: string, change: (pending: PendingStep) => PendingStep): SagaState {
@@ -340,5 +376,6 @@ function resumed(saga: SagaState): SagaState {
 function ended(saga: SagaState, outcome: Ended['outcome']): SagaState {
   const { input, parent, cancellation } = underway(saga) ?? {};
   const known = { ...(input && { input }), ...(parent && { parent }), ...(cancellation && { cancellation }) };
-  return { status: 'ended', outcome, ...known };
+  const askedUsers = askedUsersOf(saga);
+  return { status: 'ended', outcome, ...known, ...(askedUsers.length > 0 && { askedUsers }) };
 }

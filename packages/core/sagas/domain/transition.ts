@@ -1,3 +1,4 @@
+import type { WireMessage } from '@tradewind/messages/codec.ts';
 import { fold } from '@tradewind/messages/decider.ts';
 import { earlyEventsOf, keepEarly, toEarlyInput } from './early-events.ts';
 import { engine, type EngineEvent, type Plan } from './events.ts';
@@ -76,9 +77,16 @@ function cancelInstead(input: SagaInput, cancelled: Cancellation): SagaInput {
 function proceed(saga: SagaState, rules: SagaRules): EngineEvent | undefined {
   if (!('pending' in saga) || !saga.plan.flow) return undefined;
   if (saga.deciding !== undefined) return decideStep(saga, saga.deciding, rules);
-  const { step = '' } = saga.pending.find((each) => keptFor(saga, each.step)) ?? {};
-  const kept = keptFor(saga, step);
-  return kept && engine.SagaStepDone({ step, answer: kept.answer });
+  for (const { step } of saga.kept ? saga.pending : []) {
+    const kept = keptFor(saga, step, (answer) => matches(saga, step, answer, rules));
+    if (kept) return engine.SagaStepDone({ step, answer: kept.answer });
+  }
+  return undefined;
+}
+
+/** A saga keeps the plan that it started with, so a `match` that was added later does not apply to it. */
+function matches(saga: Underway, step: string, event: WireMessage | undefined, rules: SagaRules): boolean {
+  return !event || !hasTrait(saga.plan, step, 'match') || rules.matches?.(saga, step, event) === true;
 }
 
 function decideStep(saga: Underway, step: string, rules: SagaRules): EngineEvent {
@@ -159,9 +167,12 @@ function mend(
  * Handles a completed step. An awaited event counts even if it comes before the saga reaches its step. A late success
  * of a compensation that had failed counts too.
  */
-function done(input: Input<'done'>, saga: Underway | undefined, { ruleOf }: SagaRules): EngineEvent[] {
+function done(input: Input<'done'>, saga: Underway | undefined, rules: SagaRules): EngineEvent[] {
   if (!saga) return [];
-  const pending = saga.pending.find((each) => names(input.step, each.step));
+  const { ruleOf } = rules;
+  const pending = saga.pending.find(
+    (each) => names(input.step, each.step) && matches(saga, each.step, input.answer, rules),
+  );
   if (!pending && saga.plan.flow) return keep(input, saga, ruleOf);
   const { step, answer } = { ...input, ...pending };
   const isExpected =
@@ -175,8 +186,10 @@ function keep({ step, answer, rivals = [step] }: Input<'done'>, saga: Underway, 
   if (!answer || (saga.kept?.length ?? 0) >= MAX_KEPT) return [];
   const isAhead = (name: string) =>
     saga.stages.some((stage) => stage.some((each) => baseOf(each) === name && !isDone(saga, each)));
+  // A pending wait that has not matched the event never will, unless it is repeated.
+  const hasRefused = (name: string) => name === step && saga.pending.some((each) => each.step === name);
   const steps = rivals.filter(
-    (each) => isAhead(flowOf(saga.plan, each).within ?? each) && ruleOf(each).kind === 'event',
+    (each) => isAhead(flowOf(saga.plan, each).within ?? each) && ruleOf(each).kind === 'event' && !hasRefused(each),
   );
   return steps.length > 0 ? [engine.SagaEventKept({ steps, answer })] : [];
 }
@@ -234,7 +247,9 @@ function describeGivingUp(saga: Underway, { step, attempt }: PendingStep, rule: 
 }
 
 function hasDeadline(saga: Underway, step: string, rule: StepRule): boolean {
-  return rule.kind === 'event' && (rule.timeoutMs ?? decisionOf(saga, step)?.dueAt) !== undefined;
+  return (
+    (rule.kind === 'event' || rule.kind === 'reply') && (rule.timeoutMs ?? decisionOf(saga, step)?.dueAt) !== undefined
+  );
 }
 
 /**

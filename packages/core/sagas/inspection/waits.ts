@@ -109,7 +109,8 @@ function reasonOf(step: StepDefinition | undefined, attempt: number, until: Pick
   switch (step?.kind) {
     case 'command':
       return { for: 'answer', message: nameOf(step.send), attempt, ...until };
-    case 'event': {
+    case 'event':
+    case 'reply': {
       // The timer of a wait without a timeout only keeps the saga counted.
       const hasDeadline = (step.timeoutMs ?? step.due) !== undefined;
       return { for: 'event', message: answersTo(step).map(nameOf).join(' or '), ...(hasDeadline && until) };

@@ -52,10 +52,15 @@ export function readAnswer(
     refuse(`Name the event that answers the step ${step.name}. It takes ${names.join(', ')}.`);
   }
   const data = parse(chosen.event, given.data);
-  const key = 'key' in step ? step.key : undefined;
+  const key = idFieldOf(step);
   if (key !== undefined && String(asRecord(data)[key]) !== unscopedId(id))
     refuse(`The field ${key} of ${chosen.event.type} must be ${unscopedId(id)}, the id of the saga.`);
   return { outcome: chosen.means, answer: write(chosen.event, data) };
+}
+
+function idFieldOf(step: StepDefinition): string | undefined {
+  if (step.kind === 'reply') return step.idField;
+  return 'key' in step ? step.key : undefined;
 }
 
 function parse(event: EventType, data: unknown): unknown {

@@ -48,6 +48,7 @@ function stepsAfter(steps: SagaDefinition['steps'], saga: Underway, { name, with
 
 function functionsOf(step: StepDefinition): StepFunction<unknown>[] {
   const all = ['data' in step && step.data, !isEvent(step.when) && step.when, step.list?.each, step.due?.compute];
+  if (step.kind === 'reply') all.push(step.from, step.asked);
   return all.filter((each) => typeof each === 'function') as StepFunction<unknown>[];
 }
 

@@ -63,7 +63,7 @@ function checkKind(saga: Underway, step: StepDefinition, instance: string): void
 
 function checkAnswerIsUnread(definition: SagaDefinition, saga: Underway, step: StepDefinition): void {
   // The steps after a wait that may time out are written for both cases.
-  if (step.kind === 'event' && hasTrait(saga.plan, step.name, 'tolerated')) return;
+  if ((step.kind === 'event' || step.kind === 'reply') && hasTrait(saga.plan, step.name, 'tolerated')) return;
   const reader = findReader(definition.steps, saga, step, new SagaArguments(definition).of(saga));
   if (!reader) return;
   const fields = possibleAnswersOf(step, saga).find(({ event }) => event === reader.answer)?.fields ?? [];

@@ -22,6 +22,16 @@ export const sagaProblems: ProblemKinds = {
     title: 'The saga has sent a step that cannot be undone',
     help: 'Wait for its outcome: it is confirmed unless that step is rejected.',
   },
+  'saga-not-cancellable': {
+    status: 409,
+    title: 'The saga can no longer be cancelled by its callers',
+    help: 'It has passed its `denyCancel()`. An operator can still cancel it with `tradewind sagas cancel`.',
+  },
+  'saga-not-asking': {
+    status: 409,
+    title: 'The saga does not wait for this reply',
+    help: 'The reply has not counted: the deadline has passed, another reply came first, or the saga has not reached that step.',
+  },
   'saga-not-failed': {
     status: 409,
     title: 'The saga does not wait for an operator',

@@ -23,12 +23,21 @@ import {
 import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import type { SagaRoutePart } from '../declared-routes.ts';
 import { sagaProblems } from './problems.ts';
-import { cancellationOf, isHeld, outcomeOf, sentPivotOf, stepsAt, type SagaState } from '../domain/state.ts';
+import {
+  cancellationOf,
+  isHeld,
+  isPastCutoff,
+  outcomeOf,
+  sentPivotOf,
+  stepsAt,
+  type SagaState,
+} from '../domain/state.ts';
 import { pivotsOf } from '../lasting-effects.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 import { acceptOnce, startOnce } from './accept.ts';
 import { createStartCheck } from './check-start.ts';
 import { decidedResponse, detailSchema, toReplay, withOutcome } from './outcome.ts';
+import { createReplyRoute } from './reply-route.ts';
 import { toShownCancellation } from './shown-cancellation.ts';
 
 type Guards = Pick<RouteSpec, 'owner' | 'allow'>;
@@ -94,7 +103,7 @@ function createCancelRoute(
     priority: 1,
     params: param.schema,
     responses: { 202: { description: 'Cancelled; what was done is being undone.', schema: writtenSchema } },
-    problems: ['saga-unknown', 'saga-confirmed', 'saga-at-pivot'],
+    problems: ['saga-unknown', 'saga-confirmed', 'saga-at-pivot', 'saga-not-cancellable'],
     handle(request) {
       const key = requireIdempotencyKey(request);
       const id = scopedId(request.tenant, param.read(request.params));
@@ -138,7 +147,7 @@ export function toProgress(sagas: Sagas, id: string, state: SagaState, cancellat
   return { id, status: state.status, outcome, ...cancellation, steps, input };
 }
 
-/** @throws Problem `saga-unknown` · `saga-confirmed` · `saga-at-pivot` */
+/** @throws Problem `saga-unknown` · `saga-confirmed` · `saga-at-pivot` · `saga-not-cancellable` */
 export function checkCancellable(sagas: Sagas, state: SagaState, caller: Caller, route: Guards): void {
   const { title: name } = sagas.definition;
   checkVisible(sagas, state, caller, route);
@@ -146,6 +155,7 @@ export function checkCancellable(sagas: Sagas, state: SagaState, caller: Caller,
   if (isHeld(state)) throw new Problem('saga-confirmed', `This ${name} is done: only its parent can cancel it.`);
   const pivot = sentPivotOf(state, pivotsOf(sagas.definition));
   if (pivot) throw new Problem('saga-at-pivot', `This ${name} has begun its step ${pivot}, which cannot be undone.`);
+  if (isPastCutoff(state)) throw new Problem('saga-not-cancellable', `This ${name} can no longer be cancelled.`);
 }
 
 function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: Guards): void {
@@ -153,7 +163,7 @@ function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: Gua
     throw new Problem('saga-unknown', `There is no such ${sagas.definition.title}.`);
 }
 
-/** Creates the route that starts, cancels or reads a saga. */
+/** Creates the route that starts, cancels, replies to or reads a saga. */
 export function createSagaRoute(part: SagaRoutePart, context: PartContext): CreatedPart<undefined> {
   return { routes: [routeOf(part, context)], problems: sagaProblems };
 }
@@ -165,6 +175,8 @@ function routeOf({ serves: { target, route }, operation }: SagaRoutePart, contex
       return createStartRoute(context, sagas, route, operation.reader);
     case 'cancel':
       return createCancelRoute(context, sagas, route, operation.param);
+    case 'reply':
+      return createReplyRoute(context, sagas, route, operation);
     case 'progress':
       return createProgressRoute(context, sagas, route);
   }

@@ -1,4 +1,5 @@
 import { Decoder, type KnownMessage, type WireMessage } from '@tradewind/messages/codec.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { asStored } from '../../parts/own-events.ts';
@@ -28,8 +29,13 @@ export class SagaArguments {
     this.#decoder = new Decoder([definition.input, ...[...definition.steps.values()].flatMap(answersTo)]);
   }
 
-  copyOf({ type, data }: WireMessage): unknown {
-    return this.#decoder.decode({ type, data: asStored(type, data) }).data;
+  copyOf(message: WireMessage): unknown {
+    return this.eventOf(message).data;
+  }
+
+  /** Returns a copy of a stored answer, with its name, at its current version. */
+  eventOf({ type, data }: WireMessage): Named {
+    return this.#decoder.decode({ type, data: asStored(type, data) });
   }
 
   /** Returns the input, and the answers of these steps. A step that has run in several rounds gives its last answer. */

@@ -1,6 +1,7 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
+import { copyJson } from '@tradewind/messages/copy-json.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { BacklogAttributes, UndoAttributes } from '../../commands/engine-events.ts';
 import { toTask } from '../../commands/runtime/command-task.ts';
@@ -10,7 +11,8 @@ import { checkMadeData, type EventWriter } from '../../parts/own-events.ts';
 import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
 import type { AbandonedStep } from '../domain/abandoned-steps.ts';
 import { endedByHand, type EngineEvent } from '../domain/events.ts';
-import { suffixOf, withoutItem } from '../domain/instance.ts';
+import { isReplyItem } from '../domain/flow.ts';
+import { roundOf, suffixOf, withoutItem } from '../domain/instance.ts';
 import {
   childOf,
   decisionOf,
@@ -93,10 +95,22 @@ export class SagaCommands {
         const owner = `${qualifiedName(this.#definition)} ${id}`;
         return decideStep(
           { owner, tenant: tenantOf(id), saga, step: this.stepOf(instance), instance, now },
-          this.#arguments.of(saga),
+          isReplyItem(saga.plan, instance) ? this.#arguments.forData(saga, instance) : this.#arguments.of(saga),
         );
       },
+      matches: (saga, instance, event) => {
+        const step = this.stepOf(instance);
+        if (step.kind !== 'event' || !step.match) return true;
+        const { input, answers } = this.#arguments.of(saga);
+        return step.match(this.#arguments.copyOf(event), input, answers, { round: roundOf(instance) }) === true;
+      },
     };
+  }
+
+  /** Returns what a saga knows while an instance waits for a reply. */
+  knownAt(saga: Underway, instance: string): object {
+    const { input, answers, occasion } = this.#arguments.forData(saga, instance);
+    return { input, answers: copyJson(answers), ...occasion };
   }
 
   /** Makes the input of the child that an instance starts, from what the saga knew when it chose the child's id. */

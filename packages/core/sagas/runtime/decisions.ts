@@ -6,9 +6,9 @@ import { z } from 'zod';
 import { toDetail } from '../../commands/engine-events.ts';
 import { checkMadeData } from '../../parts/own-events.ts';
 import { ID_RULE, MAX_ID_BYTES, toStreamId } from '../../parts/stream-id.ts';
-import type { ChildStep, StepDefinition } from '../definition.ts';
+import type { ChildStep, ReplyStep, StepDefinition } from '../definition.ts';
 import type { Decision } from '../domain/events.ts';
-import { hasTrait } from '../domain/flow.ts';
+import { hasTrait, isReplyItem } from '../domain/flow.ts';
 import { roundOf } from '../domain/instance.ts';
 import type { Underway } from '../domain/state.ts';
 import { isEvent } from '../step-flow.ts';
@@ -52,7 +52,7 @@ class Unusable extends Error {}
  * still be cancelled, since it comes from the saga's data, and asking again would not help.
  * @throws whatever the functions throw · CodedError `message-invalid` for an unusable result after the confirmation
  */
-export function decideStep(reached: Reached, found: Arguments): Decision | { invalid: string } {
+export function decideStep(reached: Reached, found: Arguments & { occasion?: object }): Decision | { invalid: string } {
   try {
     return decide(reached, found);
   } catch (error) {
@@ -65,17 +65,40 @@ export function decideStep(reached: Reached, found: Arguments): Decision | { inv
 
 function decide(reached: Reached, found: Arguments): Decision {
   const { saga, step, instance, now } = reached;
-  const { input, answers } = found;
   const round = roundOf(instance);
+  if (step.kind === 'reply' && isReplyItem(saga.plan, instance)) return toRequest(step, found, reached);
   // A saga keeps the plan that it started with, so a condition that was added later does not apply to it.
   const isAsked = step.kind === 'decision' || hasTrait(saga.plan, instance, 'when');
   if (isAsked && !holds(step, found, { round, now })) return { holds: false };
-  if (step.due) return { holds: true, dueAt: toTime(step.due.compute(input, answers, { round, now }), step, now) };
+  return decideRunning(reached, found);
+}
+
+/** Decides until when, or for which items, a step runs. */
+function decideRunning(reached: Reached, found: Arguments): Decision {
+  const { saga, step, instance, now } = reached;
+  const { input, answers } = found;
+  const round = roundOf(instance);
+  if (step.kind === 'reply' && !step.list) return toRequest(step, found, reached);
+  if (step.due && !step.list)
+    return { holds: true, dueAt: toTime(step.due.compute(input, answers, { round, now }), step, now) };
   const childrenOf = (items: unknown[]) =>
     step.kind === 'child' && { children: childIdsOf(step, reached, found, items) };
   if (!step.list) return { holds: true, ...childrenOf([undefined]) };
   const items = checkList(step.list.each(input, answers, { round }), saga);
   return { holds: true, items: keysOf(items, step.list.by), ...childrenOf(items) };
+}
+
+/** Decides whose reply a step or one of its items waits for, and until when. */
+function toRequest(step: ReplyStep, found: Arguments & { occasion?: object }, { instance, now }: Reached): Decision {
+  const { input, answers } = found;
+  const occasion = { round: roundOf(instance), now, ...found.occasion };
+  const decision: Decision = { holds: true };
+  if (step.due) decision.dueAt = toTime(step.due.compute(input, answers, occasion), step, now);
+  if (step.timeoutMs !== undefined) decision.dueAt = now + step.timeoutMs;
+  if (!step.from) return decision;
+  const from = step.from(input, answers, occasion);
+  if (typeof from !== 'string' || from === '') throw new Unusable('got no id of a user from `from`');
+  return { ...decision, from };
 }
 
 function holds({ when }: StepDefinition, { input, answers, has }: Arguments, occasion: object): unknown {

@@ -147,6 +147,11 @@ export class Sagas implements Kin {
     return this.#committer.handle(id, { ...options, toInput: () => ({ type: 'cancel', reason }) });
   }
 
+  /** Gives a saga the input that a request makes from its stored state. */
+  decide(id: string, handling: InputOptions & Pick<Handling, 'toInput'>): Promise<void> {
+    return this.#committer.handle(id, handling);
+  }
+
   /** Tries the failed compensation of a saga again, if it has one. */
   resume(id: string, by: string, options: InputOptions): Promise<void> {
     return this.#committer.handle(id, { ...options, toInput: () => ({ type: 'resume', by }) });

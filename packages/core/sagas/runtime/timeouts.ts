@@ -73,5 +73,6 @@ export class TimeoutReports {
 
 /** Says what a step waits for, if it is of a kind that can time out. */
 function waitOf({ kind }: Pick<StepDefinition, 'kind'>): 'answer' | 'event' | undefined {
-  return kind === 'command' ? 'answer' : kind === 'event' ? kind : undefined;
+  if (kind === 'event' || kind === 'reply') return 'event';
+  return kind === 'command' ? 'answer' : undefined;
 }

@@ -1,3 +1,4 @@
+import { replyStepsOf } from '@tradewind/core/sagas/reply-step.ts';
 import { storedNameOf } from '@tradewind/core/parts/stored-names.ts';
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { aggregatesOf, evolvedBy, findPart, sagasOf } from '../part-record.ts';
@@ -80,7 +81,9 @@ function findLoadedStreams({ declared, before }: Release, event: MessageRecord, 
   const deciding = aggregates.filter(({ commands }) =>
     commands.some(({ definition }) => answered.includes(definition.type)),
   );
-  const announcing = sagasOf(declared).filter(({ definition: it }) => it.started ?? it.confirmed ?? it.cancelled);
+  const announcing = sagasOf(declared).filter(
+    ({ definition: it }) => it.started ?? it.confirmed ?? it.cancelled ?? replyStepsOf(it)[0],
+  );
   const isShown = evolving.length + answered.length > 0;
   return (isShown ? [...new Set([...evolving, ...deciding])] : [...aggregates, ...announcing])
     .filter((part) => before.parts === undefined || findPart(before.parts, part.kind, storedNameOf(part)))

@@ -64,15 +64,18 @@ function missingAnnouncements({ definition, journal, parts }: SagaKind, history:
   // A saga that a recovery recreated has only part of its input, and has already published the events that allows.
   if (cause === RECOVERY) return [];
   const commit = history.slice(history.findLastIndex(({ event }) => event.causationid !== cause) + 1);
-  const stored = new Set(commit.map(({ event }) => parseWireType(event.type).type));
+  const stored = Map.groupBy(commit, ({ event }) => parseWireType(event.type).type);
+  // One commit can ask several people, and so have several events of one type.
+  const takeStored = (type: string) => stored.get(type)?.pop();
   return commit
     .flatMap((moment) => {
       const conclusion = conclusionAt(moment);
-      const change: Transition = { events: [], asked: [], after: moment.after, ...(conclusion && { conclusion }) };
+      const events = [journal.read(journal.decode(moment.event)) ?? []].flat();
+      const change: Transition = { events, asked: [], after: moment.after, ...(conclusion && { conclusion }) };
       return announcedBy(definition, moment.before, change, () => parts.commands.inputIn(moment.after));
     })
     .map((event) => journal.ofContract(event))
-    .filter(({ message }) => !stored.has(message.definition.type));
+    .filter(({ message }) => !takeStored(message.definition.type));
 }
 
 function conclusionAt({ before, after }: Moment): Conclusion | undefined {
