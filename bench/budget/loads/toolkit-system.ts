@@ -221,7 +221,7 @@ const seatsService = service(seats, [
 ]);
 
 const group = z.object({ groupId: id, seats: z.array(seat) });
-const trips = contract('trips', { commands: { Charge: seat }, events: { Charged: seat } });
+const trips = contract('trips', { commands: { Charge: seat }, events: { Charged: seat, Offered: seat, Taken: seat } });
 
 const booking = saga(trips, 'booking', { input: seat, id: 'seatId' })
   .step(seats.Hold, { done: seats.Held })
@@ -238,6 +238,12 @@ const leg = saga(trips, 'leg', { input: seat, id: 'seatId' })
 
 const tour = saga(trips, 'tour', { input: group, id: 'groupId' }).child(leg, { each: (input) => input.seats });
 
+const offer = saga(trips, 'offer', { input: seat, id: 'seatId' }).waitForReply(trips.Taken, {
+  from: () => 'guest',
+  asked: (input) => trips.Offered(input),
+  timeout: '1h',
+});
+
 /** Open sagas belong to the system's past. */
 const reminder = saga(trips, 'reminder', { input: seat, id: 'seatId' }).wait('1d');
 
@@ -247,6 +253,8 @@ const tripsService = service(trips, [
   post('/groups', groupBooking),
   post('/tours', tour),
   post('/reminders', reminder),
+  post('/offers', offer),
+  post('/offers/{seatId}/take', offer.reply(trips.Taken)),
 ]);
 
 export default system('budget', {

@@ -263,6 +263,14 @@ export const toolkit: Suite = {
     }),
     "a list's item": ofSeats('/groups', { items: 2, slotMs: 300 }),
     'a child': ofSeats('/tours', { items: 1, slotMs: 300 }),
+    'a reply': ({ client }) => ({
+      services: ['trips'],
+      slotMs: 300,
+      async call(seatId) {
+        await client.call('/offers', { seatId });
+        await client.call(`/offers/${seatId}/take`, {});
+      },
+    }),
     'a reaction': ({ client }, size) => ({
       services: ['mails'],
       slotMs: 300,
