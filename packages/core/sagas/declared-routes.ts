@@ -7,9 +7,10 @@ import type { Served } from '../http/served.ts';
 import { checkShown } from '../http/shown-fields.ts';
 import { idParam, WriteRequest } from '../http/write-request.ts';
 import type { Part } from '../parts/part.ts';
-import type { SagaDefinition } from './definition.ts';
+import type { ReplyStep, SagaDefinition } from './definition.ts';
 import { replyStepsOf } from './reply-step.ts';
 import type { Sagas } from './runtime/sagas.ts';
+import { isEvent } from './step-flow.ts';
 
 type SagaPart = Part<Sagas> & { definition: SagaDefinition };
 
@@ -55,11 +56,7 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): SagaRoutePart {
  */
 export function replyRoute(saga: SagaPart, event: EventType, route: RouteSpec): SagaRoutePart {
   const { title: name, id: idField } = saga.definition;
-  const steps = event?.kind === 'event' ? replyStepsOf(saga.definition, event) : [];
-  if (event?.service !== saga.definition.contract.service || steps.length === 0)
-    refuseDeclaration(
-      `POST ${route.path} replies with ${nameOf(event)}, but no waitForReply of the saga ${name} takes that`,
-    );
+  const steps = stepsTaking(saga.definition, event, route);
   if (!route.params.includes(idField)) refuseDeclaration(`POST ${route.path} needs {${idField}} in its path`);
   refuseFieldOptions(route, ['shows'], 'its answer has no field of the saga');
   const { schema } = event.definition;
@@ -80,6 +77,16 @@ export function replyRoute(saga: SagaPart, event: EventType, route: RouteSpec): 
     },
   );
   return toPart(saga, route, { action: 'reply', event, reader, owner });
+}
+
+function stepsTaking(definition: SagaDefinition, event: EventType, { path }: RouteSpec): ReplyStep[] {
+  if (!isEvent(event)) refuseDeclaration(`POST ${path} needs an event as its reply`);
+  const steps = event.service === definition.contract.service ? replyStepsOf(definition, event) : [];
+  if (steps.length === 0)
+    refuseDeclaration(
+      `POST ${path} replies with ${nameOf(event)}, but no waitForReply of the saga ${definition.title} takes that`,
+    );
+  return steps;
 }
 
 /** Declares the route that returns a saga's current status from its store. */

@@ -131,7 +131,9 @@ function findExpired(service: DeclaredService, before: Timer, set: readonly Time
   const steps = awaitedBy(before).filter(({ step, commandId, dueAt = now }) => {
     const kind = definition?.steps.get(step)?.kind;
     return (
-      (kind === 'command' || kind === 'event' || kind === 'reply') && dueAt <= Math.max(now, before.dueAt) && !goOn.includes(commandId)
+      (kind === 'command' || kind === 'event' || kind === 'reply') &&
+      dueAt <= Math.max(now, before.dueAt) &&
+      !goOn.includes(commandId)
     );
   });
   return definition && steps.length > 0 ? { service: service.name, definition, id, steps } : undefined;

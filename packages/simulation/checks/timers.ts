@@ -99,5 +99,5 @@ function toAwaited(
 
 function waitOf(step: StepDefinition | undefined): 'answer' | 'time' | 'ever' {
   if ((step?.timeoutMs ?? step?.due) !== undefined) return 'time';
-  return step && ['event', 'child', 'parent'].includes(step.kind) ? 'ever' : 'answer';
+  return step && ['event', 'reply', 'child', 'parent'].includes(step.kind) ? 'ever' : 'answer';
 }

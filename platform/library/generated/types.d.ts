@@ -1998,7 +1998,9 @@ declare module 'tradewind/internal/core/http/route.ts' {
     get(route: RouteSpec): Part<unknown, never>;
   }
   /** A part that can serve a `POST` route, such as a saga. */
-  export interface Writable<Thing = unknown> extends Pick<Readable<Thing>, 'thing'> {
+  export interface Writable<Thing = unknown, State = unknown> extends Pick<Readable<Thing>, 'thing'> {
+    /** A phantom field for the type of a rule's third argument. */
+    readonly ruledState?: State;
     post(route: RouteSpec): Part<unknown, never>;
   }
   export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>;
@@ -2034,8 +2036,8 @@ declare module 'tradewind/internal/core/http/runtime/live/change-source.ts' {
 
 declare module 'tradewind/internal/core/http/served.ts' {
   import type { RouteSpec } from 'tradewind/internal/core/http/spec.ts';
-  /** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`), query or view (`get`, `list`, `totals`). */
-  export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals' | 'query';
+  /** What a declared route does with its saga (`start`, `cancel`, `reply`, `progress`), command (`send`), query or view (`get`, `list`, `totals`). */
+  export type RouteAction = 'start' | 'cancel' | 'reply' | 'progress' | 'send' | 'get' | 'list' | 'totals' | 'query';
   /** Says what a declared route serves. */
   export interface Served<Target extends object = object> {
     action: RouteAction;
@@ -2077,7 +2079,7 @@ declare module 'tradewind/internal/core/http/spec.ts' {
     /**
      * A rule that a caller must pass besides `roles` and `owner`, operators too. It must be pure.
      * @param thing the row, the aggregate's state, the saga's input or the command's data.
-     * @param state for a command: the state of its aggregate.
+     * @param state for a command: the state of its aggregate. For a reply: the saga's input and answers.
      */
     allow?(caller: RuleCaller, thing: Thing, state: State): boolean;
   }
@@ -2299,7 +2301,7 @@ declare module 'tradewind/internal/core/parts/outline-types.ts' {
   }
   export interface StepOutline {
     name: string;
-    /** A `decision` is a branch, a `cancelIf`, or the end of a round. */
+    /** A `decision` is a branch, a `cancelIf`, a `denyCancel`, or the end of a round. */
     kind: 'command' | 'event' | 'time' | 'child' | 'decision';
     /** The command that the step sends, or the event that it waits for. */
     message?: {
@@ -3305,7 +3307,7 @@ declare module 'tradewind/internal/core/routes/express/router.ts' {
 declare module 'tradewind/internal/core/routes/own-route-types.ts' {
   import type { Logger } from 'tradewind/internal/chassis/logger.ts';
   import type { AppendEffects } from 'tradewind/event-store/port.ts';
-  import type { Contract, EventIn } from 'tradewind/internal/messages/contract.ts';
+  import type { Contract, EventIn, Named } from 'tradewind/internal/messages/contract.ts';
   import type { Envelope, Lineage } from 'tradewind/internal/messages/envelope.ts';
   import type { z } from 'zod';
   import type { RouteOptions, RouteSpec, RuleCaller } from 'tradewind/internal/core/http/spec.ts';
@@ -3440,7 +3442,7 @@ declare module 'tradewind/internal/core/routes/own-route-types.ts' {
       decides: Decides;
     };
   };
-  /** The one write of a request: a command for an aggregate in `uses`, or the start or the cancellation of a saga there. */
+  /** The one write of a request: a command for an aggregate in `uses`, or the start or the cancellation of a saga there, or a reply to it. */
   export type WriteTo<Used> = Used extends Deciding<infer C, unknown, infer Decides> ? ReturnType<C['commands'][Decides & keyof C['commands']]> : Used extends {
     kind: 'saga';
     types?: {
@@ -3455,6 +3457,9 @@ declare module 'tradewind/internal/core/routes/own-route-types.ts' {
   } | {
     cancel: Used;
     id: string;
+  } | {
+    reply: Used;
+    event: Named;
   } : never;
   /** A write that a hand-written part commits. The route's `answer` gets its `Result`. */
   export interface PartWrite<Result = unknown> {
@@ -3578,10 +3583,10 @@ declare module 'tradewind/internal/core/routes/post.ts' {
   import type { Chosen, Offering } from 'tradewind/internal/core/http/endpoint.ts';
   import { type Emitting, type RouteTo, type Writable } from 'tradewind/internal/core/http/route.ts';
   import type { FieldOptions, RuledOptions } from 'tradewind/internal/core/http/spec.ts';
-  /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
+  /** Declares a `POST` that hands a command to an aggregate of this service, or starts, cancels or replies to a saga. */
   export function post<Emits extends string = never, Thing = unknown, State = unknown, Path extends string = string, Target = unknown, Owner extends string = never, Takes extends string = string, Fixed extends string = never, Shows extends string = string>(path: Path, target: Target & ((CommandType & ((data: never) => {
     data: Thing;
-  })) | (Writable<Thing> & Emitting<Emits>)), options?: RuledOptions<NoInfer<Thing>, State> & {
+  })) | (Writable<Thing, State> & Emitting<Emits>)), options?: RuledOptions<NoInfer<Thing>, State> & {
     owner?: Owner;
   } & FieldOptions<Takes, Record<Fixed, unknown>, Shows>): RouteTo<Emits> & Offering<'POST', Path, Target, Owner, Chosen<Takes, Fixed, Shows>>;
 }
@@ -3643,7 +3648,7 @@ declare module 'tradewind/internal/core/sagas/definition.ts' {
     dormant?: Part<boolean>;
     operatorRoutes?: boolean;
   }
-  export type StepDefinition = CommandStep | EventStep | TimeStep | ChildStep | ControlStep;
+  export type StepDefinition = CommandStep | EventStep | ReplyStep | TimeStep | ChildStep | ControlStep;
   /** A function of the declaration, with its types removed. `occasion` has the round, and the item or the time. */
   export type StepFunction<Result> = (input: unknown, answers: Record<string, unknown>, occasion: object) => Result;
   interface AnyStep {
@@ -3695,6 +3700,16 @@ declare module 'tradewind/internal/core/sagas/definition.ts' {
     others?: readonly EventType[];
     key: string;
     early?: boolean;
+    match?(event: unknown, ...known: Parameters<StepFunction<unknown>>): unknown;
+  }
+  /** A step that waits for a person. A route stores the reply in the saga's own stream. */
+  export interface ReplyStep extends AnyStep {
+    kind: 'reply';
+    events: readonly EventType[];
+    /** The field of each event that holds the saga's id. */
+    idField: string;
+    from?: StepFunction<unknown>;
+    asked?: StepFunction<unknown>;
   }
   export interface TimeStep extends AnyStep {
     kind: 'time';
@@ -3708,7 +3723,7 @@ declare module 'tradewind/internal/core/sagas/definition.ts' {
     data: StepFunction<unknown>;
     reason: string;
   }
-  /** A step that sends nothing: a branch, a check or the end of a round, or the wait of a child saga for its parent. */
+  /** A step that sends nothing: a branch, a check, a cutoff or the end of a round, or the wait of a child saga for its parent. */
   export interface ControlStep extends AnyStep {
     kind: 'decision' | 'parent';
   }
@@ -3809,11 +3824,14 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
       check: "check";
       when: "when";
       date: "date";
+      match: "match";
       repeat: "repeat";
       tolerated: "tolerated";
       each: "each";
       child: "child";
       branch: "branch";
+      reply: "reply";
+      cutoff: "cutoff";
     }>>;
     atOnce: z.ZodOptional<z.ZodInt>;
     ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
@@ -3837,6 +3855,7 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
     items: z.ZodOptional<z.ZodArray<z.ZodString>>;
     children: z.ZodOptional<z.ZodArray<z.ZodString>>;
     dueAt: z.ZodOptional<z.ZodNumber>;
+    from: z.ZodOptional<z.ZodString>;
     ignores: z.ZodOptional<z.ZodObject<{
       steps: z.ZodArray<z.ZodString>;
       before: z.ZodNumber;
@@ -3901,11 +3920,14 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
         check: "check";
         when: "when";
         date: "date";
+        match: "match";
         repeat: "repeat";
         tolerated: "tolerated";
         each: "each";
         child: "child";
         branch: "branch";
+        reply: "reply";
+        cutoff: "cutoff";
       }>>;
       atOnce: z.ZodOptional<z.ZodInt>;
       ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
@@ -3936,11 +3958,14 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
               check: "check";
               when: "when";
               date: "date";
+              match: "match";
               repeat: "repeat";
               tolerated: "tolerated";
               each: "each";
               child: "child";
               branch: "branch";
+              reply: "reply";
+              cutoff: "cutoff";
             }>>;
             atOnce: z.ZodOptional<z.ZodInt>;
             ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
@@ -3981,6 +4006,7 @@ declare module 'tradewind/internal/core/sagas/domain/events.ts' {
         items: z.ZodOptional<z.ZodArray<z.ZodString>>;
         children: z.ZodOptional<z.ZodArray<z.ZodString>>;
         dueAt: z.ZodOptional<z.ZodNumber>;
+        from: z.ZodOptional<z.ZodString>;
         ignores: z.ZodOptional<z.ZodObject<{
           steps: z.ZodArray<z.ZodString>;
           before: z.ZodNumber;
@@ -4224,6 +4250,9 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
     timeoutMs?: number;
     early?: boolean;
   } | {
+    kind: 'reply';
+    timeoutMs?: number;
+  } | {
     kind: 'time';
     timeoutMs?: number;
   } | {
@@ -4254,6 +4283,8 @@ declare module 'tradewind/internal/core/sagas/domain/inputs.ts' {
     decide?(saga: Underway, step: string): Decision | {
       invalid: string;
     };
+    /** Asks the `match` of a wait whether an event is meant for it. */
+    matches?(saga: Underway, step: string, event: WireMessage): boolean;
     /**
      * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
      */
@@ -4335,6 +4366,8 @@ declare module 'tradewind/internal/core/sagas/domain/state.ts' {
     input?: WireMessage;
     parent?: Parent;
     cancellation?: Cancellation;
+    /** The users whom the saga has asked for a reply. */
+    askedUsers?: string[];
   }
   export interface Cancellation {
     reason: string;
@@ -4426,6 +4459,7 @@ declare module 'tradewind/internal/core/sagas/mending/to-input.ts' {
 
 declare module 'tradewind/internal/core/sagas/runtime/arguments.ts' {
   import { type KnownMessage, type WireMessage } from 'tradewind/messages/codec.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
   import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
   import { type DoneStep, type Underway } from 'tradewind/internal/core/sagas/domain/state.ts';
   /** What a function of the declaration gets. */
@@ -4441,7 +4475,9 @@ declare module 'tradewind/internal/core/sagas/runtime/arguments.ts' {
   export class SagaArguments {
     #private;
     constructor(definition: SagaDefinition);
-    copyOf({ type, data }: WireMessage): unknown;
+    copyOf(message: WireMessage): unknown;
+    /** Returns a copy of a stored answer, with its name, at its current version. */
+    eventOf({ type, data }: WireMessage): Named;
     /** Returns the input, and the answers of these steps. A step that has run in several rounds gives its last answer. */
     of(saga: Underway, done?: DoneStep[]): Arguments;
     /** Returns the arguments of an instance's `data`, with its round and its item. */
@@ -4556,6 +4592,8 @@ declare module 'tradewind/internal/core/sagas/runtime/commands.ts' {
     findStep(name: string): StepDefinition | undefined;
     /** Returns what a transition of the saga with this id needs to know of its declaration. */
     rulesOf(id: string, now: number): SagaRules;
+    /** Returns what a saga knows while an instance waits for a reply. */
+    knownAt(saga: Underway, instance: string): object;
     /** Makes the input of the child that an instance starts, from what the saga knew when it chose the child's id. */
     childInputOf(saga: Underway, instance: string): WireMessage;
     /** Returns a saga's input, upcast to the current version. */
@@ -4595,9 +4633,11 @@ declare module 'tradewind/internal/core/sagas/runtime/commands.ts' {
 }
 
 declare module 'tradewind/internal/core/sagas/runtime/committer.ts' {
-  import type { StoredResponse } from 'tradewind/event-store/port.ts';
+  import type { AppendEffects, StoredResponse } from 'tradewind/event-store/port.ts';
   import type { Origin } from 'tradewind/internal/core/sagas/domain/inputs.ts';
   import { type SagaState } from 'tradewind/internal/core/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/internal/core/sagas/domain/transition.ts';
+  import type { TimerData } from 'tradewind/internal/core/sagas/timer.ts';
   import { type Cause } from 'tradewind/internal/core/sagas/runtime/changes.ts';
   export interface InputOptions {
     cause: Cause;
@@ -4609,6 +4649,17 @@ declare module 'tradewind/internal/core/sagas/runtime/committer.ts' {
       stream: string;
       version: number;
     }): StoredResponse | undefined;
+  }
+  /** One input for a saga, with what is known of the request, message or timer that brought it. */
+  export interface Handling extends InputOptions {
+    toInput(saga: SagaState): SagaInput | Promise<SagaInput>;
+    /** The inbox row of a message from the log. It is written only if the saga's state cannot detect a duplicate. */
+    inbox?: AppendEffects['inbox'];
+    /** The causation id of a message from the log, which may be the id of one of the saga's commands. */
+    answerTo?: string;
+    timer?: TimerData;
+    /** Set if the saga almost certainly does not exist yet. */
+    begins?: boolean;
   }
   export {};
 }
@@ -4751,7 +4802,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { Beginnings } from 'tradewind/internal/core/sagas/runtime/beginnings.ts';
   import { SagaChanges, type Cause, type ChangeParts } from 'tradewind/internal/core/sagas/runtime/changes.ts';
   import { SagaCommands } from 'tradewind/internal/core/sagas/runtime/commands.ts';
-  import { type InputOptions } from 'tradewind/internal/core/sagas/runtime/committer.ts';
+  import { type Handling, type InputOptions } from 'tradewind/internal/core/sagas/runtime/committer.ts';
   import { type Kin } from 'tradewind/internal/core/sagas/runtime/family.ts';
   import { SagaInputs } from 'tradewind/internal/core/sagas/runtime/inputs.ts';
   import { type TimerSettings } from 'tradewind/internal/core/sagas/runtime/saga-timers.ts';
@@ -4797,6 +4848,8 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
     }): Promise<void>;
     /** Cancels a saga, unless it is confirmed or cancelled already. */
     cancel(id: string, reason: string, options: InputOptions): Promise<void>;
+    /** Gives a saga the input that a request makes from its stored state. */
+    decide(id: string, handling: InputOptions & Pick<Handling, 'toInput'>): Promise<void>;
     /** Tries the failed compensation of a saga again, if it has one. */
     resume(id: string, by: string, options: InputOptions): Promise<void>;
     /**
@@ -4862,7 +4915,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sent-data.ts' {
 }
 
 declare module 'tradewind/internal/core/sagas/saga.ts' {
-  import { type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/internal/messages/contract.ts';
+  import { type CommandType, type Contract, type DataOf, type EventIn, type EventType, type Named } from 'tradewind/internal/messages/contract.ts';
   import type { Duration } from 'tradewind/internal/messages/duration.ts';
   import type { Versioned } from 'tradewind/internal/messages/versions.ts';
   import type { z } from 'zod';
@@ -4876,7 +4929,7 @@ declare module 'tradewind/internal/core/sagas/saga.ts' {
   import type { SagaFormat, SagaSubject } from 'tradewind/internal/core/sagas/definition.ts';
   import type { Cancellation } from 'tradewind/internal/core/sagas/domain/state.ts';
   import type { Sagas } from 'tradewind/internal/core/sagas/runtime/sagas.ts';
-  import type { AnswerName, AnswerOf, AtLeastOne, ChildData, ChildOptions, ChildSaga, CommandOptions, Condition, DataOption, Decide, Given, ListOptions, OneOrMore, PlacementOptions, PointInTime, RepeatOptions, SagaNames, StepOptions, Steps, WaitForOptions, WhenOption, With, WithChild } from 'tradewind/internal/core/sagas/step-options.ts';
+  import type { AnswerName, AnswerOf, AtLeastOne, ChildData, ChildOptions, ChildSaga, CommandOptions, Condition, DataOption, Decide, Given, ListOptions, OneOrMore, PlacementOptions, PointInTime, RepeatOptions, RepliedSaga, ReplyOptions, SagaNames, StepOptions, Steps, WaitForOptions, WhenOption, With, WithChild } from 'tradewind/internal/core/sagas/step-options.ts';
   import { type Draft } from 'tradewind/internal/core/sagas/steps.ts';
   export interface SagaOptions<C extends Contract, Schema extends import('tradewind/internal/schema.ts').Schema, Started, Confirmed, Cancelled> extends Renamable {
     /** The schema of the saga's input. Sagas in flight keep their input, so a change needs `versions`. */
@@ -4945,6 +4998,11 @@ declare module 'tradewind/internal/core/sagas/saga.ts' {
     child<ChildInput, Child extends SagaNames, ChildEmits, const Name extends string = Child['name'], Item = never, Known extends AnswerName<Answers> = never>(saga: ChildSaga<ChildInput, ChildEmits, Child>, options: ChildOptions<Name> & WhenOption<Input, Answers, Known> & ListOptions<Input, Given<Answers, Known>, Item> & DataOption<Input, Given<Answers, Known>, NoInfer<Item>, NoInfer<ChildData<ChildInput, Child['id']>>>): Saga<Input, WithChild<Answers, Name, Item>, Emits | Extract<ChildEmits, string>, Names>;
     /** Waits for an event, or the first of several, whose field `key` has the id of the saga. */
     waitFor<Event extends EventType, Known extends AnswerName<Answers> = never>(event: OneOrMore<Event> & AtLeastOne<NoInfer<Event>>, options: PlacementOptions & WhenOption<Input, Answers, Known> & WaitForOptions<Input, Given<Answers, Known>, Event>): Saga<Input, With<Answers, Event>, Emits, Names>;
+    /**
+     * Waits for a person, who gives one of these events of the service through the route of `reply`. With `each`, it does so
+     * for each item of a list.
+     */
+    waitForReply<Event extends EventType, Item = never, From extends string | undefined = never, Asked extends Decided<Named> = never, Known extends AnswerName<Answers> = never>(event: OneOrMore<Event> & AtLeastOne<NoInfer<Event>>, options: PlacementOptions & WhenOption<Input, Answers, Known> & ListOptions<Input, Given<Answers, Known>, Item> & ReplyOptions<Input, Given<Answers, Known>, NoInfer<Item>, From, Asked>): Saga<Input, With<Answers, Event, Item>, Emits | Event['type'] | NamesIn<Asked>, Names>;
     /** Waits for some time. A function computes it when the saga gets here. */
     wait<Known extends AnswerName<Answers> = never>(duration: Duration | Decide<Input, Given<Answers, NoInfer<Known>>, Duration>, options?: PlacementOptions & WhenOption<Input, Answers, Known>): Saga<Input, Answers, Emits, Names>;
     /** Waits until a date, which is computed when the saga gets here. A date in the past ends the wait at once. */
@@ -4959,6 +5017,11 @@ declare module 'tradewind/internal/core/sagas/saga.ts' {
     repeat<After, RoundEmits>(name: string, round: (saga: Saga<Input, Answers, never>) => Steps<After, RoundEmits>, options: RepeatOptions<Input, NoInfer<After>>): Saga<Input, After, Emits | Extract<RoundEmits, string>, Names>;
     /** Cancels the saga for this reason if a condition holds when the saga gets here. */
     cancelIf(reason: string, condition: Condition<Input, Answers>, options?: {
+      retired?: boolean;
+    }): Saga<Input, Answers, Emits, Names>;
+    /** From here on, the saga's routes refuse to cancel it. A failed step, `cancelOn` and an operator's tools still cancel it. */
+    denyCancel(options?: {
+      name?: string;
       retired?: boolean;
     }): Saga<Input, Answers, Emits, Names>;
     /** Confirms the saga here instead of at its end. Later steps cannot cancel it: they are sent until they are done. */
@@ -4978,6 +5041,10 @@ declare module 'tradewind/internal/core/sagas/saga.ts' {
     }): this;
     /** The target for a route that cancels the saga, as in `post('/bookings/{id}/cancel', booking.cancel)`. */
     get cancel(): Writable<Input>;
+    /** The target for a route that gives the saga a reply, as in `post('/orders/{orderId}/accept', order.reply(orders.Accepted))`. */
+    reply<Event extends EventType>(event: Event): Writable<DataOf<Event>, RepliedSaga<Input, Answers>> & {
+      readonly replies: Event;
+    };
     post(route: RouteSpec): Part<unknown, never>;
     get(route: RouteSpec): Part<unknown, never>;
     /** Returns the id of the timer that a saga has until it ends. */
@@ -5117,6 +5184,42 @@ declare module 'tradewind/internal/core/sagas/step-options.ts' {
     early?: boolean;
     /** Lets the saga go on at the deadline, without an answer. */
     tolerated?: boolean;
+    /** Says whether an event is meant for this wait, such as the answer of the courier who was asked in this round. */
+    match?(event: DataOf<Event>, input: Input, answers: Answers, occasion: {
+      round: number;
+    }): boolean;
+  }
+  export interface ReplyOptions<Input, Answers, Item, From, Asked> {
+    /** Returns the id of the only user whose reply counts. Without it, the route of the reply says who may. */
+    from?(input: Input, answers: Answers, occasion: {
+      round: number;
+      item: Item;
+    }): From;
+    /** Makes events of the service's contract, which are published when the wait begins. `dueAt` is in epoch milliseconds. */
+    asked?(input: Input, answers: Answers, occasion: {
+      round: number;
+      item: Item;
+      from: [From] extends [never] ? undefined : string;
+      dueAt: number | undefined;
+    }): Asked;
+    /** How long to wait before the saga is cancelled. Each item of a list has this long. */
+    timeout?: Duration;
+    /** Computes the deadline, in place of `timeout`. */
+    until?(input: Input, answers: Answers, occasion: {
+      round: number;
+      item: Item;
+      now: number;
+    }): PointInTime;
+    /** Lets the saga go on at the deadline, without a reply. */
+    tolerated?: boolean;
+  }
+  /** What the `allow` of a reply's route knows of the saga. */
+  export interface RepliedSaga<Input, Answers> {
+    input: Input;
+    answers: Answers;
+    round: number;
+    /** The item that is asked about, if the step has a list. */
+    item: unknown;
   }
   export interface RepeatOptions<Input, Answers> {
     /** Is asked after each round. A step that has run in several rounds gives its last answer. */
@@ -8440,7 +8543,13 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
         sent: infer Input;
       };
     };
-  } ? Call<Body<Taken<Input, Params | Owner, Fields>, Params, Owner, Id>, Written & Outcome, Waiting> : Call<Record<Params, string>, Written>;
+  } ? Call<Body<Taken<Input, Params | Owner, Fields>, Params, Owner, Id>, Written & Outcome, Waiting> : Target extends {
+    replies: {
+      definition: {
+        schema: infer Schema;
+      };
+    };
+  } ? Call<Body<Taken<z.input<Schema>, Params | Owner, Fields>, Params, Owner, never>, Written> : Call<Record<Params, string>, Written>;
   type ShownEvent<Event, Shows> = string extends Shows ? Event : Event extends {
     type: infer Type;
     data: infer Data;
@@ -9569,6 +9678,10 @@ declare module 'tradewind/internal/simulation/given/saga-scenario.ts' {
     whenStarted(input: Input): SagaScenario<Input>;
     /** Delivers an event to the saga: the answer to a command, or an event for `waitFor`, `startOn` or `cancelOn`. */
     when(event: Named, which?: WhichStep): SagaScenario<Input>;
+    /** Gives the saga a person's reply. The test fails if the reply would not count. `from` names the user who gives it. */
+    whenReplied(event: Named, which?: WhichStep & {
+      from?: string;
+    }): SagaScenario<Input>;
     /** Tells the saga that the handler of a command threw a `Refusal`. */
     whenRefused(command: CommandType, { detail, ...which }?: WhichStep & {
       detail?: string;
@@ -9582,7 +9695,7 @@ declare module 'tradewind/internal/simulation/given/saga-scenario.ts' {
     }): SagaScenario<Input>;
     /** Advances the time without delivering any answer to the saga. */
     whenTimePasses(duration: Duration): SagaScenario<Input>;
-    /** Cancels the saga, as a request to its `cancel` route would. */
+    /** Cancels the saga, as a request to its `cancel` route would. A request that the route would refuse changes nothing. */
     whenCancelled(): SagaScenario<Input>;
     /** Retries a failed compensation, as a person would by the saga's resume route. */
     whenResumed(): SagaScenario<Input>;
@@ -9599,6 +9712,8 @@ declare module 'tradewind/internal/simulation/given/saga-scenario.ts' {
     thenStatus(status: SagaStatus): this;
     /** Asserts that the saga waits for exactly the steps with these names, in any order. */
     thenWaitsFor(...steps: string[]): this;
+    /** Asserts that the saga waits for the replies of exactly these users, in any order. */
+    thenAsks(...users: string[]): this;
   }
   export {};
 }

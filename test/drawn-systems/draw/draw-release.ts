@@ -35,7 +35,7 @@ export function drawRelease(dice: Dice, design: Design): void {
 }
 
 function changesOf(step: Step, outermost: Step[]): string[] {
-  if (step.kind === 'confirm' || step.kind === 'denyCancel') return [];
+  if (['confirm', 'denyCancel'].includes(step.kind)) return [];
   const fee = step.kind === 'send' && step.hasData ? ['other-fee'] : [];
   const next = outermost[outermost.indexOf(step) + 1];
   const isAlone = outermost.includes(step) && outermost.indexOf(step) > 0 && !(next && 'alongside' in next);

@@ -87,9 +87,14 @@ class Flow {
     const dice = this.#dice;
     const block = within === 'saga' ? this.#block() : undefined;
     if (block) return block;
-    if (within !== 'child' && !this.#hasReply && dice.flag('replies', 0.35)) return this.#waitForReply();
-    if (within !== 'child' && this.#signals.length > 0 && dice.chance(0.4)) return this.#waitFor();
+    const wait = within === 'child' ? undefined : this.#waitForOthers();
+    if (wait) return wait;
     return this.#targets.length > 0 && dice.chance(0.85) ? this.#send() : this.#wait();
+  }
+
+  #waitForOthers(): Step | undefined {
+    if (!this.#hasReply && this.#dice.flag('replies', 0.35)) return this.#waitForReply();
+    return this.#signals.length > 0 && this.#dice.chance(0.4) ? this.#waitFor() : undefined;
   }
 
   #block(): Step | undefined {

@@ -57,12 +57,15 @@ function checkKnown(sagas: Sagas, state: SagaState, steps: ReplyStep[], { caller
 function isMeant({ instance, from, item }: OpenRequest, steps: ReplyStep[], reply: GivenReply): boolean {
   const { caller, data, onBehalfOf } = reply;
   const step = steps.find(({ name }) => name === baseOf(instance));
-  const by = step?.list?.by;
-  const named = by === undefined ? undefined : (asRecord(data)[by] as string | number | undefined);
-  if (named !== undefined && String(named) !== item) return false;
+  if (namesOtherItem(step?.list?.by, data, item)) return false;
   if (caller.role === 'operator') return from === undefined || from === (onBehalfOf ?? from);
   // A wait that began before its step got `from` names nobody, and its route may have no other guard.
   return from === undefined ? !step?.from : from === userOf(caller);
+}
+
+function namesOtherItem(by: string | undefined, data: unknown, item: string | undefined): boolean {
+  const named = by === undefined ? undefined : (asRecord(data)[by] as string | number | undefined);
+  return named !== undefined && String(named) !== item;
 }
 
 function chooseAllowed(sagas: Sagas, state: SagaState, meant: OpenRequest[], { caller, guards, data }: GivenReply) {
