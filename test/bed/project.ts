@@ -65,7 +65,8 @@ export class Project {
     const cwd = path.join(root, 'examples', name);
     const read = (file: string) => readFileSync(path.join(cwd, file), 'utf8');
     for (const file of globSync(['*.ts', 'migrations/*'], { cwd })) this.write(file, read(file));
-    const [, packages, first = ''] = /^ +npm install (?:--save-exact )?(([\w-]+)@\d.*)$/m.exec(read('README.md')) ?? [];
+    const [, packages, first = ''] =
+      /^ +npm install (?:--save-exact )?(([\w@/-]+)@\d.*)$/m.exec(read('README.md')) ?? [];
     if (packages && !existsSync(this.path('node_modules', first))) this.install(...packages.split(' '));
   }
 
