@@ -104,6 +104,16 @@ test('a record from the future is parked at once, with what comes of its key; ot
   });
 });
 
+test('a record is parked only once the records before it are finished, so that its redrive cannot overtake them', async () => {
+  const consumer = new Consumer([[1, ['poison']]]);
+  const parkedAtFinish: number[][] = [];
+  const finish = async () => void parkedAtFinish.push(await consumer.parked());
+  const batch = [recordAt('a', 0), recordAt('a', 1), recordAt('a', 2), recordAt('b', 3)];
+  await consumer.parking.handleBatch(batch, { width: 3, finish }, consumer.handle);
+  expect(parkedAtFinish).toEqual([[], [1, 2]]);
+  expect(consumer.effects.map(messageNumber)).toEqual([0, 3]);
+});
+
 test('a record that cannot be read is parked unseen by its handler, also one that asks for a type; the rest goes on', async () => {
   const consumer = new Consumer();
   const odd = unreadableRecord({

@@ -38,6 +38,14 @@ export interface ParkingOptions {
 
 type Handle = (record: LogRecord) => Promise<void> | void;
 
+interface BatchOptions {
+  /** How many keys are handled at the same time. */
+  width: number;
+  cares?: (record: LogRecord) => boolean;
+  /** Completes what the handler has only collected so far. It may be called several times for a batch. */
+  finish?: (() => Promise<void>) | undefined;
+}
+
 const DEFAULT_RETRY_POLICY: RecordRetryPolicy = { attempts: 5, firstDelayMs: 50 };
 
 /**
@@ -86,23 +94,34 @@ export class Parking {
    * Handles consecutive records of a partition, different keys concurrently. It rejects only on an outage or a full
    * parking lot: a record that fails is parked.
    */
-  async handleBatch(
-    batch: LogRecord[],
-    { width, cares = () => true }: { width: number; cares?: (record: LogRecord) => boolean },
-    handle: Handle,
-  ): Promise<void> {
+  async handleBatch(batch: LogRecord[], options: BatchOptions, handle: Handle): Promise<void> {
+    const { cares = () => true } = options;
     await this.runBatch(batch, async () => {
       if (!this.canHandleAll(batch)) await this.refreshFor(batch);
-      await handleByKey(
-        batch.filter((record) => isUnreadable(record) || cares(record) || this.#isForOthers(record)),
-        { key: this.#key, width },
-        async (record) => {
-          if (!this.canHandleAll([record]) && (await this.skipOrPark(record))) return;
-          const failure = await this.handleWithRetries(record, handle);
-          if (failure) await this.park(record, failure);
-        },
-      );
+      let rest = batch.filter((record) => isUnreadable(record) || cares(record) || this.#isForOthers(record));
+      while (rest.length > 0) rest = await this.#handleUpToFailures(rest, options, handle);
     });
+  }
+
+  /**
+   * A parked record can be redriven at once, by any process. So it is parked only after `finish` has completed those before it.
+   * @returns the records that come after such a record in its key, and have not been looked at
+   */
+  async #handleUpToFailures(records: LogRecord[], options: BatchOptions, handle: Handle): Promise<LogRecord[]> {
+    const { width, finish } = options;
+    const failed = new Map<string, { record: LogRecord; failure: HandlingFailure }>();
+    const rest: LogRecord[] = [];
+    await handleByKey(records, { key: this.#key, width }, async (record) => {
+      if (failed.size > 0 && failed.has(this.#key(record))) return void rest.push(record);
+      if (!this.canHandleAll([record]) && (await this.skipOrPark(record))) return;
+      const failure = await this.handleWithRetries(record, handle);
+      if (!failure) return;
+      if (finish) failed.set(this.#key(record), { record, failure });
+      else await this.park(record, failure);
+    });
+    if (finish) await finish();
+    for (const { record, failure } of failed.values()) await this.park(record, failure);
+    return rest;
   }
 
   /** Runs `work` on consecutive records of a partition, after loading what earlier members have parked. */

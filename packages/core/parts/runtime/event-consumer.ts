@@ -50,10 +50,8 @@ export function createEventConsumer(context: PartContext, consumer: EventConsume
     const plain = (record: LogRecord) => handle(record.envelope, record, batch);
     return tracer ? traceHandling(plain, { tracer, system: log.features.adapter, group }) : plain;
   };
-  const handleBatch = (batch: LogRecord[]) => {
-    const handling = parking.handleBatch(batch, { width, cares }, handlerOf(batch));
-    return finish ? handling.then(() => finish(batch)) : handling;
-  };
+  const handleBatch = (batch: LogRecord[]) =>
+    parking.handleBatch(batch, { width, cares, finish: finish && (() => finish(batch)) }, handlerOf(batch));
   const redrive = async (record: LogRecord) => (await handlerOf(record)(record), finish?.(record));
   return {
     routes: parkingRoutes({ lot, group, operation: pascalCase(name), ...runtime }),
