@@ -20,6 +20,8 @@ export class TurnWatch {
   readonly #called = new Map<string, Map<string, number>>();
   /** For each worker and key that could start a call: how often each other key has started one instead. */
   readonly #passes = new Map<string, Map<string, Map<string, number>>>();
+  /** The lane in which each row was last ready. It is not the row's own if a more urgent one waits behind it. */
+  readonly #lanes = new Map<string, number>();
 
   constructor({ durable, breaches, plan }: { durable: SystemMemory; breaches: Breach[]; plan: Plan }) {
     this.#plan = plan;
@@ -55,14 +57,16 @@ export class TurnWatch {
 
   /** Compares the rows that a step has claimed with those that it has left, although their keys use no limit. */
   noteStep(worker: string, { claimed, ready, held, holders }: BacklogView): void {
+    for (const { id, lane } of ready) this.#lanes.set(id, lane);
     if (claimed.length === 0) return;
+    const laneOf = ({ id, lane }: { id: string; lane: number }) => this.#lanes.get(id) ?? lane;
     const recent = Object.values(holders).flatMap(({ share }) => (share as Share | undefined)?.recent ?? []);
     const busy = new Set([...held.map(({ key }) => key), ...recent.map(([, key]) => key)]);
     const [before, passes] = [this.#passes.get(worker), new Map<string, Map<string, number>>()];
     for (const { key, lane } of ready.filter((each) => !busy.has(each.key))) {
       if (passes.has(key)) continue;
       const counts = before?.get(key) ?? new Map<string, number>();
-      for (const other of new Set(claimed.flatMap((each) => (each.lane === lane ? each.key : []))))
+      for (const other of new Set(claimed.flatMap((each) => (laneOf(each) === lane ? each.key : []))))
         counts.set(other, (counts.get(other) ?? 0) + 1);
       passes.set(key, counts);
       if (Math.max(0, ...counts.values()) > MAX_PASSES)

@@ -11496,6 +11496,13 @@ declare module 'tradewind/log/parking/parking.ts' {
     events?: ConstructorParameters<typeof ReadTypes>[0];
   }
   type Handle = (record: LogRecord) => Promise<void> | void;
+  interface BatchOptions {
+    /** How many keys are handled at the same time. */
+    width: number;
+    cares?: (record: LogRecord) => boolean;
+    /** Completes what the handler has only collected so far. It may be called several times for a batch. */
+    finish?: (() => Promise<void>) | undefined;
+  }
   /**
    * Sits between a subscription and its handler. A record that cannot be handled is parked, and so are later records of its key,
    * so that neither the partition nor other keys wait. Delivery stays at least once: the handler must be idempotent.
@@ -11510,10 +11517,7 @@ declare module 'tradewind/log/parking/parking.ts' {
      * Handles consecutive records of a partition, different keys concurrently. It rejects only on an outage or a full
      * parking lot: a record that fails is parked.
      */
-    handleBatch(batch: LogRecord[], { width, cares }: {
-      width: number;
-      cares?: (record: LogRecord) => boolean;
-    }, handle: Handle): Promise<void>;
+    handleBatch(batch: LogRecord[], options: BatchOptions, handle: Handle): Promise<void>;
     /** Runs `work` on consecutive records of a partition, after loading what earlier members have parked. */
     runBatch(batch: LogRecord[], work: () => Promise<void>): Promise<void>;
     /** Reads the lot's state if the cached one is too old to judge one of these records. */
