@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import type { Breach } from './breach.ts';
 import { TurnWatch } from './turns.ts';
 
 const USUAL_LANE = 6;
@@ -6,14 +7,15 @@ const URGENT_LANE = 4;
 
 /** Lets the key `busy` start four calls while `other` is ready. */
 function watchTurns(laneOfBusy: number) {
-  const breaches = [];
-  const watch = new TurnWatch({ breaches });
+  const breaches: Breach[] = [];
+  const watch = new TurnWatch({ breaches } as never);
   const other = { id: 'waits', key: 'other', lane: USUAL_LANE };
-  const view = { claimed: [], ready: [other], held: [], holders: {} };
+  const note = (view: object) =>
+    watch.noteStep('mail.send', { claimed: [], ready: [other], held: [], holders: {}, ...view } as never);
   for (let turn = 0; turn < 4; turn += 1) {
     const row = { id: 'fails', key: 'busy' };
-    watch.noteStep('mail.send', { ...view, ready: [{ ...row, lane: laneOfBusy }, other] });
-    watch.noteStep('mail.send', { ...view, claimed: [{ ...row, lane: USUAL_LANE }] });
+    note({ ready: [{ ...row, lane: laneOfBusy }, other] });
+    note({ claimed: [{ ...row, lane: USUAL_LANE }] });
   }
   return breaches.map(({ invariant }) => invariant);
 }
