@@ -172,6 +172,11 @@ describe('contracts check', () => {
     expect([verdict, stages.flat().join(' ')]).toEqual(['compatible', order]);
   });
 
+  test('services that are deployed as one may change a question in any way, as long as both do', () => {
+    const changed = release([{ a }, { a: z.int() }]);
+    expect(checkContracts(changed, recorded(usual), { isTogether: true }).findings).toEqual([]);
+  });
+
   test('a change that no order allows, or that an asker of another release cannot follow, is a break', () => {
     const codesOf = (services: DeclaredService[]) =>
       checkContracts(services, recorded(usual)).findings.map(({ level, code, field, services }) => [

@@ -147,8 +147,8 @@ test('an event may get another name in the code if it keeps its wire type', () =
 
 test('a service that is removed takes its messages with it', () => {
   const { bookings, reports, rooms } = hotel();
-  expect(checkContracts([bookings, reports], recordsOf(), ['rooms']).verdict).toBe('breaking');
-  expect(checkContracts([bookings, rooms], recordsOf(), ['reports']).verdict).toBe('compatible');
+  expect(checkContracts([bookings, reports], recordsOf(), { removed: ['rooms'] }).verdict).toBe('breaking');
+  expect(checkContracts([bookings, rooms], recordsOf(), { removed: ['reports'] }).verdict).toBe('compatible');
 });
 
 test('what cannot be judged is said, and is no verdict of compatible', () => {
@@ -196,6 +196,15 @@ describe('the order of deployment', () => {
       'rooms.Held',
       'rooms.Hold',
     ]);
+  });
+
+  test('services that are deployed as one need none, but an edited message still breaks them', () => {
+    const together = (now: Release) => checkContracts(Object.values(hotel(now)), recordsOf(), { isTogether: true });
+    expect(together({ commands: { Hold: holdV2 }, events: { Held: holdV2 } })).toMatchObject({
+      verdict: 'compatible',
+      stages: [],
+    });
+    expect(together({ events: { Held: hold.extend({ nights: z.int() }) } }).verdict).toBe('breaking');
   });
 
   test('a service that is deployed and recorded leaves the order', () => {

@@ -29,18 +29,29 @@ export interface Report {
   clients?: ClientsReport;
 }
 
+/** What is known of a release besides its services. */
+export interface Deployment {
+  /** The recorded services that it lacks. */
+  removed?: string[];
+  /** The removed services whose data is given up. */
+  abandoned?: readonly string[];
+  /**
+   * Whether each process has all services, as under `serve`. There is no order then. What a new process sends, a new one can
+   * read, and an old one leaves it to that.
+   */
+  isTogether?: boolean | undefined;
+}
+
 const LEVELS: Finding['level'][] = ['break', 'unknown', 'safe', 'note'];
 
 /**
  * Checks the services' current declarations for compatibility with the records of their deployed releases. A recorded
  * service that is not given is assumed to be unchanged, unless it is named in `removed`.
- * @param abandoned the removed services whose data is given up.
  */
 export function checkContracts(
   services: readonly DeclaredService[],
   recorded: ServiceRecord[],
-  removed: string[] = [],
-  abandoned: readonly string[] = [],
+  { removed = [], abandoned = [], isTogether = false }: Deployment = {},
 ): Report {
   const gone = removed.map((service): ServiceRecord => ({ format: 1, service, messages: [] }));
   const current = services.map(releaseRecordOf);
@@ -50,8 +61,8 @@ export function checkContracts(
   const isAbandoned = ({ owner, name, formerly = name }: MessageRecord) =>
     ofServices.some(({ message, code }) => message === owner && code !== 'service-gone') ||
     current.some((each) => each.service === owner && [name, formerly].some((one) => each.abandoned?.includes(one)));
-  const ofQuestions = judgeQuestions({ current: [...current, ...gone], recorded });
-  const precedences = [...precedencesOf(everything), ...ofQuestions.precedences];
+  const ofQuestions = judgeQuestions({ current: [...current, ...gone], recorded }, isTogether);
+  const precedences = isTogether ? [] : [...precedencesOf(everything), ...ofQuestions.precedences];
   const { stages, breaks } = planDeployment(precedences);
   const findings = merge([
     ...everything.flatMap((parties) => judgeChanges(parties, everything, isAbandoned)),

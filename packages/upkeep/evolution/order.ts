@@ -113,7 +113,7 @@ function findCircles(precedences: Precedence[]): Finding[] {
       message,
       detail: `No order of deployment is safe. ${why} But ${first} must wait because of ${listOf([...opposed])}.`,
       services: [first, then],
-      cure: 'Make two releases, each with the changes of one direction, such as the commands first and then the events.',
+      cure: 'Make two releases, each with the changes of one direction, such as the commands first and then the events. If you deploy all services as one, as with `serve`, add --together.',
     };
   });
 }

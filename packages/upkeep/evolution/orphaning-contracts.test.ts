@@ -27,8 +27,8 @@ test('parts and messages that are gone pass once they are abandoned', () => {
 
 test('a renamed service is one break, in a system and in its own file, unless its data is given up', () => {
   const { services } = depot({ service: 'yard' });
-  const breaks = (...rest: [removed?: string[], abandoned?: string[]]) =>
-    checkContracts(services, recorded, ...rest).findings.filter(({ level }) => level === 'break');
+  const breaks = (removed?: string[], abandoned?: string[]) =>
+    checkContracts(services, recorded, { removed, abandoned }).findings.filter(({ level }) => level === 'break');
   const renamed = [{ code: 'service-renamed', cure: expect.stringContaining("keep contract('depot', …)") }];
   expect(breaks(['depot'])).toMatchObject(renamed);
   expect(breaks()).toMatchObject(renamed);

@@ -18,11 +18,16 @@ const CURE = 'Keep the question as it is deployed while a service asks it, and m
 /**
  * Judges each question that a service asks. Nothing of a question is stored, so a change is safe if the asker and the
  * owner fit each other at the end, and with one of the two deployed first.
+ * @param isTogether says that each process has all services, and so answers its own questions
  */
-export function judgeQuestions({ current, recorded }: Releases): { findings: Finding[]; precedences: Precedence[] } {
+export function judgeQuestions(
+  { current, recorded }: Releases,
+  isTogether: boolean,
+): { findings: Finding[]; precedences: Precedence[] } {
   const sidesOf = (name: string): Sides => {
     const [now, before] = [current, recorded].map((all) => all.find(({ service }) => service === name));
-    return { before, after: now ?? before };
+    const after = now ?? before;
+    return { before: isTogether ? after : before, after };
   };
   const asked = [...recorded, ...current].flatMap(({ service: asker, questions = [] }) =>
     questions.filter(({ owner }) => owner !== asker).map((question) => ({ asker, question })),

@@ -72,6 +72,17 @@ test("a repository of one service is told the order by its copies of the others'
   });
 });
 
+test('with --together there is no order, and the file must have the whole system', async () => {
+  await contracts('record', release(ROOM));
+  const next = `versions(${ROOM}).next(${WITH_FLOOR}, (old) => ({ ...old, floor: 0 }))`;
+  expect((await contracts('check', release(next))).out).toContain('Deploy reports, then rooms');
+  expect((await contracts('check', release(next), '--together')).out).toContain('in any order of deployment');
+  expect(await contracts('check', release(next, 'owner'), '--together')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('--together needs a system'),
+  });
+});
+
 test('the name of a field cannot steer the terminal', async () => {
   await contracts('record', release(ROOM));
   const { out } = await contracts('check', release(`${ROOM}.extend({ '\\u001b[2J': z.int() })`));

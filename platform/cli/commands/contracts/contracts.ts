@@ -6,6 +6,7 @@ import { formatReport } from './format-report.ts';
 
 interface Options {
   records?: string;
+  together?: true;
   force?: true;
   requireRollback?: true;
   requireClients?: true;
@@ -29,6 +30,7 @@ export function contracts(program: Command, context: CommandContext): void {
     description: `Compares the commands and events with the records of what is deployed. It names each change that would break a reader or a sender, or orphan stored data, and says which service to deploy first, whether the release can be taken back, and what old HTTP clients can no longer send. ${THE_FILE}`,
     examples: [
       'contracts check',
+      'contracts check --together',
       'contracts check --require-rollback --require-clients',
       'contracts check rooms.ts --json',
     ],
@@ -39,12 +41,13 @@ export function contracts(program: Command, context: CommandContext): void {
     },
   })
     .addOption(recordsOption())
+    .addOption(togetherOption())
     .option('--require-rollback', 'also fail if a change closes the way back to the recorded release')
     .option('--require-clients', 'also fail if a route no longer takes what old HTTP clients send')
-    .action(async (file: string | undefined, { records, json, ...required }: Options) => {
-      const report = await (await load()).checkFile(file, records);
-      context.exit(exitCodeOf(report, required));
-      writeResult(context, json, report, () => formatReport(report));
+    .action(async (file: string | undefined, options: Options) => {
+      const report = await (await load()).checkFile(file, options);
+      context.exit(exitCodeOf(report, options));
+      writeResult(context, options.json, report, () => formatReport(report));
     });
 
   addCommand(group, 'record [file]', {
@@ -58,9 +61,10 @@ export function contracts(program: Command, context: CommandContext): void {
     },
   })
     .addOption(recordsOption())
+    .addOption(togetherOption())
     .option('--force', 'also record changes that break a service, or could not be judged')
-    .action(async (file: string | undefined, { records, force, json }: Options) => {
-      const { report, changed } = await (await load()).recordFile(file, records, force);
+    .action(async (file: string | undefined, { json, ...options }: Options) => {
+      const { report, changed } = await (await load()).recordFile(file, options);
       if (!changed) context.exit(EXIT_CODES[report.verdict]);
       writeResult(context, json, { ...report, recorded: changed !== undefined, changed: changed ?? [] }, () =>
         changed
@@ -79,4 +83,8 @@ function exitCodeOf({ verdict, rollback, clients }: Report, { requireRollback, r
 
 function recordsOption(): Option {
   return new Option('--records <folder>', 'folder of the records (default: recorded-contracts, beside the file)');
+}
+
+function togetherOption(): Option {
+  return new Option('--together', 'all services are deployed as one, as with `serve`, so they need no order');
 }

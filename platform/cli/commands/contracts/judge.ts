@@ -11,6 +11,13 @@ import { resolveSystemFile } from '../../system-file.ts';
 import { UserError } from '../../terminal.ts';
 import { RecordFolder } from './record-folder.ts';
 
+export interface JudgeOptions {
+  /** The folder of the records. */
+  records?: string | undefined;
+  /** Whether all services are deployed as one. */
+  together?: boolean | undefined;
+}
+
 interface Judged {
   file: string;
   /** Whether the file declares a whole system, and not one service. */
@@ -26,8 +33,8 @@ interface Judged {
  * Compares the contracts in a system's file with their records.
  * @throws UserError
  */
-export async function checkFile(given: string | undefined, records: string | undefined): Promise<Report> {
-  const { report, folder, services, file, isSystem } = await judge(given, records);
+export async function checkFile(given: string | undefined, options: JudgeOptions): Promise<Report> {
+  const { report, folder, services, file, isSystem } = await judge(given, options);
   // A wrong path must not pass as a system in which everything is new.
   if (services.length > 0 && folder.own.length + folder.others.length === 0)
     throw new UserError(
@@ -53,10 +60,9 @@ async function checkStarts(file: string): Promise<void> {
  */
 export async function recordFile(
   given: string | undefined,
-  records: string | undefined,
-  force = false,
+  { force = false, ...options }: JudgeOptions & { force?: boolean },
 ): Promise<{ report: Report; changed?: string[] }> {
-  const { report, folder, services, removed } = await judge(given, records);
+  const { report, folder, services, removed } = await judge(given, options);
   if (services.length === 0 && force)
     throw new UserError(`${report.findings[0]?.message} needs an upcaster, also with --force`);
   // The first record describes what is already deployed, so findings about the order of deployment do not block it.
@@ -72,18 +78,20 @@ export async function recordFile(
   };
 }
 
-async function judge(given: string | undefined, records: string | undefined): Promise<Judged> {
+async function judge(given: string | undefined, { records, together }: JudgeOptions): Promise<Judged> {
   const file = resolveSystemFile(given ?? '.');
   const folder = new RecordFolder(records ?? path.relative('.', path.join(path.dirname(file), 'recorded-contracts')));
   const recorded = [...folder.own, ...folder.others];
   noteImport(file);
   try {
     const { kind, services, abandoned } = await loadServices(file);
+    if (together && kind !== 'system') throw new UserError(`--together needs a system, but ${file} has one service`);
     const isDeclared = (name: string) => services.some((each) => each.name === name);
     const removed =
       kind === 'system' ? folder.own.map(({ service }) => service).filter((name) => !isDeclared(name)) : [];
+    const deployment = { removed, abandoned: kind === 'system' ? abandoned : [], isTogether: together };
     return {
-      report: checkContracts(services, recorded, removed, kind === 'system' ? abandoned : []),
+      report: checkContracts(services, recorded, deployment),
       file,
       isSystem: kind === 'system',
       folder,
