@@ -168,6 +168,10 @@ global:
   priorityClassName: ""
   # -- Topology spread constraints in addition to the one for nodes.
   topologySpreadConstraints: []
+  # -- Labels of all resources and pods, such as a team or a cost centre. A change restarts the pods, also those of the servers.
+  commonLabels: {}
+  # -- Whether the cluster assigns each pod's user and group, as OpenShift does. The charts then name none.
+  assignedUser: false
   # -- Environment variables, like `env`, but those that the chart sets take precedence.
   env: []
   # -- ConfigMaps and Secrets for the environment, listed before those of `envFrom`.

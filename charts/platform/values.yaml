@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (238adacd). Put your changes into a file of values.
+# Written by `tradewind generate` (fb13218e). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -491,5 +491,8 @@ global:
   envFrom: []
   volumes: []
   volumeMounts: []
+  sidecars: []
+  commonLabels: {}
+  assignedUser: false
   clusterDomain: cluster.local
   authorityDays: 3650

@@ -200,6 +200,25 @@ volumes: []
 # -- Volume mounts of the container, in Kubernetes' format.
 volumeMounts: []
 
+# -- Containers that run beside the service, such as a database's proxy, in Kubernetes' format. They start before it and stop after it, also in its Jobs.
+sidecars: []
+# -- Containers that run to their end before the service starts, in Kubernetes' format. They also run in its Jobs, and the sidecars are up by then.
+initContainers: []
+
+probes:
+  # -- Replaces `initialDelaySeconds`, `periodSeconds`, `timeoutSeconds` or `failureThreshold` of the startup probe, which waits for 60 s.
+  startup: {}
+  # -- The same for the liveness probe, which restarts a pod that has hung for 30 s.
+  liveness: {}
+  # -- The same for the readiness probe. Keep its timeout above 2 s, since a starting pod holds its answer for that long.
+  readiness: {}
+
+disruptionBudget:
+  # -- Whether a service with several pods has a PodDisruptionBudget.
+  enabled: true
+  # -- How many pods a drain may take at a time: a number, or a share such as `25%`.
+  maxUnavailable: 1
+
 # Secrets of yours with the service's credentials for the servers. Without them, this chart generates random passwords at
 # the first installation and keeps them from then on.
 credentials:
@@ -380,6 +399,12 @@ global:
   volumes: []
   # -- Mounts of these volumes in all services.
   volumeMounts: []
+  # -- Sidecars of all services, listed before their own.
+  sidecars: []
+  # -- Labels of all resources and pods, such as a team or a cost centre. A change restarts the pods, also those of the servers.
+  commonLabels: {}
+  # -- Whether the cluster assigns each pod's user and group, as OpenShift does. The charts then name none.
+  assignedUser: false
   # -- The cluster's DNS domain.
   clusterDomain: cluster.local
   # -- Days for which the certificate authority of the platform's own servers is valid.

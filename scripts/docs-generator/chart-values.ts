@@ -28,6 +28,8 @@ const SHARED = [
   'development',
 ];
 const SHARED_GLOBALS = [
+  'commonLabels',
+  'assignedUser',
   'networkPolicy',
   'nodeSelector',
   'tolerations',

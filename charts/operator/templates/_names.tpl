@@ -10,6 +10,9 @@ app.kubernetes.io/part-of: tradewind
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 app.kubernetes.io/version: {{ include "operator.labelValue" .Chart.AppVersion }}
 helm.sh/chart: {{ printf "operator-%s" .Chart.Version | include "operator.labelValue" }}
+{{- with .Values.global.commonLabels }}
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{- define "operator.account" -}}
@@ -70,4 +73,15 @@ helm.sh/chart: {{ printf "operator-%s" .Chart.Version | include "operator.labelV
 {{/* Turns a version into a valid label value. Flux, for one, appends `+` and a digest to a chart's version. */}}
 {{- define "operator.labelValue" -}}
 {{ regexReplaceAll "[^A-Za-z0-9_.-]" . "_" | trunc 63 | trimAll "_.-" | quote }}
+{{- end }}
+
+{{/* The labels that Prometheus selects by, as YAML, without those that every resource has. */}}
+{{- define "operator.monitoringLabels" -}}
+{{- $labels := dict -}}
+{{- $common := .Values.global.commonLabels | default dict -}}
+{{- range $label, $value := .Values.global.monitoring.labels -}}
+{{- if not (hasKey $common $label) }}{{ $_ := set $labels $label $value -}}
+{{- else if ne (get $common $label) $value }}{{ fail (printf "global.commonLabels and global.monitoring.labels differ in %s" $label) }}{{ end -}}
+{{- end -}}
+{{ with $labels }}{{ toYaml . }}{{ end }}
 {{- end }}

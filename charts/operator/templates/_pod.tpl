@@ -4,7 +4,7 @@
 {{- range $label, $_ := .Values.podLabels -}}
 {{- if hasKey $own $label }}{{ fail (printf "%s: podLabels cannot change %s, by which its pods are found" $.Values.name $label) }}{{ end -}}
 {{- end -}}
-{{ merge $own (.Values.podLabels | default dict) | toYaml }}
+{{ merge $own (.Values.podLabels | default dict) (.Values.global.commonLabels | default dict) | toYaml }}
 {{- end }}
 
 {{/* Scheduling fields of the operator's pods. The chart's own values take precedence over `global`. */}}

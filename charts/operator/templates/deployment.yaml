@@ -33,9 +33,11 @@ spec:
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
+        {{- if not .Values.global.assignedUser }}
         runAsUser: 1000
         runAsGroup: 1000
         fsGroup: 1000
+        {{- end }}
         seccompProfile: { type: RuntimeDefault }
       {{- with .Values.global.image.pullSecrets }}
       imagePullSecrets:

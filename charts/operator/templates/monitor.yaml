@@ -14,8 +14,8 @@ kind: ServiceMonitor
 metadata:
   name: {{ .Values.name }}
   labels: {{- include "operator.labels" . | nindent 4 }}
-    {{- with .Values.global.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- with include "operator.monitoringLabels" . }}
+    {{- . | nindent 4 }}
     {{- end }}
 spec:
   selector:

@@ -44,6 +44,7 @@ spec:
         spec:
           {{- include "service.podSecurity" . | nindent 10 }}
           restartPolicy: Never
+          {{- include "service.initContainers" . | nindent 10 }}
           containers:
             - name: {{ include "service.name" . }}
               image: {{ include "service.image" . }}

@@ -24,7 +24,7 @@ app.kubernetes.io/part-of: tradewind
 {{- if include "service.isProgram" . }}
 tradewind.dev/program: "true"
 {{- end }}
-{{- range $label, $value := .Values.podLabels }}
+{{- range $label, $value := merge dict .Values.podLabels (.Values.global.commonLabels | default dict) }}
 {{- if has $label (list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component" "app.kubernetes.io/part-of") }}{{ fail (printf "%s: podLabels cannot change %s, by which its pods are found" (include "service.name" $) $label) }}{{ end }}
 {{ $label }}: {{ $value | quote }}
 {{- end }}
@@ -36,6 +36,14 @@ app.kubernetes.io/part-of: tradewind
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 app.kubernetes.io/version: {{ include "service.labelValue" .Chart.AppVersion }}
 helm.sh/chart: {{ printf "service-%s" .Chart.Version | include "service.labelValue" }}
+{{- include "service.commonLabels" . }}
+{{- end }}
+
+{{/* The labels that the values give to everything, each on a new line. */}}
+{{- define "service.commonLabels" -}}
+{{- range $label, $value := .Values.global.commonLabels }}
+{{ $label }}: {{ $value | quote }}
+{{- end }}
 {{- end }}
 
 {{- define "service.account" -}}
@@ -95,4 +103,15 @@ podSelector: { matchLabels: { app.kubernetes.io/name: {{ . }} } }
 {{- if eq (empty $oauth.tokenUrl) (empty $oauth.module) }}{{ fail "global.kafka.authentication is oauthbearer: set either global.kafka.oauth.tokenUrl or global.kafka.oauth.module" }}{{ end -}}
 {{- end -}}
 {{ toJson $oauth }}
+{{- end }}
+
+{{/* The labels that Prometheus selects by, as YAML, without those that every resource has. */}}
+{{- define "service.monitoringLabels" -}}
+{{- $labels := dict -}}
+{{- $common := .Values.global.commonLabels | default dict -}}
+{{- range $label, $value := .Values.global.monitoring.labels -}}
+{{- if not (hasKey $common $label) }}{{ $_ := set $labels $label $value -}}
+{{- else if ne (get $common $label) $value }}{{ fail (printf "global.commonLabels and global.monitoring.labels differ in %s" $label) }}{{ end -}}
+{{- end -}}
+{{ with $labels }}{{ toYaml . }}{{ end }}
 {{- end }}

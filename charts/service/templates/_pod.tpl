@@ -5,9 +5,11 @@ automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
+  {{- if not .Values.global.assignedUser }}
   runAsUser: 1000
   runAsGroup: 1000
   fsGroup: 1000
+  {{- end }}
   seccompProfile: { type: RuntimeDefault }
 {{- include "service.pullSecrets" . }}
 {{ include "service.scheduling" (list .Values .Values.global (include "service.evictions" . | fromYamlArray)) }}
@@ -27,6 +29,24 @@ securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: {{ not .Values.development }}
   capabilities: { drop: [ALL] }
+{{- end }}
+
+{{/*
+The sidecars and the init containers of the values. A sidecar is an init container that goes on running, so it keeps no Job from ending.
+Each gets the service's security context unless it has its own, since a restricted namespace would refuse the pod.
+*/}}
+{{- define "service.initContainers" -}}
+{{- $security := include "service.containerSecurity" . | fromYaml -}}
+{{- $all := list -}}
+{{- range concat (include "service.shared" (list . "sidecars") | fromJsonArray) .Values.sidecars -}}
+{{- $all = append $all (merge (dict "restartPolicy" "Always") .) -}}
+{{- end -}}
+{{- with concat $all .Values.initContainers -}}
+initContainers:
+  {{- range . }}
+  - {{ if hasKey . "securityContext" }}{{ toJson . }}{{ else }}{{ merge dict . $security | toJson }}{{ end }}
+  {{- end }}
+{{- end }}
 {{- end }}
 
 {{/* Tolerations that keep a pod on a failed node for `evictAfterSeconds`. */}}

@@ -8,14 +8,6 @@
 {{- if include "service.isProgram" (first .) }}[]{{ else }}{{ get (first .).Values.global (last .) | default list | toJson }}{{ end -}}
 {{- end }}
 
-{{- define "service.programProbes" -}}
-{{- $check := "tcpSocket: { port: http }" -}}
-{{- with .Values.program.health }}{{ $check = printf "httpGet: { path: %q, port: http }" . }}{{ end -}}
-startupProbe: { {{ $check }}, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 300 }
-livenessProbe: { {{ $check }}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3 }
-readinessProbe: { {{ $check }}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2 }
-{{- end }}
-
 {{/* The ports of the addresses in the settings of `connectsBy` that `network.egress` has no rule for, as JSON. */}}
 {{- define "service.outsidePorts" -}}
 {{- $ports := list -}}

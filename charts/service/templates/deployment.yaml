@@ -44,6 +44,7 @@ spec:
             matchLabels: {{- include "service.selector" . | nindent 14 }}
         {{- $own := dict "matchLabelKeys" (list "pod-template-hash") "labelSelector" (dict "matchLabels" (include "service.selector" . | fromYaml)) }}
         {{- include "service.spread" (list .Values .Values.global $own) | nindent 8 }}
+      {{- include "service.initContainers" . | nindent 6 }}
       containers:
         - name: {{ include "service.name" . }}
           image: {{ include "service.image" . }}
@@ -58,30 +59,10 @@ spec:
           {{- include "service.envFrom" . | nindent 10 }}
           ports:
             - { name: http, containerPort: 8080 }
-          {{- if include "service.isProgram" . }}
-          {{- include "service.programProbes" . | nindent 10 }}
-          {{- else }}
+          {{- if not (include "service.isProgram" .) }}
             - { name: admin, containerPort: 9090 }
-          {{- if not .Values.development }}
-          # The startup probe checks only that the process is alive: the service waits for its servers by itself.
-          startupProbe:
-            httpGet: { path: /health/live, port: admin }
-            periodSeconds: 1
-            timeoutSeconds: 2
-            failureThreshold: 60
-          livenessProbe:
-            httpGet: { path: /health/live, port: admin }
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 3
           {{- end }}
-          # A starting or unready service holds the answer until it is ready, so that it need not wait for the next probe.
-          readinessProbe:
-            httpGet: { path: /health/ready, port: admin, httpHeaders: [{ name: Prefer, value: wait=2 }] }
-            periodSeconds: 3
-            timeoutSeconds: 3
-            failureThreshold: 2
-          {{- end }}
+          {{- include "service.probes" . | nindent 10 }}
           lifecycle:
             preStop:
               sleep: { seconds: {{ .Values.drain.preStopSeconds }} }

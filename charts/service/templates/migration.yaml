@@ -24,6 +24,7 @@ spec:
     spec:
       {{- include "service.podSecurity" . | nindent 6 }}
       restartPolicy: Never
+      {{- include "service.initContainers" . | nindent 6 }}
       containers:
         - name: migration
           image: {{ include "service.image" . }}

@@ -1,11 +1,11 @@
-{{- if and (eq .Values.workload "Deployment") (include "service.several" .) }}
+{{- if and (eq .Values.workload "Deployment") .Values.disruptionBudget.enabled (include "service.several" .) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ include "service.name" . }}
   labels: {{- include "service.labels" . | nindent 4 }}
 spec:
-  maxUnavailable: 1
+  maxUnavailable: {{ .Values.disruptionBudget.maxUnavailable | toJson }}
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "service.selector" . | nindent 6 }}

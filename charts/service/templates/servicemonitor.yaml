@@ -4,8 +4,8 @@ kind: ServiceMonitor
 metadata:
   name: {{ include "service.name" . }}
   labels: {{- include "service.labels" . | nindent 4 }}
-    {{- with .Values.global.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- with include "service.monitoringLabels" . }}
+    {{- . | nindent 4 }}
     {{- end }}
 spec:
   selector:

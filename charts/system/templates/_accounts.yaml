@@ -20,6 +20,7 @@ spec:
   template:
     metadata:
       labels: {{- include "platform.selector" (list . $name) | replace "component: server" "component: accounts" | nindent 8 }}
+        {{- include "service.commonLabels" . | trim | nindent 8 }}
     spec: {{- $pod | nindent 6 }}
 {{- if .Values.global.networkPolicy.enabled }}
 ---

@@ -18,8 +18,8 @@ kind: PrometheusRule
 metadata:
   name: tradewind{{ if $isPart }}-{{ .Release.Name }}{{ end }}
   labels: {{- include "platform.labels" (list . "tradewind") | nindent 4 }}
-    {{- with .Values.global.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- with include "service.monitoringLabels" . }}
+    {{- . | nindent 4 }}
     {{- end }}
 spec:
   groups:

@@ -70,7 +70,7 @@ spec:
     metadata:
       labels:
         {{- include "platform.selector" (list . "collector") | nindent 8 }}
-        app.kubernetes.io/part-of: tradewind
+        {{- include "platform.podLabels" . | nindent 8 }}
       annotations:
         checksum/config: {{ include "platform.collectorConfig" . | sha256sum }}
     spec:

@@ -96,7 +96,7 @@ spec:
     kafkaContainer: {{- include "platform.strimziSecurity" . | nindent 6 }}
     pod:
       metadata:
-        labels: { app.kubernetes.io/part-of: tradewind }
+        labels: {{- include "platform.podLabels" . | nindent 10 }}
       {{- include "platform.strimziScheduling" . | nindent 6 }}
       {{- $pool := printf "strimzi.io/cluster: %s\nstrimzi.io/pool-name: brokers" $cluster }}
       topologySpreadConstraints: {{- include "platform.spread" $pool | nindent 8 }}
@@ -175,8 +175,8 @@ kind: ServiceMonitor
 metadata:
   name: {{ $cluster }}
   labels: {{- $labels | nindent 4 }}
-    {{- with .Values.global.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- with include "service.monitoringLabels" . }}
+    {{- . | nindent 4 }}
     {{- end }}
 spec:
   selector:

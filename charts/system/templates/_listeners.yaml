@@ -129,7 +129,7 @@ spec:
     metadata:
       labels:
         {{- $selector | nindent 8 }}
-        app.kubernetes.io/part-of: tradewind
+        {{- include "platform.podLabels" $scope | nindent 8 }}
       annotations:
         checksum/secret: {{ omit (include "platform.listenerSecret" . | fromJson) "KAFKA_CA" ($scope.Values.kafka.enabled | ternary "" "KAFKA_PASSWORD") | toJson | sha256sum }}
     spec:

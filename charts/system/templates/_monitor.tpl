@@ -5,8 +5,8 @@ kind: ServiceMonitor
 metadata:
   name: {{ index . 1 }}
   labels: {{- include "platform.labels" . | nindent 4 }}
-    {{- with (index . 0).Values.global.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- with include "service.monitoringLabels" (index . 0) }}
+    {{- . | nindent 4 }}
     {{- end }}
 spec:
   selector:

@@ -19,6 +19,13 @@ Labels for the resources from which Strimzi creates pods. They omit the chart's 
 app.kubernetes.io/part-of: tradewind
 app.kubernetes.io/managed-by: {{ $scope.Release.Service }}
 app.kubernetes.io/version: {{ include "service.labelValue" $scope.Chart.AppVersion }}
+{{- include "service.commonLabels" $scope }}
+{{- end }}
+
+{{/* The labels of a server's pods besides its selector. They contain no version, so that a new version of the chart alone restarts no pod. */}}
+{{- define "platform.podLabels" -}}
+app.kubernetes.io/part-of: tradewind
+{{- include "service.commonLabels" . }}
 {{- end }}
 
 {{/* The users and permissions on all servers, as JSON. `tradewind generate` writes the file. */}}
@@ -56,9 +63,11 @@ automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
+  {{- if not .Values.global.assignedUser }}
   runAsUser: 999
   runAsGroup: 999
   fsGroup: 999
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
 {{- include "service.pullSecrets" . }}

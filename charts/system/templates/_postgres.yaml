@@ -80,7 +80,7 @@ spec:
     metadata:
       labels:
         {{- include "platform.selector" (list . "postgres") | nindent 8 }}
-        app.kubernetes.io/part-of: tradewind
+        {{- include "platform.podLabels" . | nindent 8 }}
       annotations:
         checksum/config: {{ printf "%s%s" (include "platform.hba" .) (include "platform.postgresStart" .) | sha256sum }}
         {{- if .Values.postgres.metrics }}

@@ -131,7 +131,7 @@ spec:
     metadata:
       labels:
         {{- include "platform.selector" (list . "rabbitmq") | nindent 8 }}
-        app.kubernetes.io/part-of: tradewind
+        {{- include "platform.podLabels" . | nindent 8 }}
       annotations:
         checksum/cookie: {{ include "service.password" (list . "rabbitmq-admin" "cookie") | sha256sum }}
         checksum/config: {{ include "platform.rabbitmqFiles" (list . $nodes) | sha256sum }}

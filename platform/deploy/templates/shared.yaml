@@ -22,5 +22,8 @@ global:
   envFrom: []
   volumes: []
   volumeMounts: []
+  sidecars: []
+  commonLabels: {}
+  assignedUser: false
   clusterDomain: cluster.local
   authorityDays: 3650

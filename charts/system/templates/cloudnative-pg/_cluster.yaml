@@ -28,6 +28,9 @@ instances: 3
 imageName: {{ quote $postgres.cloudNativePG.image }}
 imagePullPolicy: {{ $global.image.pullPolicy }}
 {{- include "service.pullSecrets" $scope }}
+{{- with $global.commonLabels }}
+inheritedMetadata: { labels: {{ toJson . }} }
+{{- end }}
 primaryUpdateMethod: switchover
 # A smart shutdown would wait for the services' pools, which never close, and refuse new connections meanwhile.
 smartShutdownTimeout: 0
@@ -109,8 +112,8 @@ kind: PodMonitor
 metadata:
   name: {{ last . }}-instances
   labels: {{- include "platform.labels" . | nindent 4 }}
-    {{- with (first .).Values.global.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- with include "service.monitoringLabels" (first .) }}
+    {{- . | nindent 4 }}
     {{- end }}
 spec:
   selector: { matchLabels: { cnpg.io/cluster: {{ last . }}, cnpg.io/podRole: instance } }
