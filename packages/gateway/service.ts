@@ -279,21 +279,20 @@ function createForwarding(
   };
   const forward = async (entry: FoundRoute, asked: Admitted) => {
     const { raw, request, caller } = asked;
-    const { live: source } = entry;
     const party = partyOf(caller, request.client);
     const outside = forwardOutside(entry, asked, party);
     if (outside) return outside;
     if (isLogRoute(entry)) return logReaders.read(request, caller);
     const send = (sent: HttpRequest) => requests.send(party, sent, (each) => ask(each, caller));
-    if (source !== undefined)
+    if (entry.live !== undefined)
       return raw.method === 'GET' && prefersEventStream(raw.headers)
-        ? live.open({ ...asked, source })
+        ? live.open({ ...asked, route: { ...entry, live: entry.live } })
         : databases.send(party, request, raw.signal, (sent) => reads.read(party, sent, send));
     const line = lineOf(entry);
     const answer = await databases.send(party, request, raw.signal, (sent) =>
       line ? requests.send(party, sent, (each) => line.run(each, raw.signal, () => ask(each, caller))) : send(sent),
     );
-    return entry.idempotent && isOutcomePending(answer) ? outcomes.wait({ ...asked, party }, answer) : answer;
+    return isOutcomePending(answer) && hasKey(entry, raw.headers) ? outcomes.wait({ ...asked, party }, answer) : answer;
   };
   return {
     forward,

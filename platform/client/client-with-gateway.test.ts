@@ -16,7 +16,7 @@ import { partitionForKey } from '@tradewind/log/partition.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { aggregate, contract, get, id, post, Refusal, saga, service, system, view, z } from 'tradewind';
+import { aggregate, contract, get, id, post, Refusal, route, saga, service, system, view, z } from 'tradewind';
 import { createClient, RequestFailed, type ClientOptions } from 'tradewind/client';
 
 const coin = z.object({ jarId: z.string(), holder: id, cents: z.int().default(1) });
@@ -49,6 +49,24 @@ const declared = service(bank, [
   get('/jars/{jarId}/state', jar, { ...own, shows: 'all' }),
   post('/naps', nap, { ...anybody, shared: true, takes: 'all' }),
   get('/naps/{napId}', nap, { ...anybody, shared: true, shows: 'all' }),
+  route('PUT', '/own/naps/{napId}', {
+    uses: [nap],
+    ...anybody,
+    shared: true,
+    answers: { 200: z.object({ outcome: z.string().optional() }) },
+    write: ({ params }) => ({ start: nap, input: { ...params, ms: 1 } }),
+    answer: ({ outcome }) => ({ status: 200, body: { outcome } }),
+  }),
+  route('GET', '/own/naps/{napId}', {
+    uses: [nap],
+    ...anybody,
+    shared: true,
+    answers: { 200: z.object({ hasEnded: z.boolean() }) },
+    read: async ({ params }, { use }) => ({
+      status: 200,
+      body: { hasEnded: (await use(nap).load(params.napId))?.status === 'ended' },
+    }),
+  }),
   post('/naps/{napId}/cancel', nap.cancel, { ...anybody, shared: true }),
 ]);
 const manifest = manifestOf(assembleSystem(system('savings', { services: [declared] }), [declared]));
@@ -179,6 +197,17 @@ test('a start waits for its outcome, also across a gateway that stops', async ()
   await api.post('/naps/{napId}/cancel', { napId: 'n' });
   expect(await napping).toMatchObject({ id: 'n', outcome: 'cancelled', reason: 'requested' });
   expect((await api.post('/naps', { ms: 60_000 })).outcome).toBeUndefined();
+});
+
+test('a route of its own shape is watched, and waits for an outcome', async () => {
+  const api = connect();
+  const params = { napId: 'own' };
+  const answers = api.watch('GET', '/own/naps/{napId}', { params });
+  expect((await answers.next()).value?.hasEnded).toBe(false);
+  const { body } = await api.request('PUT', '/own/naps/{napId}', { params }, { waitSeconds: 10 });
+  expect(body.outcome).toBe('confirmed');
+  expect((await answers.next()).value?.hasEnded).toBe(true);
+  await answers.return();
 });
 
 test('a watch begins with the own write, goes on at another gateway, and ends with its signal', async () => {

@@ -170,6 +170,41 @@ const officeService = service(office, [
   get('/bills', billsOfClient),
 ]);
 
+// The fleet has rows that a route writes: a row's write, and a row's stream.
+
+const fleetTables = tables({
+  migrations: { '1': 'create table positions (courier_id text primary key, place int not null)' },
+  people: 'none',
+});
+
+const positionOf = query('position', {
+  from: fleetTables,
+  input: z.object({ courierId: id }),
+  about: 'courierId',
+  row: z.object({ place: z.int() }),
+  single: true,
+  run: (db, { courierId }) => db.query('select place from positions where courier_id = $1', [courierId]),
+});
+
+const MOVE = 'insert into positions values ($1, $2) on conflict (courier_id) do update set place = $2';
+
+const fleetService = service(contract('fleet', {}), [
+  route('POST', '/positions', {
+    uses: [fleetTables],
+    key: 'none',
+    body: z.object({ courierId: id, place: z.int() }),
+    answers: { 204: null },
+    write: ({ body }) =>
+      fleetTables.write({ about: body.courierId, run: (db) => db.query(MOVE, [body.courierId, body.place]) }),
+    answer: () => ({ status: 204 }),
+  }),
+  route('GET', '/positions/{courierId}', {
+    uses: [positionOf],
+    answers: { 200: z.object({ place: z.int().optional() }) },
+    read: async ({ params }, { use }) => ({ status: 200, body: (await use(positionOf)(params)) ?? {} }),
+  }),
+]);
+
 // The mails have workers: a reaction, and a command that waits for its key's limit.
 
 const mail = z.object({ readerId: id, lines });
@@ -250,6 +285,13 @@ const reminder = saga(trips, 'reminder', { input: seat, id: 'seatId' }).wait('1d
 const tripsService = service(trips, [
   worker(trips.Charge, { run: (data) => trips.Charged(data) }),
   post('/bookings', booking),
+  route('POST', '/own-bookings', {
+    uses: [booking],
+    body: seat,
+    answers: { 200: z.object({ outcome: z.string().optional() }) },
+    write: ({ body }) => ({ start: booking, input: body }),
+    answer: ({ outcome }) => ({ status: 200, body: { outcome } }),
+  }),
   post('/groups', groupBooking),
   post('/tours', tour),
   post('/reminders', reminder),
@@ -258,5 +300,5 @@ const tripsService = service(trips, [
 ]);
 
 export default system('budget', {
-  services: [notesService, catalogService, officeService, mailsService, seatsService, tripsService],
+  services: [notesService, catalogService, officeService, fleetService, mailsService, seatsService, tripsService],
 });

@@ -159,11 +159,28 @@ async function stream({ client }: Site, size: Size): Promise<Load> {
     client.call<Written>('/shelves', { shelfId, count: 1, length: 0, lines: [{ productId: 'p', quantity: 1, cents }] });
   const row = `/items/${shelfId}-0`;
   await client.call(`${row}?after=${(await stock(-1)).after}`);
+  return { services: ['catalog'], ...(await watchChanges(client, { path: row, field: 'cents', size }, stock)) };
+}
+
+/** Several clients watch the row of a table, and each call changes it. */
+async function rowStream({ client }: Site, size: Size): Promise<Load> {
+  const courierId = `watched${size}`;
+  const move = (place: number) => client.call('/positions', { courierId, place });
+  const watched = { path: `/positions/${courierId}`, field: 'place', size };
+  return { services: ['fleet'], ...(await watchChanges(client, watched, move)) };
+}
+
+/** Opens the streams of a path. A call writes the next number, and ends when each stream has shown it in a field. */
+async function watchChanges(
+  client: Client,
+  { path, field, size }: { path: string; field: string; size: Size },
+  write: (value: number) => Promise<unknown>,
+): Promise<Load> {
   const closing = new AbortController();
   const watch = async () => {
-    const { body } = await client.open(row, undefined, { headers: { accept: 'text/event-stream' } });
+    const { body } = await client.open(path, undefined, { headers: { accept: 'text/event-stream' } });
     const heard = new EventEmitter();
-    const parser = createParser({ onEvent: ({ data }) => heard.emit(String((JSON.parse(data) as Row).cents)) });
+    const parser = createParser({ onEvent: ({ data }) => heard.emit(String((JSON.parse(data) as Row)[field])) });
     body.on('data', (chunk) => parser.feed(String(chunk))).on('error', () => undefined);
     closing.signal.addEventListener('abort', () => body.destroy());
     return heard;
@@ -171,20 +188,17 @@ async function stream({ client }: Site, size: Size): Promise<Load> {
   const streams = await Promise.all(Array.from({ length: USUAL.streams * size }, watch));
   const next = cycle(Infinity);
   return {
-    services: ['catalog'],
     slotMs: 300,
     call() {
-      const cents = next();
+      const value = next();
       const signal = AbortSignal.timeout(30_000);
-      return Promise.all([...streams.map((each) => once(each, String(cents), { signal })), stock(cents)]);
+      return Promise.all([...streams.map((each) => once(each, String(value), { signal })), write(value)]);
     },
     close: () => closing.abort(),
   };
 }
 
-interface Row {
-  cents: number;
-}
+type Row = Record<string, number | undefined>;
 
 /** The requests are those of `tradewind projections rebuild`. */
 function rebuild({ client }: Site, size: Size): Load {
@@ -255,6 +269,21 @@ export const toolkit: Suite = {
         const { after } = await client.call<Written>('/bills', { clientId, count: 1 });
         assert.equal((await client.call<Page>(`/bills?clientId=${clientId}&after=${after}`)).items.length, 1);
       },
+    }),
+    "a row's write": ({ client }) => {
+      const next = cycle(Infinity);
+      return {
+        services: ['fleet'],
+        slotMs: 100,
+        warmUps: 10,
+        call: () => client.call('/positions', { courierId: 'moving', place: next() }),
+      };
+    },
+    "a row's stream": rowStream,
+    "a route's outcome": ({ client }) => ({
+      services: ['trips', 'seats'],
+      slotMs: 300,
+      call: (seatId) => book(client, '/own-bookings', { seatId }),
     }),
     'a saga': ({ client }) => ({
       services: ['trips', 'seats'],

@@ -12,7 +12,7 @@ export function keyedChannel(family: string, key: string): string {
 }
 
 /** FNV-1a, which needs nothing of Node: the client for browsers imports the module that names an outcome's channel. */
-function digestOf(key: string): number {
+export function digestOf(key: string): number {
   let digest = 0x811c9dc5;
   for (let at = 0; at < key.length; at += 1) digest = Math.imul(digest ^ key.charCodeAt(at), 0x01000193);
   return digest >>> 0;

@@ -6,6 +6,9 @@ export const MAX_WAIT_SECONDS = 30;
 /** The header by which a service tells the gateway that the same request will get the outcome later. Its value is the `outcomeChannel`. */
 export const OUTCOME_PENDING = 'x-outcome-pending';
 
+/** The header of an answer that has the outcome which its request has waited for. */
+export const OUTCOME_TOLD = 'preference-applied';
+
 /** Returns the `Wakeup` channel on which a saga's outcome is hinted. */
 export function outcomeChannel(service: string, stream: string): string {
   return keyedChannel(`outcome:${service}`, stream);

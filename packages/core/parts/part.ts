@@ -19,7 +19,7 @@ import type { z } from 'zod';
 import type { Handling } from '../commands/handling.ts';
 import type { ServiceBacklogs } from '../commands/runtime/backlog/backlogs.ts';
 import type { SharedCommits } from '../commands/runtime/shared-commits/shared-commits.ts';
-import type { ChangeSource } from '../http/runtime/live/change-source.ts';
+import type { ChangeSource, TrackedSource } from '../http/runtime/live/change-source.ts';
 import type { Served } from '../http/served.ts';
 import type { Personal } from '../privacy/personal-data.ts';
 import type { Folds } from '../retention/expires-with.ts';
@@ -164,7 +164,7 @@ export interface CreatedPart<Value = unknown> {
   /** For a consumer that stores its log offsets with its own data: lets `tradewind recover` read and reset them. */
   positions?: StoredPositions;
   /** Tells what has changed in the part's data, for routes that are served as event streams. */
-  changes?: ChangeSource;
+  changes?: ChangeSource | TrackedSource;
   /** For a saga: names the saga that has this stream, if it has not ended. An erasure asks that. */
   findOpenSaga?: (stream: string) => Promise<string | undefined>;
   /** What the part does when databases are brought up to date from the log. */

@@ -5,6 +5,7 @@ import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import type { z } from 'zod';
 import type { RouteOptions, RouteSpec, RuleCaller } from '../http/spec.ts';
 import type { Part } from '../parts/part.ts';
+import type { TablesWrite } from '../tables/write.ts';
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
@@ -160,19 +161,25 @@ export interface Written {
   after: string;
 }
 
+/** Names a write to a saga. It has the outcome only if the request has waited for that. */
+export interface SagaWritten extends Written {
+  outcome?: 'confirmed' | 'cancelled';
+  reason?: string;
+  detail?: string;
+}
+
 /** What `answer` gets for a write. */
-export type ResultOf<Used, Write> =
-  Write extends PartWrite<infer Result>
-    ? Result
-    : Write extends { type: infer Command }
-      ? Used extends Deciding<infer C, infer State, infer Decides>
-        ? Command extends Decides
-          ? Written & Found<State> & { events: EventIn<C>[] }
-          : never
+export type ResultOf<Used, Write> = Write extends PartWrite<infer Result> | TablesWrite<infer Result>
+  ? Result
+  : Write extends { type: infer Command }
+    ? Used extends Deciding<infer C, infer State, infer Decides>
+      ? Command extends Decides
+        ? Written & Found<State> & { events: EventIn<C>[] }
         : never
-      : Write extends object
-        ? Written
-        : undefined;
+      : never
+    : Write extends object
+      ? SagaWritten
+      : undefined;
 
 export interface OwnRouteOptions extends Omit<RouteOptions, 'shared'> {
   /** With `owner`: the parts of `uses` that have no owner. Without it, `true` says that its callers share all that the route reaches. */
@@ -207,7 +214,7 @@ export interface OwnRouteDefinition<
   answers: Given;
   /** Looks up what it needs, and returns the one write of the request, or nothing. It must have no effect itself. */
   write?(request: Request, context: Lookups<Used>): Write | Promise<Write>;
-  /** Makes the answer to a write. It must be pure: it runs before the commit, and may run again for a repeated request. */
+  /** Makes the answer to a write. It must be pure: it runs before the commit, and may run again for a repeated request, or with a saga's outcome. */
   answer?(
     written: ResultOf<Used, Write>,
     request: Request,

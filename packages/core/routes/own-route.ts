@@ -11,6 +11,8 @@ import { checkExposure, ONLY_OWNER, OWN_CHECK } from '../http/exposure.ts';
 import { findDefault, findDefaultOfPartial, findUnsendable } from '../http/json-schemas.ts';
 import { operationIdOf, toRouteSpec, type RouteSpec } from '../http/route.ts';
 import type { Part } from '../parts/part.ts';
+import { isTables } from '../tables/definition.ts';
+import type { TablesWrite } from '../tables/write.ts';
 import type {
   Answers,
   Method,
@@ -76,7 +78,7 @@ export function route<
   Params extends z.ZodObject = Empty,
   Query extends z.ZodObject = Empty,
   Body extends z.ZodType = z.ZodUndefined,
-  Write extends WriteTo<Uses[number]> | PartWrite | undefined = WriteTo<Uses[number]> | undefined,
+  Write extends WriteTo<Uses[number]> | PartWrite | TablesWrite | undefined = WriteTo<Uses[number]> | undefined,
   // As constants, a status and a value of an enumeration keep their literal types.
   const Answered extends Reply<Given> = Reply<Given>,
   const Read extends Reply<Given> | (Verb extends 'GET' ? never : void) = Reply<Given>,
@@ -127,6 +129,7 @@ export function route(method: Method, path: string, definition: OwnRouteOptions)
     uses: uses.flatMap(partsOf),
     unplayed: unplayedIn(uses),
     warnings: () => doubts,
+    ...needsForTables(subject, declared),
   };
   return part;
 }
@@ -140,10 +143,24 @@ export function isOwnRoute(part: { kind: string }): part is OwnRoutePart {
   return part.kind === 'route';
 }
 
+/**
+ * A route that can write tables needs the store, which commits its writes and keeps their keys.
+ * @throws CodedError `declaration-invalid` if no erasure would reach its rows
+ */
+function needsForTables(subject: string, { write, uses }: OwnRoute): Pick<Part, 'needs'> {
+  const tables = uses.find(isTables);
+  if (!write || !tables) return {};
+  if (tables.definition.people === undefined)
+    refuseDeclaration(
+      `${subject} can write its tables, so tables(…) needs the option people: { export, erase }, or 'none' if the rows are about nobody`,
+    );
+  return { needs: () => ({ store: true }) };
+}
+
 /** A route that uses only settings reaches no data. One that uses only ports or questions can have no `owner`. */
 function checkReach(spec: RouteSpec, { method, uses, checksCaller }: OwnRoute): void {
   if (uses.every(({ kind }) => kind === 'settings')) return;
-  const guards = uses.some(fieldsOf) ? `${ONLY_OWNER}, or ${OWN_CHECK}` : OWN_CHECK;
+  const guards = uses.some(canHaveOwner) ? `${ONLY_OWNER}, or ${OWN_CHECK}` : OWN_CHECK;
   checkExposure(spec, { method, reach: 'all that its functions look up or write', guards, checksCaller });
 }
 
@@ -214,9 +231,9 @@ function checkOwners(subject: string, { owner, shared, uses }: OwnRoute): void {
       refuseDeclaration(`${subject} lists shared parts, so it needs an "owner" for the others`);
     return;
   }
-  const owned = uses.filter((each) => fieldsOf(each) && !isSharedIn({ shared }, each));
+  const owned = uses.filter((each) => canHaveOwner(each) && !isSharedIn({ shared }, each));
   if (owned.length === 0) refuseDeclaration(`${subject} has the owner ${owner}, but uses nothing that has an owner`);
-  const open = owned.find((each) => !fieldsOf(each)?.includes(owner));
+  const open = owned.find((each) => fieldsOf(each)?.includes(owner) === false);
   if (open)
     refuseDeclaration(
       `${subject} has the owner ${owner}, which the ${open.kind} ${open.name} lacks: list that in "shared" if every customer may reach it`,
@@ -225,6 +242,11 @@ function checkOwners(subject: string, { owner, shared, uses }: OwnRoute): void {
 
 export function isSharedIn({ shared }: { shared?: OwnRoute['shared'] | undefined }, used: Usable): boolean {
   return Array.isArray(shared) && shared.includes(used);
+}
+
+/** The columns of tables are unknown here, so a write to them is checked by the rows that it returns. */
+function canHaveOwner(used: Usable): boolean {
+  return isTables(used) || fieldsOf(used) !== undefined;
 }
 
 /** Lists the fields that can name the owner in an aggregate, a saga, a view or a query; undefined for any other part. */

@@ -17,6 +17,10 @@ export interface TableStore<Db = unknown> {
   progressOf(projection: string, transaction?: TableTransaction<Db>): Progress;
   /** Returns the tables as a whole, as a transaction sees them. */
   contentsIn(transaction: TableTransaction<Db>): Contents;
+  /** Returns what was committed between a position and now. Without a position, or with one that is void, it has no `slots`. */
+  readChanges(since: ChangePosition | undefined): Promise<TableChanges>;
+  /** Calls `task` after each commit of this process that has marked a change. It replaces an earlier task. */
+  onChange(task: () => void): void;
   /** Identifies the open transactions of all processes that may write the tables. */
   writers(): Promise<string[]>;
   ping(): Promise<void>;
@@ -35,6 +39,23 @@ export interface TableTransaction<Db = unknown> extends Required<OpenTransaction
   ): Promise<Result>;
   /** Begins to count the rows written to these tables. @returns a function that gives those of the last call of `runFor` */
   countWrites(tables: readonly string[]): Promise<() => RowWrites>;
+  /** Marks a slot as changed by this transaction. Without a slot, anything may have changed. Call it last, since it takes a lock. */
+  markChanged(slot: number | undefined): Promise<void>;
+}
+
+/** A moment in the history of a database. */
+export interface ChangePosition {
+  /** Identifies one run of the server. Snapshots of two runs cannot be compared, since a restore may lie between them. */
+  run: string;
+  snapshot: string;
+  /** The revision of each projection. */
+  revisions: Record<string, number>;
+}
+
+export interface TableChanges {
+  position: ChangePosition;
+  /** The slots that were marked. A negative one stands for a write that has named none. */
+  slots: number[] | undefined;
 }
 
 export interface RowWrites {

@@ -28,7 +28,8 @@ export class StandIns<StandIn> {
       return { base, draft, result: change(draft) };
     };
     const first = attempt();
-    if (first.result instanceof Promise) throw new TypeError('simulate of a worker must not return a promise');
+    if (first.result instanceof Promise)
+      throw new TypeError('simulate of a worker or of a write must not return a promise');
     let isOpen = true;
     const commit = () => {
       const last = this.#committed.get(tenant) === first.base ? first : unlessThrown(attempt);

@@ -4,14 +4,18 @@ import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts
 import type pg from 'pg';
 import { port } from '../parts/port.ts';
 import type { StepWork, Uncommitted } from '../workers/transactional.ts';
+import { slotOf } from './changes/slots.ts';
 import { storeOf, type Tables, type TablesDefinition } from './definition.ts';
 import { tableErrors } from './errors.ts';
+import { toPortPeople } from './people.ts';
 import type { TableStore } from './port.ts';
 import { StandIns } from './stand-ins.ts';
+import { toTablesWrite, type TablesWrite } from './write.ts';
 
 const OPTIONS: KnownOptions<TablesDefinition> = {
   migrations: 'plain',
   orm: 'plain',
+  people: 'guard',
   schema: 'guard',
   simulate: 'plain',
   strict: 'guard',
@@ -21,7 +25,7 @@ const OPTIONS: KnownOptions<TablesDefinition> = {
 const loadPostgres = () => import('./postgres/store.ts');
 
 /**
- * Declares a service's own tables, which projections and workers write, and which queries read.
+ * Declares a service's own tables, which projections, workers and routes write, and which queries read.
  * @throws CodedError `declaration-invalid`
  */
 export function tables<Db = Pick<pg.Pool, 'query'>, StandIn = Record<string, unknown>>(
@@ -30,12 +34,13 @@ export function tables<Db = Pick<pg.Pool, 'query'>, StandIn = Record<string, unk
 export function tables(definition: TablesDefinition): Tables {
   const doubts = reviewOptions('tables(…)', definition, OPTIONS);
   checkDefinition(definition);
-  const { simulate = () => ({}) } = definition;
+  checkPeople(definition);
+  const { simulate = () => ({}), people } = definition;
   const declared: Tables = {
     ...port<{ standIn(tenant?: string): unknown }>('tables', {
       database: 'service',
-      // An erasure reaches these tables through projections, and searches them itself.
-      people: 'none',
+      // An erasure also reaches these tables through projections, and searches them itself.
+      people: typeof people === 'object' ? toPortPeople(people) : 'none',
       open: async (context) => ({
         ...(await (await loadPostgres()).openTables(definition, { ...context, logger: context.runtime.logger })),
         standIn: refuseStandIn,
@@ -56,6 +61,7 @@ export function tables(definition: TablesDefinition): Tables {
         await import('./postgres/migrating/prepare.ts')
       ).prepareTables(definition, { ...waiting, url, tenants })),
     warnings: () => doubts,
+    write: (options) => toTablesWrite(declared, options) as TablesWrite<never>,
     begin(context, work) {
       const store = storeOf(context, declared);
       return store
@@ -74,15 +80,21 @@ function checkDefinition(definition: TablesDefinition): void {
     refuseDeclaration("tables(…) needs its migrations, as in { migrations: new URL('migrations', import.meta.url) }");
 }
 
+function checkPeople({ people = 'none' }: TablesDefinition): void {
+  if (people !== 'none' && (typeof people?.export !== 'function' || typeof people.erase !== 'function'))
+    refuseDeclaration("the option people of tables(…) needs both export and erase, or must be 'none'");
+}
+
 async function beginStep<Result>(
   store: TableStore,
-  { tenant, signal, run }: StepWork<unknown, unknown, Result>,
+  { tenant, signal, about, run }: StepWork<unknown, unknown, Result>,
 ): Promise<Uncommitted<Result>> {
   const transaction = await store.begin('step');
-  signal.addEventListener('abort', () => void transaction.end());
+  signal?.addEventListener('abort', () => void transaction.end());
   try {
-    signal.throwIfAborted();
+    signal?.throwIfAborted();
     const result = await transaction.runFor(tenant, run);
+    await transaction.markChanged(about === undefined ? undefined : slotOf(tenant, about));
     return { result, transaction };
   } catch (error) {
     await transaction.end();

@@ -3,11 +3,13 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { describePart } from '../parts/describe-part.ts';
 import type { Part, PartContext } from '../parts/part.ts';
 
-/** A worker's code for one command, in its real and in its simulated form. */
+/** The code of a worker for one command, or of a route for one request, in its real and in its simulated form. */
 export interface StepWork<Db, StandIn, Result> {
   tenant: string | undefined;
   /** Rolls the transaction back when it aborts. */
-  signal: AbortSignal;
+  signal?: AbortSignal;
+  /** The id of what is changed, for the streams of queries. Default: anything may have changed. */
+  about?: string | undefined;
   run(db: Db): Result | Promise<Result>;
   simulate(standIn: StandIn): Result;
 }

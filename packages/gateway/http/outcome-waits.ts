@@ -1,7 +1,8 @@
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
-import { OUTCOME_PENDING, preferredWait, ACCEPTED_AS } from '@tradewind/core/http/prefer-wait.ts';
+import { OUTCOME_PENDING, OUTCOME_TOLD, preferredWait, ACCEPTED_AS } from '@tradewind/core/http/prefer-wait.ts';
+import { AFTER_HEADER } from '@tradewind/core/http/write-token.ts';
 import type { LogReadersOptions } from './log-readers.ts';
 import type { Party } from './shares.ts';
 import { Waits, type WaitsOptions } from './waits.ts';
@@ -20,8 +21,8 @@ interface Asked {
 }
 
 /**
- * Holds back the 202 of a request with `Prefer: wait`, and repeats the request under its idempotency key when the saga
- * may have an outcome. A request that gets no slot among the waiting ones gets its 202 at once.
+ * Holds back the answer to a request with `Prefer: wait`, and repeats the request under its idempotency key when the saga
+ * may have an outcome. A request that gets no slot among the waiting ones gets its first answer at once.
  */
 export class OutcomeWaits {
   readonly #options: Options;
@@ -44,10 +45,10 @@ export class OutcomeWaits {
       const again = await ask({ ...repetition, ...this.#shortcutTo(channel, request, accepted) }, caller).catch(
         () => undefined,
       );
-      return again && (again.status === 200 || isOutcomePending(again)) ? again : undefined;
+      return again && (hasOutcome(again) || isOutcomePending(again)) ? again : undefined;
     };
     const last = await this.#waits.until({ party, channel, withinMs, signal: raw.signal, repeat });
-    const answer = last?.status === 200 ? last : accepted;
+    const answer = last && hasOutcome(last) ? last : accepted;
     // Only the first answer tells whether the client itself has repeated its request.
     const isOwn = (name: string) =>
       name !== OUTCOME_PENDING && (name !== 'idempotent-replay' || name in accepted.headers);
@@ -55,18 +56,28 @@ export class OutcomeWaits {
   }
 
   /** Lets a service in another process answer a repetition from the memory of the replica that has decided the saga. */
-  #shortcutTo(channel: string, { headers }: HttpRequest, { again, body }: HttpResponse): Partial<HttpRequest> {
+  #shortcutTo(
+    channel: string,
+    { headers }: HttpRequest,
+    { again, body, headers: answered }: HttpResponse,
+  ): Partial<HttpRequest> {
     if (again) return {};
     const replica = this.#options.wakeup?.originOf?.(channel);
+    // A route of the user's own shape finds its first answer by the key, and its body may not fit into a header.
+    if (AFTER_HEADER in answered) return { replica };
     return { replica, headers: { ...headers, [ACCEPTED_AS]: encodeURIComponent(body.toString()) } };
   }
 
-  /** Ends every wait now with its 202, and begins no further one. */
+  /** Ends every wait now with its first answer, and begins no further one. */
   interruptWaits(): void {
     this.#waits.interrupt();
   }
 }
 
-export function isOutcomePending({ status, headers }: HttpResponse): boolean {
-  return status === 202 && headers[OUTCOME_PENDING] !== undefined;
+export function isOutcomePending({ headers }: HttpResponse): boolean {
+  return headers[OUTCOME_PENDING] !== undefined;
+}
+
+function hasOutcome({ headers }: HttpResponse): boolean {
+  return headers[OUTCOME_TOLD] !== undefined;
 }

@@ -47,7 +47,7 @@ export class Waits {
   readonly #waiting = new Set<Expectation>();
   #isStopping = false;
 
-  /** @param header the header of the 202 that means "not yet". Its value is the channel to wait on. */
+  /** @param header the header of an answer that means "not yet". Its value is the channel to wait on. */
   constructor(header: string, options: WaitsOptions) {
     this.#options = options;
     this.#header = header;
@@ -56,8 +56,8 @@ export class Waits {
   }
 
   /** Returns the channel that an answer says to wait on; undefined if the answer is final. */
-  channelOf({ status, headers }: HttpResponse): string | undefined {
-    return status === 202 ? headers[this.#header] : undefined;
+  channelOf({ headers }: HttpResponse): string | undefined {
+    return headers[this.#header];
   }
 
   /** Whether a request of the party would get a slot now. */

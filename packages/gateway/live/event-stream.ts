@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 
@@ -11,10 +12,24 @@ export interface AnswerEvent {
 const HEARTBEAT = Buffer.from(':\n\n');
 const END_OF_EVENT = Buffer.from('\n\n');
 
+/** Whether an answer can be sent as an event. */
+export function isStreamable({ status, headers }: HttpResponse): boolean {
+  return status === 200 && /^application\/json\b/.test(headers['content-type'] ?? '');
+}
+
 /** Frames an answer. Its body is JSON without line breaks. */
 export function toEvent({ headers, body }: HttpResponse): AnswerEvent {
-  const id = headers['etag']?.replaceAll('"', '') ?? '';
-  return { id, bytes: Buffer.concat([Buffer.from(`id: ${id}\ndata: `), body, END_OF_EVENT]) };
+  return frame(headers['etag']?.replaceAll('"', '') ?? '', body);
+}
+
+/** Frames the answer of a route of the user's own shape. Its entity tag may stand for a part of it, and its JSON may have lines. */
+export function toOwnEvent({ body }: HttpResponse): AnswerEvent {
+  const line = body.toString().replaceAll(/[\r\n]/g, ' ');
+  return frame(hash('sha1', line, 'base64url'), Buffer.from(line));
+}
+
+function frame(id: string, data: Buffer): AnswerEvent {
+  return { id, bytes: Buffer.concat([Buffer.from(`id: ${id}\ndata: `), data, END_OF_EVENT]) };
 }
 
 /** The events for one client. While the client does not read, only the newest answer is kept for it. */

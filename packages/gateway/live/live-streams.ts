@@ -1,7 +1,8 @@
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
-import { DEPENDS_ON } from '@tradewind/core/http/runtime/live/protocol.ts';
+import type { PublicRoute } from '@tradewind/core/http/public-route.ts';
+import { DEPENDS_ON, sourcesIn } from '@tradewind/core/http/runtime/live/protocol.ts';
 import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
 import { Gauge } from 'prom-client';
 import type { LogReadersOptions } from '../http/log-readers.ts';
@@ -9,7 +10,7 @@ import type { ReadWaits } from '../http/read-waits.ts';
 import { partyOf, type Party } from '../http/shares.ts';
 import type { Admitted } from '../upstreams/request.ts';
 import { ChangeFeed } from './change-feed.ts';
-import { EventStream, toEvent } from './event-stream.ts';
+import { EventStream, isStreamable, toEvent, toOwnEvent } from './event-stream.ts';
 import { OpenStreams, type StreamLimits } from './open-streams.ts';
 import { EVENT_STREAM, expiryOf, withoutAfter } from './request.ts';
 import { SharedRead } from './shared-read.ts';
@@ -41,8 +42,7 @@ type Options = Omit<LogReadersOptions, 'clock'> & {
 
 /** A request for an event stream, as the client has sent it and as the service would get it. */
 interface Asked extends Admitted {
-  /** The route's source of changes. */
-  source: string;
+  route: Pick<PublicRoute, 'headers' | 'ownShape'> & { live: string };
 }
 
 /**
@@ -75,7 +75,7 @@ export class LiveStreams {
   }
 
   /**
-   * Sends the `GET`, and opens a stream if it is answered with 200. Any other answer is returned as it is.
+   * Sends the `GET`, and opens a stream if it is answered with 200 and JSON. Any other answer is returned as it is.
    * @throws Problem `rate-limited` · `overloaded`, or as `ask`
    */
   async open(asked: Asked): Promise<HttpResponse> {
@@ -86,12 +86,12 @@ export class LiveStreams {
       leave();
       throw error;
     });
-    if (first.status !== 200) {
+    if (!isStreamable(first)) {
       leave();
       return first;
     }
     const stream = new EventStream(raw.headers['last-event-id']);
-    stream.offer(toEvent(first));
+    stream.offer(framerOf(asked)(first));
     this.#keep(stream, asked, leave);
     if (this.#isStopping) this.#end(stream);
     return { ...OPENING, rest: stream };
@@ -122,31 +122,40 @@ export class LiveStreams {
   }
 
   /** @returns a function that takes the stream out of its shared read again */
-  #join(stream: EventStream, { request, caller, source }: Asked): () => void {
+  #join(stream: EventStream, asked: Asked): () => void {
+    const { request, caller, route } = asked;
     const [{ service, headers }, path] = [request, withoutAfter(request.path)];
     const { ask, http, runtime, timeoutMs, wakeup } = this.#options;
     const { clock, logger } = runtime;
     // Only streams of the same caller share a read, since the answer depends on the caller's rights.
-    const identity = Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith('x-caller')));
+    // It may also depend on the headers that the route names.
+    const isKept = (name: string) => name.startsWith('x-caller') || route.headers?.includes(name);
+    const identity = Object.fromEntries(Object.entries(headers).filter(([name]) => isKept(name)));
     const key = JSON.stringify([path, identity]);
     const repeated = { service, method: 'GET', path, headers: { ...identity, [DEPENDS_ON]: '?' }, priority: -1 };
-    const ofFeed = { http, clock, logger, wakeup, service, source };
-    const feed = ensure(this.#feeds, `${service}/${source}`, () => new ChangeFeed(ofFeed));
+    const feeds = sourcesIn(route.live).map((source) =>
+      ensure(
+        this.#feeds,
+        `${service}/${source}`,
+        () => new ChangeFeed({ http, clock, logger, wakeup, service, source }),
+      ),
+    );
     const read = ensure(this.#reads, key, () => {
       return new SharedRead({
         clock,
         read: () => ask({ ...repeated, deadline: clock.now() + timeoutMs }, caller),
         inTurn: (work) => this.#bulkhead(service, 'repeated').run(work, { deadline: clock.now() + MAX_AGE_MS }),
+        toEvent: framerOf(asked),
         endStream: (each) => this.#end(each),
       });
     });
-    feed.follow(read);
+    for (const feed of feeds) feed.follow(read);
     read.join(stream);
     return () => {
       read.streams.delete(stream);
       if (read.streams.size > 0) return;
       this.#reads.delete(key);
-      feed.unfollow(read);
+      for (const feed of feeds) feed.unfollow(read);
     };
   }
 
@@ -176,6 +185,10 @@ export class LiveStreams {
     const options = { clock: this.#options.runtime.clock, limit: READS_AT_A_TIME[kind], queue: Infinity };
     return ensure(this.#bulkheads, `${service}/${kind}`, () => new Bulkhead(options));
   }
+}
+
+function framerOf({ route }: Asked): typeof toEvent {
+  return route.ownShape ? toOwnEvent : toEvent;
 }
 
 function ensure<Value>(map: Map<string, Value>, key: string, create: () => Value): Value {

@@ -1,4 +1,5 @@
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
+import { decodeWrite } from '@tradewind/core/http/write-token.ts';
 
 export const EVENT_STREAM = 'text/event-stream';
 
@@ -16,11 +17,19 @@ function weightIn(accept: string, wanted: string): number {
   return 0;
 }
 
-/** Removes `after` from a target. The first read of a stream has waited for those writes, so later ones need not. */
+/**
+ * Removes the tokens of writes from a target. The first read of a stream has waited for those writes, so later ones need not.
+ * A route may have a parameter `after` of its own, whose value stays.
+ */
 export function withoutAfter(target: string): string {
   const { path, query } = splitTarget(target);
-  const kept = query.split('&').filter((parameter) => parameter !== '' && !parameter.startsWith('after='));
+  const kept = query.split('&').filter((parameter) => parameter !== '' && !namesOnlyWrites(parameter));
   return kept.length > 0 ? `${path}?${kept.join('&')}` : path;
+}
+
+function namesOnlyWrites(parameter: string): boolean {
+  if (!parameter.startsWith('after=')) return false;
+  return parameter.slice('after='.length).split(/,|%2C/i).every(decodeWrite);
 }
 
 /** Returns when the verified token of a request expires, in epoch milliseconds; Infinity if it is no JWT. */

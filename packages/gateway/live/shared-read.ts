@@ -2,7 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { ANYTHING, DEPENDS_ON, type Subject } from '@tradewind/core/http/runtime/live/protocol.ts';
 import { RETRY, type Changed, type Follower } from './change-feed.ts';
-import { toEvent, type EventStream } from './event-stream.ts';
+import { isStreamable, type AnswerEvent, type EventStream } from './event-stream.ts';
 
 export interface SharedReadOptions {
   clock: Clock;
@@ -10,6 +10,7 @@ export interface SharedReadOptions {
   read(): Promise<HttpResponse>;
   /** Runs `work` when the service has a free slot for it. */
   inTurn(work: () => Promise<void>): Promise<void>;
+  toEvent(answer: HttpResponse): AnswerEvent;
   endStream(stream: EventStream): void;
 }
 
@@ -62,10 +63,10 @@ export class SharedRead implements Follower {
     this.#isStale = false;
     const answer = await this.#options.read().catch(() => undefined);
     this.#meanwhile = undefined;
-    if (answer?.status !== 200) return this.#fail(answer);
+    if (!answer || !isStreamable(answer)) return this.#fail(answer);
     this.#failures = 0;
     this.#dependencies = answer.headers[DEPENDS_ON]?.split(',').map(Number) ?? [ANYTHING];
-    const event = toEvent(answer);
+    const event = this.#options.toEvent(answer);
     for (const stream of streams) stream.offer(event);
     for (const changed of meanwhile) this.notice(changed);
   }

@@ -1,4 +1,5 @@
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
+import { MAX_WAIT_SECONDS } from '@tradewind/core/http/prefer-wait.ts';
 import { AFTER_HEADER } from '@tradewind/core/http/write-token.ts';
 import type { Method } from '@tradewind/core/routes/own-route-types.ts';
 import { call, readWhole, write } from './call.ts';
@@ -32,7 +33,7 @@ type PostArguments<Services, Path> = Path extends string
   ? Arguments<PostOf<Services, Path>['fields'], WriteOptions & PostOf<Services, Path>['options']>
   : never;
 type OwnArguments<Services, Verb extends Method, Path> = Path extends string
-  ? Arguments<OwnOf<Services, Verb, Path>['fields'] & Pick<OwnFields, 'headers'>, WriteOptions>
+  ? Arguments<OwnOf<Services, Verb, Path>['fields'] & Pick<OwnFields, 'headers'>, WriteOptions & Waiting>
   : never;
 
 interface OwnFields {
@@ -58,6 +59,12 @@ export interface Client<Services> {
     path: Path,
     ...rest: GetArguments<Services, Path>
   ): AsyncGenerator<GetOf<Services, Path>['answer'], void>;
+  /** Works the same for a `GET` of `route(…)`, and gives the body of each answer. */
+  watch<Path extends OwnPathOf<Services, 'GET'>>(
+    method: 'GET',
+    path: Path,
+    ...rest: OwnArguments<Services, 'GET', Path>
+  ): AsyncGenerator<Extract<OwnOf<Services, 'GET', Path>['answer'], { status: 200 }>['body'], void>;
   /** Sends a write, with one effect however often it has to be tried. */
   post<Path extends PathOf<Services, 'POST'>>(
     path: Path,
@@ -92,6 +99,21 @@ export function createClient(options: ClientOptions): object {
     return { request: { method: 'GET', path, query, headers: {}, signal }, markShown: () => awaited?.markShown() };
   };
 
+  const watchDeclared = (route: string, fields: Fields = {}, { signal }: CallOptions = {}) =>
+    watch(connection, () => prepare(route, fields, signal), signal);
+
+  const watchOwn = (
+    route: string,
+    { params = {}, query = {}, headers = {} }: OwnFields = {},
+    { signal }: CallOptions = {},
+  ) => {
+    const prepareOwn = (): Read => {
+      const read = prepare(route, params, signal, query);
+      return { ...read, request: { ...read.request, headers } };
+    };
+    return watch(connection, prepareOwn, signal);
+  };
+
   return {
     async get(route: string, fields: Fields = {}, { signal }: CallOptions = {}) {
       const { request, markShown } = prepare(route, fields, signal);
@@ -99,8 +121,10 @@ export function createClient(options: ClientOptions): object {
       markShown();
       return answer;
     },
-    watch: (route: string, fields: Fields = {}, { signal }: CallOptions = {}) =>
-      watch(connection, () => prepare(route, fields, signal), signal),
+    watch: (...given: Parameters<typeof watchDeclared> | ['GET', ...Parameters<typeof watchOwn>]) =>
+      given[0] === 'GET'
+        ? watchOwn(...(given.slice(1) as Parameters<typeof watchOwn>))
+        : watchDeclared(...(given as Parameters<typeof watchDeclared>)),
     async post(
       route: string,
       fields: Fields = {},
@@ -118,7 +142,7 @@ export function createClient(options: ClientOptions): object {
       method: Method,
       route: string,
       fields: OwnFields = {},
-      { key = newKey(), signal }: WriteOptions = {},
+      { key = newKey(), signal, waitSeconds = 0 }: WriteOptions & Waiting = {},
     ) {
       const { params = {}, query: inQuery = {}, body, headers: own } = fields;
       const { request: read, markShown } = prepare(route, params, signal, inQuery);
@@ -132,7 +156,12 @@ export function createClient(options: ClientOptions): object {
         method === 'GET'
           ? { ...read, headers: { ...own } }
           : { ...read, method, query, headers, body: JSON.stringify(body) };
-      const answer = (await call(connection, request, 0, readWhole)) as OwnAnswer;
+      const answer = (await call(
+        connection,
+        request,
+        Math.min(Math.ceil(waitSeconds), MAX_WAIT_SECONDS),
+        readWhole,
+      )) as OwnAnswer;
       const after = answer.headers.get(AFTER_HEADER);
       if (after) writes.add(after, tenant(), Date.now());
       markShown();

@@ -52,6 +52,7 @@ class SagaRun {
     if (!progress)
       return yield { oracle: 'each-cause-has-its-effect', part, detail: `the saga ${caseId} has not started` };
     yield* this.#judgeUndos();
+    yield* this.#judgeToldOutcome(progress);
     if (this.#isExplained(progress)) return;
     const { status, outcome = 'open', reason = 'no reason' } = progress;
     const events = this.#facts.map(describeFact).join('; ');
@@ -69,6 +70,17 @@ class SagaRun {
       ({ part, about, request }) => part === this.#saga.name && about === input.caseId && request.tenant === tenant,
     );
     return reading?.reply.status === 200 ? (JSON.parse(reading.reply.text) as Progress) : undefined;
+  }
+
+  /** A start that has waited is told the outcome that the saga ends with. */
+  *#judgeToldOutcome({ outcome }: Progress): Iterable<Finding> {
+    const { name: part } = this.#saga;
+    const { mark } = this.#start.input;
+    const start = this.#observed.exchanges.find(({ action, data }) => action.part === part && data.mark === mark);
+    if (start?.action.does !== 'do' || start.reply.status !== 200) return;
+    const told = (JSON.parse(start.reply.text) as Progress).outcome;
+    if (told !== outcome)
+      yield { oracle: 'a-told-outcome-holds', part, detail: `${mark} was told ${told}, and its saga is ${outcome}` };
   }
 
   /** An undo has the data of its step. The other fields are part of the identity by which an event is claimed. */

@@ -45,7 +45,8 @@ export function printOwnSagaRoute(printer: Printer, part: Saga, does: 'do' | 'ca
     ? printOwnRoute(printer, owned, `POST /${name}/do`, {
         ...writingOptions(printer),
         write: code(`({ body }) => ({ start: ${name}, input: body })`),
-        ...ACCEPTS,
+        answers: { 200: code('z.object({ outcome: z.string() })'), 202: code('null') },
+        answer: code('({ outcome }) => (outcome ? { status: 200, body: { outcome } } : { status: 202 })'),
       })
     : printOwnRoute(printer, owned, `POST /${name}/{id}/cancel`, {
         write: code(`({ params }) => ({ cancel: ${name}, id: params.id })`),

@@ -6,14 +6,18 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import { within } from '@tradewind/chassis/tracer.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
+import { preferredWait } from '../../http/prefer-wait.ts';
 import { toRuleCaller } from '../../http/write-request.ts';
 import { AFTER_HEADER } from '../../http/write-token.ts';
 import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { ValueTaken } from '../../unique/rule.ts';
 import type { OwnRequest, OwnRoute, Written } from '../own-route-types.ts';
+import { toAnswer, type Call } from './answer.ts';
 import { checkDeletions } from './check-deletions.ts';
 import { describeOwnRoute } from './describe.ts';
+import { withChanges } from './live.ts';
 import { awaitReadModels, createLookups } from './lookups.ts';
+import { runtimeHeadersOf, withHeaders, withOutcome, type Answered } from './outcome.ts';
 import { toResponse } from './replies.ts';
 import { RouteWrites } from './writes.ts';
 
@@ -32,36 +36,50 @@ export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart
       const lookups = createLookups(own, context, request, { after });
       return toResponse(own, await own.read?.(asked, Object.assign(lookups, { written: undefined })));
     }
-    const { response, written } = await writes.respond(request, asked);
+    const first = await writes.respond(request, asked);
+    // The gateway waits by repeating the request, which only a key makes harmless.
+    const seconds = request.idempotency ? preferredWait(request.headers) : 0;
+    const { response, written } = seconds > 0 ? await awaitOutcome(first, seconds, { request, asked }) : first;
     return own.read ? readAfter(response, written, request, asked) : response;
+  };
+
+  /** The saga has the write, so a failure here must not look like a failed write. */
+  const awaitOutcome = (first: Answered, seconds: number, call: Call): Promise<Answered> =>
+    withOutcome(first, { own, context, seconds, answer: (written) => toAnswer(own, context, written, call) }).catch(
+      (err: unknown) => {
+        report('the wait for an outcome', err);
+        return first;
+      },
+    );
+
+  const report = (what: string, err: unknown): void => {
+    const subject = `${what} of ${own.method} ${own.path}`;
+    if (!(err instanceof CodedError && err.canRetry))
+      context.runtime.logger.warn({ err }, `${subject} has failed after its write, whose answer is sent`);
+    if (mapErrorToProblem(err, described.ownProblems).unexpected) context.reportBug?.(subject, err);
   };
 
   /** The write has been committed, so nothing that happens here may look like its failure. */
   const readAfter = async (
     first: RouteResponse,
-    made: Written | undefined,
+    made: Answered['written'],
     request: RouteRequest,
     asked: OwnRequest,
   ): Promise<RouteResponse> => {
-    const { clock, logger } = context.runtime;
-    const { [AFTER_HEADER]: after, 'idempotent-replay': replay } = first.headers ?? {};
+    const { clock } = context.runtime;
+    const after = first.headers?.[AFTER_HEADER];
     const deadline = request.deadline - DEADLINE_MARGIN_MS;
     const read = async () => {
       const lookups = createLookups(own, context, { ...request, deadline }, { after });
-      const written = made ?? (await writes?.load(after));
+      const written = (made ?? (await writes?.load(after))) as Written | undefined;
       const reply = await own.read?.(asked, Object.assign(lookups, { written }));
       if (reply === undefined) return awaitReadModels(own, context, { after, deadline }).then(() => first);
-      const { headers, ...rest } = toResponse(own, reply);
-      const kept = { ...(after && { [AFTER_HEADER]: after }), ...(replay && { 'idempotent-replay': replay }) };
-      return { ...rest, headers: { ...headers, ...kept } };
+      return withHeaders(toResponse(own, reply), runtimeHeadersOf(first));
     };
     const { promise, resolve } = Promise.withResolvers<RouteResponse>();
     const cancel = clock.after(Math.max(deadline - clock.now(), 0), () => resolve(first));
     void read().then(resolve, (err: unknown) => {
-      const subject = `the read of ${own.method} ${own.path}`;
-      if (!(err instanceof CodedError && err.canRetry))
-        logger.warn({ err }, `${subject} has failed after its write, whose answer is sent`);
-      if (mapErrorToProblem(err, described.ownProblems).unexpected) context.reportBug?.(subject, err);
+      report('the read', err);
       resolve(first);
     });
     return promise.finally(cancel);
@@ -71,7 +89,7 @@ export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart
     within(context.runtime.tracer, request.traceparent, () => answer(request)).catch((error: unknown) => {
       throw toProblem(error, described.ownProblems, request);
     });
-  return { routes: [{ ...described, handle }] };
+  return { routes: [withChanges(own, { ...described, handle })] };
 }
 
 /** The answer to a key is stored, or made again. Neither may happen to a secret. */

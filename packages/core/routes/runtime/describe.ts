@@ -13,6 +13,7 @@ import type { PartContext } from '../../parts/part.ts';
 import type { Trait } from '../../sagas/domain/events.ts';
 import { sagaProblems } from '../../sagas/routes/problems.ts';
 import { isSaga } from '../../sagas/saga.ts';
+import { isTables } from '../../tables/definition.ts';
 import { viewProblems } from '../../views/problems.ts';
 import { after } from '../../views/reading/paging.ts';
 import type { OwnRoute } from '../own-route-types.ts';
@@ -116,6 +117,7 @@ function problemsOf({ uses, write, owner, refusals = {} }: OwnRoute): ProblemKin
     [writesTo('saga'), 'saga-exists', 'saga-unknown', 'saga-confirmed', 'saga-at-pivot'],
     [writesTo('saga') && hasTrait('reply'), 'saga-not-asking'],
     [writesTo('saga') && hasTrait('cutoff'), 'saga-not-cancellable'],
+    [write !== undefined && owner !== undefined && uses.some(isTables), 'row-unknown'],
     [writesTo('aggregate') && owner !== undefined, 'aggregate-unknown'],
     [writesTo('aggregate') && uses.some((each) => isAggregate(each) && each.rules.unique), 'value-taken'],
   ];

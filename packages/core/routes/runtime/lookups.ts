@@ -7,6 +7,8 @@ import { scopedId } from '@tradewind/messages/tenant.ts';
 import { describePart } from '../../parts/describe-part.ts';
 import { isAggregate, type Aggregate } from '../../aggregates/aggregate.ts';
 import { exists } from '../../aggregates/runtime/commit-command.ts';
+import { dependOn, dependOnAnything } from '../../http/runtime/live/live-route.ts';
+import { TIME } from '../../http/runtime/live/protocol.ts';
 import { isOwnedBy, toRuleCaller } from '../../http/write-request.ts';
 import type { Part, PartContext } from '../../parts/part.ts';
 import { isStreamId } from '../../parts/stream-id.ts';
@@ -21,6 +23,7 @@ import { DEFAULT_PAGE_SIZE } from '../../views/reading/paging.ts';
 import { refuseQuery, restrict } from '../../views/reading/routes.ts';
 import type { AggregateReader, Lookups, OwnRoute, QueryReader, Usable } from '../own-route-types.ts';
 import { isSharedIn } from '../own-route.ts';
+import { changeSourceOf } from './live.ts';
 
 interface Timing {
   /** The writes that views and queries must show. */
@@ -56,6 +59,7 @@ export function createLookups(
   const use = (used: Usable): unknown => {
     if (!own.uses.includes(used))
       throw new TypeError(`${own.method} ${own.path} needs ${describePart(used)} in its "uses"`);
+    dependOn(() => (changeSourceOf(used) === TIME ? [TIME] : []));
     const reader = readerOf(used, { context, caller, tenant, deadline, after, owner: ownerOf(own, used) });
     if (!reader) return context.use(used as Part);
     if (typeof reader === 'function') return inOrder(reader as Lookup);
@@ -99,7 +103,8 @@ function readAggregate(aggregate: Aggregate, { context, caller, owner }: Scope):
   const running = context.use(aggregate);
   const load: AggregateReader['load'] = async (id) => {
     if (!isStreamId(id)) return undefined;
-    const { version, state, hasExpired } = await running.load(id);
+    const { stream, version, state, hasExpired } = await running.load(id);
+    dependOn(() => [stream]);
     if (hasExpired) refuseExpired();
     const isShown =
       exists(aggregate, { version, state }) &&
@@ -108,7 +113,11 @@ function readAggregate(aggregate: Aggregate, { context, caller, owner }: Scope):
   };
   return {
     load,
-    find: (field, value) => running.findId(field, value).then((id) => (id === undefined ? undefined : load(id))),
+    find(field, value) {
+      // Any aggregate may take the value next.
+      dependOnAnything();
+      return running.findId(field, value).then((id) => (id === undefined ? undefined : load(id)));
+    },
   };
 }
 
@@ -117,7 +126,8 @@ function readSaga(saga: Saga, { context, caller, tenant, owner }: Scope) {
   return {
     async load(id: string) {
       if (!isStreamId(id)) return undefined;
-      const { state, hasExpired } = await sagas.loadVersioned(scopedId(tenant, id));
+      const { stream, state, hasExpired } = await sagas.loadVersioned(scopedId(tenant, id));
+      dependOn(() => [stream]);
       if (hasExpired) refuseExpired();
       const isShown = state.status !== 'absent' && isOwnedBy(caller, { owner }, sagas.inputOf(state));
       return isShown ? structuredClone(toProgress(sagas, id, state)) : undefined;

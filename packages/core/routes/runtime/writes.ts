@@ -16,8 +16,7 @@ import { commitCommand, checkOwned, exists } from '../../aggregates/runtime/comm
 import { keepRefusal } from '../../http/keep-refusal.ts';
 import { isOwnedBy, ownerBy, toLineage } from '../../http/write-request.ts';
 import { AFTER_HEADER, decodeWrite, encodeWrite } from '../../http/write-token.ts';
-import type { Part, PartContext } from '../../parts/part.ts';
-import { isSettings } from '../../parts/settings.ts';
+import type { PartContext } from '../../parts/part.ts';
 import { checkAbsent } from '../../sagas/routes/accept.ts';
 import { createStartCheck } from '../../sagas/routes/check-start.ts';
 import { giveReply, isUncountedReply } from '../../sagas/routes/give-reply.ts';
@@ -25,14 +24,21 @@ import { checkCancellable } from '../../sagas/routes/saga-routes.ts';
 import { isSaga, type Saga } from '../../sagas/saga.ts';
 import { foldOf } from '../../state/fold.ts';
 import { isolate } from '../../state/isolation.ts';
-import type { Lookups, OwnRequest, OwnRoute, Written } from '../own-route-types.ts';
-import { createLookups, ownerOf, withRequestLogger } from './lookups.ts';
+import { isTablesWrite, type TablesWrite, type TablesWritten } from '../../tables/write.ts';
+import type { OwnRequest, OwnRoute, Written } from '../own-route-types.ts';
+import { toAnswer } from './answer.ts';
+import { createLookups, ownerOf } from './lookups.ts';
+import { withHeaders, type Answered } from './outcome.ts';
 import { commitByPart, isPartWrite } from './part-write.ts';
 import { readWrite, type RouteWrite } from './read-write.ts';
-import { detailsOf, toResponse } from './replies.ts';
+import { detailsOf } from './replies.ts';
+import { commitToTables } from './tables-write.ts';
 
 /** Marks a stored response that only names its write. Its value is the number of that write's events. */
 const REFERS = 'tradewind-events';
+
+/** Marks a stored response whose body is the result of a write to tables, from which the answer is made again. */
+const OF_TABLES = 'tradewind-tables';
 
 /** Marks a stored response whose body is bytes, in Base64. */
 const IN_BASE64 = 'tradewind-base64';
@@ -49,7 +55,7 @@ interface Call {
   asked: OwnRequest;
   keep: ((response: RouteResponse) => StoredResponse) | undefined;
   /** Gets the write before its commit. */
-  note: (written: Written) => void;
+  note: (written: Written | TablesWritten) => void;
 }
 
 /** Commits the writes of one route, each once for its key, and makes their answers. */
@@ -75,13 +81,10 @@ export class RouteWrites {
   }
 
   /** @returns with `written` if this request has made the write, and is no repeat */
-  async respond(
-    request: RouteRequest,
-    asked: OwnRequest,
-  ): Promise<{ response: RouteResponse; written?: Written | undefined }> {
+  async respond(request: RouteRequest, asked: OwnRequest): Promise<Answered> {
     const { idempotency: key } = request;
-    let written: Written | undefined;
-    const call = { request, asked, keep: undefined, note: (made: Written) => void (written = made) };
+    let written: Answered['written'];
+    const call = { request, asked, keep: undefined, note: (made: Answered['written']) => void (written = made) };
     if (!key) return { response: await this.#write(call), written };
     let checked: Promise<void> | undefined;
     // The commit finds a used key too, so a request that looks nothing up saves this read.
@@ -95,9 +98,10 @@ export class RouteWrites {
         ),
       (recovered) => this.#remake(recovered, call),
     );
-    return response.headers?.['idempotent-replay']
-      ? { response: await this.#toReplay(response, call) }
-      : { response, written };
+    if (!response.headers?.['idempotent-replay']) return { response, written };
+    if (!response.headers[OF_TABLES]) return { response: await this.#toReplay(response, call) };
+    const result = response.body as TablesWritten;
+    return { response: withHeaders(this.#show(result, call), { 'idempotent-replay': 'true' }), written: result };
   }
 
   /** Reads the write of a token from its stream, as `answer` has got it; undefined if that is gone. */
@@ -131,6 +135,8 @@ export class RouteWrites {
     const lookups = createLookups(this.#own, this.#context, request, { before });
     const returned = await this.#own.write?.(asked, lookups);
     if (isPartWrite(returned)) return commitByPart(this.#own, returned, call, (result) => this.#show(result, call));
+    if (isTablesWrite(returned))
+      return this.#toTables(returned, call).catch((error: unknown) => this.#rethrowDecided(error));
     const write = readWrite(this.#own, returned, request.tenant);
     if (write)
       return write.type === 'command'
@@ -170,6 +176,17 @@ export class RouteWrites {
         return { response, stored: keep?.(mayLeak ? reference : response) };
       },
     });
+  }
+
+  /** Only the result is stored, since an answer may repeat personal values of its request, and no key would seal them. */
+  async #toTables(write: TablesWrite, call: Call): Promise<RouteResponse> {
+    let response: RouteResponse = { status: 204 };
+    await commitToTables(this.#own, this.#context, { write, request: call.request }, (result) => {
+      response = this.#show(result, call);
+      call.note(result);
+      return call.keep?.({ status: 200, headers: { [OF_TABLES]: 'true' }, body: result });
+    });
+    return response;
   }
 
   async #toSaga(write: Exclude<RouteWrite, { type: 'command' }>, call: Call): Promise<RouteResponse> {
@@ -217,14 +234,8 @@ export class RouteWrites {
     return { ...response, headers: { ...response.headers, [AFTER_HEADER]: written.after } };
   }
 
-  /** Calls the route's `answer`. */
-  #show(result: unknown, { request, asked }: Call): RouteResponse {
-    const use = (part: Part) => {
-      if (isSettings(part) && this.#own.uses.includes(part)) return this.#context.use(part);
-      throw new TypeError(`the answer of ${this.#own.method} ${this.#own.path} can use only settings of its "uses"`);
-    };
-    const given = withRequestLogger({ use: use as Lookups['use'] }, this.#context, request);
-    return toResponse(this.#own, this.#own.answer?.(result as Written, asked, given));
+  #show(result: unknown, call: Call): RouteResponse {
+    return toAnswer(this.#own, this.#context, result, call);
   }
 
   /** Makes the answer to a request again whose events a recovery has brought back; undefined if they do not suffice. */

@@ -1,7 +1,13 @@
 import type { RouteResponse, RouteRequest } from '@tradewind/chassis/http/route.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
-import { MAX_WAIT_SECONDS, outcomeChannel, OUTCOME_PENDING, ACCEPTED_AS } from '../../http/prefer-wait.ts';
+import {
+  MAX_WAIT_SECONDS,
+  outcomeChannel,
+  OUTCOME_PENDING,
+  OUTCOME_TOLD,
+  ACCEPTED_AS,
+} from '../../http/prefer-wait.ts';
 import { writtenSchema } from '../../http/write-request.ts';
 import { encodeWrite } from '../../http/write-token.ts';
 import { outcomeOf } from '../domain/state.ts';
@@ -34,6 +40,16 @@ export function toReplay({
   return body ? { status: 202, body, headers: { 'idempotent-replay': 'true' } } : undefined;
 }
 
+/**
+ * Returns a saga from the cache, if that is current: an outcome never changes, and a saga that this request has written is as
+ * the cache has it.
+ */
+export function peekAfter(sagas: Sagas, id: string, { headers }: RouteResponse) {
+  const cached = sagas.peek(id);
+  const isCurrent = outcomeOf(cached.state) ?? (cached.state.status !== 'absent' && !headers?.['idempotent-replay']);
+  return isCurrent ? cached : undefined;
+}
+
 /** Answers a start that prefers to wait: with the saga's outcome, or with a 202 that tells the gateway to ask again. */
 export async function withOutcome(
   sagas: Sagas,
@@ -45,15 +61,11 @@ export async function withOutcome(
   if (!written) return accepted;
   // The stored response has the id, since each repetition of a request without one makes another.
   const id = scopedId(tenant, written.id);
-  const cached = sagas.peek(id);
-  // An outcome never changes, and a saga that this request has started is as the cache has it.
-  const isCurrent =
-    outcomeOf(cached.state) || (cached.state.status !== 'absent' && !accepted.headers?.['idempotent-replay']);
-  const { stream, version, state } = isCurrent ? cached : await sagas.loadVersioned(id);
+  const { stream, version, state } = peekAfter(sagas, id, accepted) ?? (await sagas.loadVersioned(id));
   const [outcome, { service }] = [outcomeOf(state), sagas.definition.contract];
   if (!outcome)
     return { ...accepted, headers: { ...accepted.headers, [OUTCOME_PENDING]: outcomeChannel(service, stream) } };
   const after = encodeWrite({ service, stream, version });
-  const headers = { ...accepted.headers, 'preference-applied': `wait=${seconds}` };
+  const headers = { ...accepted.headers, [OUTCOME_TOLD]: `wait=${seconds}` };
   return { status: 200, headers, body: { ...written, after, outcome, ...toShownCancellation(state, audience) } };
 }

@@ -65,7 +65,7 @@ export function createService(
   const keysKept = String(values['IDEMPOTENCY_KEYS_KEPT']);
   const pruning = pruningFor(keysKept, timesOf(declared.retention));
   const parts = createPartsOn(declared, staged, runtime, values);
-  const changes = createChangesRoute(declared.name, parts, ports.log);
+  const changes = createChangesRoute(declared.name, parts, ports.log, runtime.clock);
   const created: CreatedPart[] = [
     ...parts,
     createFeed(declared, ports.log, ports.store),

@@ -10,6 +10,7 @@ import type { TableStore } from '../port.ts';
 import type { Ask } from './ask.ts';
 import { utcTypes } from './call/dates.ts';
 import { Orms } from './call/orms.ts';
+import { readMarks } from './change-marks.ts';
 import { postgresContents } from './contents.ts';
 import { HeldConnection } from './held-connection.ts';
 import { prepareTables, type Destination } from './migrating/prepare.ts';
@@ -44,6 +45,7 @@ export async function openTables<Db>(
   const { schema, own, role } = keeping;
   const site: Site<Db> = {
     schema,
+    own,
     role,
     orms: new Orms(definition, schema),
     protect: place.tenants && ((connection) => protectWritten(connection, keeping)),
@@ -76,6 +78,10 @@ export async function openTables<Db>(
     },
     progressOf: (projection, transaction) => postgresProgress(askOn(transaction?.connection ?? reads), own, projection),
     contentsIn: ({ connection }) => postgresContents(askOn(connection), site.schema, own),
+    readChanges: (since) => readMarks(askOn(reads), own, since),
+    onChange(task) {
+      site.onChanged = task;
+    },
     writers: async () => (await askOn(reads)<{ id: string }>(WRITERS, own)).map(({ id }) => id),
     ping: () => reads.ping().catch(rethrow),
     close: async () => void (await Promise.all([transactions.close(), reads.close()])),

@@ -5,6 +5,7 @@ import type { Purpose, RowWrites, TableTransaction } from '../port.ts';
 import type { Orms } from './call/orms.ts';
 import { StatementRollback } from './call/statement-rollback.ts';
 import { UserCall } from './call/user-call.ts';
+import { toMarking } from './change-marks.ts';
 import { CATALOG_WRITES, lastRowOf, toTablesError, type HeldConnection } from './held-connection.ts';
 import { RowWriteCounter } from './row-writes.ts';
 import {
@@ -20,6 +21,10 @@ import { ALL_TENANTS, TENANT } from './tenants/row-security.ts';
 /** Where a service's tables are, and how the user's code reaches them. */
 export interface Site<Db> {
   schema: string;
+  /** The schema of our own tables beside them. */
+  own: string;
+  /** Is called after the commit of a transaction that has marked a change. */
+  onChanged?(): void;
   /** The role to change to, if the connection's own would pass row-level security. */
   role: string | undefined;
   orms: Orms<Db>;
@@ -51,6 +56,7 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   #functionsMayPrepare = true;
   /** Whether the last call has ended without the search for prepared statements. The commit makes up for that. */
   #owesDeallocation = false;
+  #hasMarked = false;
   #counter: RowWriteCounter | undefined;
   #lastWrites: RowWrites = { inserted: 0, changed: 0 };
 
@@ -92,11 +98,17 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
     return () => this.#lastWrites;
   }
 
+  async markChanged(slot: number | undefined): Promise<void> {
+    await this.connection.query(toMarking(this.#site.own, slot)).catch(rethrow);
+    this.#hasMarked = true;
+  }
+
   async commit(): Promise<void> {
     if (this.#owesDeallocation) await this.#held.query(DEALLOCATE).catch(rethrow);
     if (this.#purpose === 'read') await this.#rollBack().catch(rethrow);
     else if (!(await this.#held.end('commit').catch(rethrow)))
       throw tableErrors.error('tables-unavailable', 'the transaction was rolled back');
+    if (this.#hasMarked) this.#site.onChanged?.();
   }
 
   async end(): Promise<void> {

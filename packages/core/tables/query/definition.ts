@@ -34,6 +34,11 @@ export interface QueryDefinition<Db, Input, Row, Single> {
   row: Row;
   /** With `true`, the answer is one row, or 404. Default: it is a page of rows. */
   single?: Single;
+  /**
+   * The field of `input` with the id that the rows are about. A stream of the query is then not read again after a route's
+   * write that is about another id. Default: it is read again after each write.
+   */
+  about?: NoInfer<keyof z.output<Input> & string>;
   /** Reads the rows, in a read-only transaction of the request's tenant. A list needs an order in which no rows tie. */
   run(
     db: NoInfer<Db>,
@@ -51,6 +56,7 @@ export interface Query<Input = unknown, Row = unknown, Single extends boolean = 
   readonly input: z.ZodObject;
   readonly row: z.ZodObject;
   readonly single: Single;
+  readonly about: string | undefined;
   run(db: unknown, input: unknown, context: QueryContext): PromiseLike<unknown>;
   /** A phantom field that is never set. The typed client reads the types from it. */
   readonly types?: { input: Input; row: Row };

@@ -15,6 +15,7 @@ const OPTIONS: KnownOptions<AnyDefinition> = {
   input: 'guard',
   row: 'plain',
   single: 'plain',
+  about: 'plain',
   run: 'plain',
 };
 
@@ -35,9 +36,11 @@ export function query(name: string, definition: AnyDefinition): Query {
   checkName('a query', name);
   const subject = `the query ${name}`;
   const doubts = reviewOptions(subject, definition, OPTIONS);
-  const { from, input = z.object({}), row, single = false, run } = { ...definition };
+  const { from, input = z.object({}), row, single = false, about, run } = { ...definition };
   const fault = findMisplaced(definition) ?? findFault({ input, row, run, single });
   if (fault) refuseDeclaration(`${subject} ${fault}`);
+  if (about !== undefined && !(about in input.shape))
+    refuseDeclaration(`${subject} is about ${about}, which is not a field of its "input"`);
   const declared: Query = {
     kind: 'query',
     name,
@@ -45,6 +48,7 @@ export function query(name: string, definition: AnyDefinition): Query {
     input,
     row,
     single,
+    about,
     run,
     get: (spec) => queryRoute(declared, spec, doubts),
   };

@@ -3,12 +3,14 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type RouteRequest, type RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { RouteSpec } from '../../http/route.ts';
+import { toLiveRoute } from '../../http/runtime/live/live-route.ts';
 import { isVisible, toRuleCaller } from '../../http/write-request.ts';
 import type { PartContext, CreatedPart } from '../../parts/part.ts';
 import { viewProblems } from '../../views/problems.ts';
 import { pageOf } from '../../views/reading/paging.ts';
 import { answerPending, readWaitOf } from '../../views/reading/pending.ts';
 import { describeRead } from '../../views/reading/routes.ts';
+import { TABLES } from '../changes/source.ts';
 import { csvExports } from './declared-route.ts';
 import type { Query } from './definition.ts';
 import { completeInput, parametersOf, type Listing } from './input.ts';
@@ -34,7 +36,7 @@ export function createQueryRoute(query: Query, spec: RouteSpec, context: PartCon
     problems: [single ? 'row-unknown' : 'cursor-invalid', 'view-behind', 'view-rebuilding'],
     handle: (request) => answer(query, spec, context, request).catch(answerPending),
   });
-  return { routes: [get], problems: viewProblems };
+  return { routes: [toLiveRoute(get, TABLES)], problems: viewProblems };
 }
 
 async function answer(

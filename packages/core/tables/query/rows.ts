@@ -75,7 +75,11 @@ function toSingle({ name, row }: Query, result: unknown): unknown[] {
 }
 
 /** Converts the values of a driver to JSON, and then those that the schema wants in another form. */
-export function parseRow({ name, row: schema }: Query, found: unknown): Row {
+export function parseRow(
+  { name, row: schema }: Pick<Query, 'row'> & { name?: string },
+  found: unknown,
+  subject = `the query ${name}`,
+): Row {
   const row = toJson(found);
   const first = schema.safeParse(row);
   if (first.success) return first.data;
@@ -83,7 +87,7 @@ export function parseRow({ name, row: schema }: Query, found: unknown): Row {
   const second = schema.safeParse(row);
   if (second.success) return second.data;
   const faults = describeIssues(second.error);
-  throw new TypeError(`a row of the query ${name} does not fit its schema: ${faults.join('; ')}`);
+  throw new TypeError(`a row of ${subject} does not fit its schema: ${faults.join('; ')}`);
 }
 
 function toJson(value: unknown): unknown {

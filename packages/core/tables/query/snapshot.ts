@@ -3,6 +3,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { PartContext } from '../../parts/part.ts';
 import type { ReadOptions } from '../../views/declared-view.ts';
 import { viewErrors } from '../../views/errors.ts';
+import { dependOnRows } from '../changes/source.ts';
 import { storeOf } from '../definition.ts';
 import type { TableStore, TableTransaction } from '../port.ts';
 import { isProjection } from '../projection/definition.ts';
@@ -35,6 +36,7 @@ export function snapshotFor(
   options: ReadOptions,
   check: (row: Row) => Row,
 ): InSnapshot {
+  dependOnRows(reading);
   const store = storeOf(context, reading.query.tables);
   if (!store) return (work) => work(NO_ROWS);
   const sources = reading.query.projections.map((each) => context.use(each));

@@ -6,6 +6,11 @@ import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 /** The polling interval of a waiting read, if a process that gives no hints may fold the stream. */
 const POLL_INTERVAL_MS = 50;
 
+/** Returns the channel that is hinted after each commit of a view or a projection. */
+export function commitsChannel(view: string): string {
+  return `view:${view}`;
+}
+
 /** Gives the hints of what a view has folded, and lets reads wait for a stream. */
 export class Arrivals {
   /** The channel that is hinted after each commit of the view. */
@@ -16,7 +21,7 @@ export class Arrivals {
 
   /** @param view a name that is the same in all processes, and unique among all services. */
   constructor(view: string, clock: Clock, wakeup: Wakeup) {
-    this.commits = `view:${view}`;
+    this.commits = commitsChannel(view);
     this.#family = `folded:${view}`;
     this.#clock = clock;
     this.#wakeup = wakeup;

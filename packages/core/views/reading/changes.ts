@@ -12,11 +12,15 @@ import { answerPending } from './pending.ts';
 /** Marks the generation of another version, whose keys this process cannot work out. */
 const FOREIGN = 'foreign:';
 
-const sourceOf = ({ name }: { name: string }) => `view.${name}`;
 const rowName = (key: string) => `row:${key}`;
 const termName = (term: string) => `term:${term}`;
 /** Changes with any row of a scope. */
 const ANY_ROW = 'any';
+
+/** Names a view's source of changes. */
+export function sourceOf({ name }: { name: string }): string {
+  return `view.${name}`;
+}
 
 /** Lets the gateway serve a route of a view as an event stream, and wait for its `after`. */
 export function toLiveViewRoute(view: { name: string }, route: Route): Route {

@@ -1,5 +1,6 @@
 import { PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
 import { sizeOf } from '@tradewind/chassis/bytes/size.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { createCursorCodec, cursorProblems } from '@tradewind/chassis/http/cursor.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute } from '@tradewind/chassis/http/route.ts';
@@ -7,8 +8,8 @@ import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import type { CreatedPart } from '../../../parts/part.ts';
-import { streamsOf, type ChangeSource, type Head } from './change-source.ts';
-import { ANYTHING, changesPath, toSubject, type ChangesPage } from './protocol.ts';
+import { passingTime, streamsOf, type ChangeSource, type Head, type TrackedSource } from './change-source.ts';
+import { ANYTHING, changesPath, sourcesIn, toSubject, type ChangesPage } from './protocol.ts';
 
 /** If more records than this follow a cursor, they are not read, and everything counts as changed. */
 const MAX_RECORDS = 2_000;
@@ -27,10 +28,18 @@ const cursors = createCursorCodec<Head>({
 });
 
 /** Creates the route by which the gateway learns when to read a live route again. A service without one gets no route. */
-export function createChangesRoute(service: string, parts: readonly CreatedPart[], log: Log | undefined): CreatedPart {
-  const named = new Set(parts.flatMap(({ routes = [] }) => routes.flatMap(({ live }) => live ?? [])));
-  if (!log || named.size === 0) return {};
-  const sources = [streamsOf(log, topicOf(service)), ...parts.flatMap(({ changes }) => changes ?? [])];
+export function createChangesRoute(
+  service: string,
+  parts: readonly CreatedPart[],
+  log: Log | undefined,
+  clock: Clock,
+): CreatedPart {
+  const named = new Set(
+    parts.flatMap(({ routes = [] }) => routes.flatMap(({ live }) => (live ? sourcesIn(live) : []))),
+  );
+  if (named.size === 0) return {};
+  const sources = [passingTime(clock), ...parts.flatMap(({ changes }) => changes ?? [])];
+  if (log) sources.push(streamsOf(log, topicOf(service)));
   const route = defineRoute({
     method: 'GET',
     path: changesPath('{source}'),
@@ -45,7 +54,8 @@ export function createChangesRoute(service: string, parts: readonly CreatedPart[
     responses: { 200: { description: 'The digests of what has changed, and the next cursor.' } },
     async handle({ params, query: { cursor } }) {
       const source = sources.find(({ name }) => name === params.source && named.has(name));
-      if (!source) throw new Problem('route-unknown', 'No route of this service has that source of changes.');
+      if (source && 'namesSince' in source) return { status: 200, body: await readTracked(source, cursor) };
+      if (!source || !log) throw new Problem('route-unknown', 'No route of this service has that source of changes.');
       return { status: 200, body: await readChanges(source, log, cursor ? cursors.decode(cursor) : undefined) };
     },
   });
@@ -58,8 +68,17 @@ async function readChanges(source: ChangeSource, log: Log, from: Head | undefine
   const records =
     ranges && (await Promise.all(ranges.map((range) => readRange(log, range, (2 * PAGE_BYTES) / ranges.length))));
   const names = records?.every((each) => each !== undefined) ? await source.namesIn(records.flat(), head) : undefined;
-  const changed = names && (names.length > 0 ? [ANYTHING, ...new Set(names.map(toSubject))] : []);
-  return { cursor: cursors.encode(head), changed: changed ?? 'all', channels: source.channelsOf?.(head) ?? [] };
+  return { cursor: cursors.encode(head), changed: toChanged(names), channels: source.channelsOf?.(head) ?? [] };
+}
+
+async function readTracked(source: TrackedSource, from: string | undefined): Promise<ChangesPage> {
+  const { cursor, names, channels } = await source.namesSince(from);
+  return { cursor, changed: from === undefined ? 'all' : toChanged(names), channels };
+}
+
+function toChanged(names: string[] | undefined): ChangesPage['changed'] {
+  if (!names) return 'all';
+  return names.length > 0 ? [ANYTHING, ...new Set(names.map(toSubject))] : [];
 }
 
 interface Range {

@@ -13,12 +13,17 @@ export function dependOn(names: () => Iterable<string>): void {
   if (subjects) for (const name of names()) subjects.add(toSubject(name));
 }
 
+/** Notes that any change in the route's sources may change the answer of the current request. */
+export function dependOnAnything(): void {
+  noted.getStore()?.add(ANYTHING);
+}
+
 /**
  * Lets the gateway serve a `GET` as an event stream. If `handle` does not call `dependOn`, its answer depends on all of
- * the source.
- * @param source names the `ChangeSource` that tells when to read again.
+ * its sources.
+ * @param sources name the sources of changes that tell when to read again.
  */
-export function toLiveRoute(route: Route, source: string): Route {
+export function toLiveRoute(route: Route, ...sources: string[]): Route {
   const handleNoting: Route['handle'] = async (request) => {
     const subjects = new Set<Subject>();
     const response = await noted.run(subjects, () => route.handle(request));
@@ -27,7 +32,7 @@ export function toLiveRoute(route: Route, source: string): Route {
   };
   return {
     ...route,
-    live: source,
+    live: sources.join(),
     handle: (request) => (DEPENDS_ON in request.headers ? handleNoting(request) : route.handle(request)),
   };
 }

@@ -6,6 +6,14 @@ export const DEPENDS_ON = 'x-depends-on';
 /** The source of changes for aggregates and sagas: the streams of the service's own topic. */
 export const STREAMS = 'streams';
 
+/** The source of changes for data that reports none. It changes every few seconds. */
+export const TIME = 'time';
+
+/** Lists the sources of changes in a route's `live`. */
+export function sourcesIn(live: string): string[] {
+  return live.split(',');
+}
+
 /**
  * The digest of a name of something that can change, such as a stream or a row. Two names may have the same digest,
  * which costs a needless read.

@@ -1,4 +1,5 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
+import { marksMigration } from '../change-marks.ts';
 import { keptMigration } from '../kept-events.ts';
 import { progressMigrations } from '../progress.ts';
 import { createInventoryTable } from '../tenants/inventory.ts';
@@ -18,7 +19,12 @@ export interface Unfinished {
 function ownMigrations(own: string): Migration[] {
   const unfinished = `create table ${own}.unfinished (name text primary key, done int[] not null, is_begun bool not null)`;
   const second = [unfinished, createInventoryTable(own), createTriggerFunctions(own)].join('; ');
-  return [...progressMigrations(own), ['/002_safety', second], ['/003_kept-events', keptMigration(own)]];
+  return [
+    ...progressMigrations(own),
+    ['/002_safety', second],
+    ['/003_kept-events', keptMigration(own)],
+    ['/004_marks', marksMigration(own)],
+  ];
 }
 
 /**

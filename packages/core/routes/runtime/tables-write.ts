@@ -1,0 +1,78 @@
+import { conditionUnsupported, hasNoVersion } from '@tradewind/chassis/http/preconditions.ts';
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import type { RouteRequest } from '@tradewind/chassis/http/route.ts';
+import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import type { Owner } from '../../commands/engine-events.ts';
+import { ownerBy } from '../../http/write-request.ts';
+import type { PartContext } from '../../parts/part.ts';
+import { rowsIn } from '../../tables/orm-statements.ts';
+import { parseRow } from '../../tables/query/rows.ts';
+import type { TablesWrite, TablesWritten } from '../../tables/write.ts';
+import { findOwnerFault } from '../../tables/written-owners.ts';
+import type { OwnRoute } from '../own-route-types.ts';
+import { ownerOf } from './lookups.ts';
+
+/**
+ * Runs the statements of a request, and commits them with the response that `respond` returns.
+ * @throws Problem `row-unknown` · `person-erased` · `precondition-failed`, or what `run` throws. Nothing is written then
+ */
+export async function commitToTables(
+  own: OwnRoute,
+  context: PartContext,
+  { write, request }: { write: TablesWrite; request: RouteRequest },
+  respond: (result: TablesWritten) => StoredResponse | undefined,
+): Promise<void> {
+  const { tables, about } = write;
+  const { caller } = request;
+  const subject = `the write of ${own.method} ${own.path}`;
+  if (!own.uses.includes(tables)) throw new TypeError(`${subject} needs its tables in "uses"`);
+  if (request.checkVersion) refuseCondition(request.headers);
+  if (context.personal && tables.definition.people !== 'none') await checkNotErased(context.personal, request, about);
+  const owner = ownerBy(caller, { owner: ownerOf(own, tables) });
+  const toResult = (returned: unknown) => readResult(subject, write, owner, returned);
+  const { result, transaction } = await tables.begin(context, {
+    tenant: caller.tenant,
+    about,
+    run: async (db) => toResult(await write.run(db)),
+    simulate: (db) => toResult(write.simulate?.(db) ?? []),
+  });
+  try {
+    const response = respond(result);
+    // Without a key too, the store makes the commit, so that its fence and its check for deleted tenants apply.
+    await context.store.append([], { ...(response && { response }), ...(transaction && { transaction }) });
+  } finally {
+    await transaction?.end();
+  }
+}
+
+function readResult(
+  subject: string,
+  { about, row }: TablesWrite,
+  owner: Owner | undefined,
+  returned: unknown,
+): TablesWritten {
+  const fault = owner && findOwnerFault(returned, owner);
+  if (fault === 'foreign') throw new Problem('row-unknown', 'There is no such row.');
+  if (fault)
+    throw new TypeError(
+      `${subject} has the owner ${owner.field}, so its run must return each written row with that field`,
+    );
+  const rows = rowsIn(returned) ?? [returned ?? []].flat();
+  return { about, rows: row ? rows.map((each) => parseRow({ row }, each, subject)) : [] };
+}
+
+/** Rows have no version that the runtime knows. */
+function refuseCondition(headers: RouteRequest['headers']): never {
+  throw headers['if-match'] === undefined ? conditionUnsupported('If-None-Match') : hasNoVersion();
+}
+
+async function checkNotErased(
+  personal: NonNullable<PartContext['personal']>,
+  { caller }: RouteRequest,
+  about: string | undefined,
+): Promise<void> {
+  const people = [caller.role === 'customer' ? caller.customerId : [], about ?? []].flat();
+  for (const id of people)
+    if (await personal.isErased(id))
+      throw new Problem('person-erased', 'This person was erased, and no personal data is stored under the id again.');
+}
