@@ -13,7 +13,7 @@ export function toPortPeople(people: TablesPeople<unknown>): PortPeople<unknown>
     erase: (adapter, { id, tenant }) =>
       asStore(adapter)?.transact('write', async (transaction) => {
         await transaction.runFor(tenant, (db) => people.erase(db, id));
-        await transaction.markChanged(undefined);
+        transaction.markChanged(undefined);
       }),
   };
 }

@@ -11,6 +11,8 @@ export interface TableStore<Db = unknown> {
   readonly kind: 'database';
   /** Begins a transaction, which the caller must `end`. One that reads sees one snapshot. */
   begin(purpose: Purpose): Promise<TableTransaction<Db>>;
+  /** Runs the write of a request when its turn comes, and gives up at a deadline in epoch milliseconds. */
+  inTurn(work: () => Promise<void>, deadline: number): Promise<void>;
   /** Runs `work` in a transaction, and commits unless it throws. */
   transact<Result>(purpose: Purpose, work: (transaction: TableTransaction<Db>) => Promise<Result>): Promise<Result>;
   /** Returns the progress of a projection, as a transaction sees it, or else as it is committed. */
@@ -39,8 +41,8 @@ export interface TableTransaction<Db = unknown> extends Required<OpenTransaction
   ): Promise<Result>;
   /** Begins to count the rows written to these tables. @returns a function that gives those of the last call of `runFor` */
   countWrites(tables: readonly string[]): Promise<() => RowWrites>;
-  /** Marks a slot as changed by this transaction. Without a slot, anything may have changed. Call it last, since it takes a lock. */
-  markChanged(slot: number | undefined): Promise<void>;
+  /** Marks a slot as changed when this transaction commits. Without a slot, anything may have changed. */
+  markChanged(slot: number | undefined): void;
 }
 
 /** A moment in the history of a database. */

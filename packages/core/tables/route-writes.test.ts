@@ -149,8 +149,8 @@ test('a change is found even if a later transaction has committed first', () =>
     const store = await tablesBed.start({ migrations: {} });
     const start = await store.readChanges(undefined);
     const slow = await store.begin('step');
-    await slow.markChanged(1);
-    await store.transact('step', (transaction) => transaction.markChanged(2));
+    slow.markChanged(1);
+    await store.transact('step', async (transaction) => transaction.markChanged(2));
     const first = await store.readChanges(start.position);
     await slow.commit();
     const second = await store.readChanges(first.position);

@@ -94,7 +94,7 @@ async function beginStep<Result>(
   try {
     signal?.throwIfAborted();
     const result = await transaction.runFor(tenant, run);
-    await transaction.markChanged(about === undefined ? undefined : slotOf(tenant, about));
+    transaction.markChanged(about === undefined ? undefined : slotOf(tenant, about));
     return { result, transaction };
   } catch (error) {
     await transaction.end();

@@ -5,10 +5,12 @@ import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import type { Owner } from '../../commands/engine-events.ts';
 import { ownerBy } from '../../http/write-request.ts';
 import type { PartContext } from '../../parts/part.ts';
+import { storeOf } from '../../tables/definition.ts';
 import { rowsIn } from '../../tables/orm-statements.ts';
 import { parseRow } from '../../tables/query/rows.ts';
 import type { TablesWrite, TablesWritten } from '../../tables/write.ts';
 import { findOwnerFault } from '../../tables/written-owners.ts';
+import type { OpenTransaction } from '../../workers/transactional.ts';
 import type { OwnRoute } from '../own-route-types.ts';
 import { ownerOf } from './lookups.ts';
 
@@ -30,19 +32,32 @@ export async function commitToTables(
   if (context.personal && tables.definition.people !== 'none') await checkNotErased(context.personal, request, about);
   const owner = ownerBy(caller, { owner: ownerOf(own, tables) });
   const toResult = (returned: unknown) => readResult(subject, write, owner, returned);
-  const { result, transaction } = await tables.begin(context, {
-    tenant: caller.tenant,
-    about,
-    run: async (db) => toResult(await write.run(db)),
-    simulate: (db) => toResult(write.simulate?.(db) ?? []),
-  });
-  try {
-    const response = respond(result);
-    // Without a key too, the store makes the commit, so that its fence and its check for deleted tenants apply.
-    await context.store.append([], { ...(response && { response }), ...(transaction && { transaction }) });
-  } finally {
-    await transaction?.end();
-  }
+  const work = async () => {
+    const { result, transaction } = await tables.begin(context, {
+      tenant: caller.tenant,
+      about,
+      run: async (db) => toResult(await write.run(db)),
+      simulate: (db) => toResult(write.simulate?.(db) ?? []),
+    });
+    try {
+      if (transaction) await commit(context, transaction, respond(result), caller.tenant);
+    } finally {
+      await transaction?.end();
+    }
+  };
+  return storeOf(context, tables)?.inTurn(work, request.deadline) ?? work();
+}
+
+/** A write without a key needs no append, which would cost more than the write. */
+async function commit(
+  context: PartContext,
+  transaction: OpenTransaction,
+  response: StoredResponse | undefined,
+  tenant: string | undefined,
+): Promise<void> {
+  if (response) return void (await context.store.append([], { response, transaction }));
+  if (await context.isTenantDeleted?.(tenant)) throw new Problem('tenant-deleted', 'The tenant is deleted.');
+  await transaction.commit();
 }
 
 function readResult(

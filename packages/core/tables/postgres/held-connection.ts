@@ -96,12 +96,12 @@ export class HeldConnection implements Connection {
    * Ends the transaction, unless it has ended, and gives the connection back. A statement that still runs is cancelled.
    * @returns whether the transaction is committed
    */
-  async end(how: 'commit' | `rollback${string}`): Promise<boolean> {
+  async end(how: `${string}commit` | `rollback${string}`): Promise<boolean> {
     const { connection, release, cancel } = this.#hold;
     this.#ended ??= Promise.resolve(this.#isBusy && cancel()).then(() =>
       this.#turns.run([''], () => connection.query(how)),
     );
     release(this.#ended);
-    return (await this.#ended).command === 'COMMIT';
+    return [await this.#ended].flat().at(-1)?.command === 'COMMIT';
   }
 }

@@ -1,6 +1,8 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
+import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
 import type pg from 'pg';
 import type { OpenContext } from '../../parts/part.ts';
 import type { TablesDefinition } from '../definition.ts';
@@ -15,12 +17,16 @@ import { postgresContents } from './contents.ts';
 import { HeldConnection } from './held-connection.ts';
 import { prepareTables, type Destination } from './migrating/prepare.ts';
 import { TABLE_SETTINGS } from './migrating/session.ts';
+import { PreparingFunctions } from './preparing-functions.ts';
 import { postgresProgress } from './progress.ts';
 import { protectWritten } from './tenants/review.ts';
 import { ALL_TENANTS, TENANT } from './tenants/row-security.ts';
 import { PostgresTransaction, rethrow, type Site } from './transaction.ts';
 
 type WatchedDestination = Destination & Partial<Pick<OpenContext, 'watch'>>;
+
+/** The writes of requests leave some connections to queries, steps and projections, however many of them wait. */
+const CONNECTIONS = { all: 6, ofRequests: 4 };
 
 /** Each transaction that writes holds a shared advisory lock of this class. It blocks nobody, and only shows who writes. */
 const WRITER_LOCK = 0x7477_7462;
@@ -43,22 +49,32 @@ export async function openTables<Db>(
   const { url, watch } = place;
   const keeping = await prepareTables(definition, place);
   const { schema, own, role } = keeping;
+  const migrations = new MigrationWatch(`${own}.migrations`, () => prepareTables(definition, place));
+  const shared = { url, watch, migrations, queryTimeoutMs: 30_000, idleTimeoutMs: 60_000 };
+  const settings = { ...TABLE_SETTINGS, statement_timeout: '25s', transaction_timeout: '0' };
+  const transactions = new StandardPool({
+    ...shared,
+    connections: CONNECTIONS.all,
+    settings,
+    types: utcTypes,
+    runsUserCode: true,
+  });
+  // A read of a projection's progress must not wait for a connection that the user's code holds.
+  const reads = new StandardPool({ ...shared, connections: 2, settings: TABLE_SETTINGS });
   const site: Site<Db> = {
     schema,
     own,
     role,
+    preparing: new PreparingFunctions(reads),
     orms: new Orms(definition, schema),
     protect: place.tenants && ((connection) => protectWritten(connection, keeping)),
   };
-  const migrations = new MigrationWatch(`${own}.migrations`, () => prepareTables(definition, place));
-  const shared = { url, watch, migrations, queryTimeoutMs: 30_000, idleTimeoutMs: 60_000 };
-  const settings = { ...TABLE_SETTINGS, statement_timeout: '25s', transaction_timeout: '0' };
-  const transactions = new StandardPool({ ...shared, connections: 6, settings, types: utcTypes, runsUserCode: true });
-  // A read of a projection's progress must not wait for a connection that the user's code holds.
-  const reads = new StandardPool({ ...shared, connections: 2, settings: TABLE_SETTINGS });
+  const requests = new Bulkhead({ clock: systemClock, limit: CONNECTIONS.ofRequests, queue: Infinity });
   const store: TableStore<Db> = {
     kind: 'database',
+    inTurn: (work, deadline) => requests.run(work, { deadline }),
     async begin(purpose) {
+      site.preparing.count();
       const held = await HeldConnection.begin(
         transactions,
         reads,

@@ -7,6 +7,7 @@ import { StatementRollback } from './call/statement-rollback.ts';
 import { UserCall } from './call/user-call.ts';
 import { toMarking } from './change-marks.ts';
 import { CATALOG_WRITES, lastRowOf, toTablesError, type HeldConnection } from './held-connection.ts';
+import type { PreparingFunctions } from './preparing-functions.ts';
 import { RowWriteCounter } from './row-writes.ts';
 import {
   CLEAR_TRANSACTIONAL,
@@ -28,6 +29,7 @@ export interface Site<Db> {
   /** The role to change to, if the connection's own would pass row-level security. */
   role: string | undefined;
   orms: Orms<Db>;
+  preparing: PreparingFunctions;
   /** With tenants, protects the objects that a call has made, such as a partition. */
   protect: ((connection: Connection) => Promise<void>) | undefined;
 }
@@ -56,7 +58,10 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   #functionsMayPrepare = true;
   /** Whether the last call has ended without the search for prepared statements. The commit makes up for that. */
   #owesDeallocation = false;
-  #hasMarked = false;
+  /** The statement that marks a change. It is sent with the commit, so no process can stand still while it holds the mark's lock. */
+  #marking = '';
+  /** Whether a statement of any call has had the word `prepare`. */
+  #hasNamedPrepare = false;
   #counter: RowWriteCounter | undefined;
   #lastWrites: RowWrites = { inserted: 0, changed: 0 };
 
@@ -87,7 +92,9 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
       decidesConflicts: this.#purpose === 'step',
       afterSetting: () => this.#keepRole(),
     });
-    const result = await call.finish(this.#site.orms.lend(call, work));
+    const result = await call.finish(this.#site.orms.lend(call, work)).finally(() => {
+      this.#hasNamedPrepare ||= call.hasNamedPrepare;
+    });
     // A transaction that reads serves one request, and its rollback clears the session.
     if (this.#purpose !== 'read') await this.#leave(call).catch(rethrow);
     return result;
@@ -98,17 +105,16 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
     return () => this.#lastWrites;
   }
 
-  async markChanged(slot: number | undefined): Promise<void> {
-    await this.connection.query(toMarking(this.#site.own, slot)).catch(rethrow);
-    this.#hasMarked = true;
+  markChanged(slot: number | undefined): void {
+    this.#marking = `${toMarking(this.#site.own, slot)}; `;
   }
 
   async commit(): Promise<void> {
     if (this.#owesDeallocation) await this.#held.query(DEALLOCATE).catch(rethrow);
     if (this.#purpose === 'read') await this.#rollBack().catch(rethrow);
-    else if (!(await this.#held.end('commit').catch(rethrow)))
+    else if (!(await this.#held.end(`${this.#marking}commit`).catch(rethrow)))
       throw tableErrors.error('tables-unavailable', 'the transaction was rolled back');
-    if (this.#hasMarked) this.#site.onChanged?.();
+    if (this.#marking) this.#site.onChanged?.();
   }
 
   async end(): Promise<void> {
@@ -118,7 +124,12 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
 
   /** A pooler keeps the statements of one message on one connection of the server, also those after the rollback. */
   #rollBack(): Promise<unknown> {
-    return this.#held.end(this.#calls > 0 ? `rollback; ${DEALLOCATE}; ${clearLasting()}` : 'rollback');
+    const deallocation = this.#mayHavePrepared() ? DEALLOCATE : '';
+    return this.#held.end(this.#calls > 0 ? `rollback; ${deallocation}; ${clearLasting()}` : 'rollback');
+  }
+
+  #mayHavePrepared(): boolean {
+    return this.#hasNamedPrepare || this.#site.preparing.mayExist();
   }
 
   async #enter(tenant: string, rollback: StatementRollback | undefined): Promise<void> {
@@ -138,7 +149,7 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
       this.#rollback.toRelease(),
       RUN_DEFERRED,
       CLEAR_TRANSACTIONAL,
-      this.#owesDeallocation ? '' : DEALLOCATE,
+      this.#owesDeallocation || !this.#mayHavePrepared() ? '' : DEALLOCATE,
       clearLasting(),
       this.#held.settings,
       this.#deferral,

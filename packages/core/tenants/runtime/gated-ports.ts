@@ -1,5 +1,4 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { lengthOfTimers } from '@tradewind/event-store/timer-length.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
@@ -36,10 +35,7 @@ export function hideDeletedReads(log: Log, gate: Hiding): Log {
 /** Fails an append with a deleted tenant's events, and leaves such a tenant's effects out of any other. */
 export function refuseDeletedAppends(append: EventStore['append'], gate: TenantGate): EventStore['append'] {
   const appendLive: EventStore['append'] = async (writes, effects) => {
-    const hasEvents = writes.some(({ events }) => events.some((each) => gate.hides(each)));
-    // A route's write to tables may have neither an event nor a response that names its tenant.
-    const hasRows = writes.length === 0 && effects?.transaction !== undefined && gate.isDeleted(currentTenant());
-    if (hasEvents || hasRows || answersDeleted(effects ?? {}, gate))
+    if (writes.some(({ events }) => events.some((each) => gate.hides(each))) || answersDeleted(effects ?? {}, gate))
       throw new Problem('tenant-deleted', 'The tenant is deleted.');
     return append(writes, effects && withoutDeletedEffects(effects, gate));
   };
