@@ -117,7 +117,7 @@ test('OpenAPI has the input, the row and the CSV', () => {
   const { paths } = Object(generateOpenApi(inspect(bookshop().office), { title: 'books', version: '1' }));
   const { parameters, responses } = paths['/accounts'].get;
   expect(parameters[0]).toMatchObject({ name: 'least', required: false, schema: { type: 'integer', minimum: 0 } });
-  expect(Object.keys(responses[200].content)).toEqual(['application/json', 'text/csv']);
+  expect(Object.keys(responses[200].content)).toEqual(['application/json', 'text/csv', 'text/event-stream']);
   expect(responses[200].content['application/json'].schema.properties.items.items.required).toEqual([
     'readerId',
     'cents',

@@ -117,6 +117,15 @@ test('a query without `about` follows every write', async () => {
   expect(notes.answers).toHaveLength(2);
 });
 
+test('a query follows its projection', async () => {
+  const olga = operatorOf('shifts');
+  await waitUntil('the projection is built', async () => (await send(olga, 'GET /shifts/cy')).status === 200);
+  using shifts = await watch('shifts', '/shifts/cy');
+  await send(olga, 'POST /shifts', { body: { courierId: 'cy' }, headers: { 'idempotency-key': 'k1' } });
+  await shifts.until({ items: [{ id: 'cy' }] });
+  expect(shifts.answers).toHaveLength(2);
+});
+
 test("an export finds a person's rows, and an erasure removes them from the tables and from a stream", async () => {
   await move('erasures', 'fay', 5);
   await move('untouched', 'fay', 6);

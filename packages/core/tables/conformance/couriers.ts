@@ -1,9 +1,24 @@
-import { contract, get, id, query, Refusal, route, service, system, tables, z } from 'tradewind';
+import {
+  aggregate,
+  contract,
+  get,
+  id,
+  post,
+  projection,
+  query,
+  Refusal,
+  route,
+  service,
+  system,
+  tables,
+  z,
+} from 'tradewind';
 
 const courierTables = tables({
   migrations: {
     '001': `
       create table positions (tenant text, courier_id text, lat float8 not null, primary key (tenant, courier_id));
+      create table shifts (tenant text, courier_id text, primary key (tenant, courier_id));
       create table notes (tenant text, id serial, courier_id text not null, text text not null, primary key (tenant, id))`,
   },
   people: {
@@ -34,10 +49,28 @@ const notes = query('notes', {
   run: (db) => db.query('select text from notes order by id'),
 });
 
+const courier = z.object({ courierId: id });
+const fleet = contract('couriers', { commands: { Begin: courier }, events: { Begun: courier } });
+
+const shifts = projection('shifts', {
+  from: [fleet],
+  into: courierTables,
+  fills: ['shifts'],
+  on: { Begun: (db, { courierId }) => db.query('insert into shifts (courier_id) values ($1)', [courierId]) },
+});
+
+const shiftsOf = query('shifts-of', {
+  from: shifts,
+  input: courier,
+  about: 'courierId',
+  row: z.object({ id }),
+  run: (db, { courierId }) => db.query('select courier_id as id from shifts where courier_id = $1', [courierId]),
+});
+
 const note = z.object({ text: z.string() });
 
 export const couriersService = service(
-  contract('couriers', {}),
+  fleet,
   [
     route('PUT', '/position', {
       uses: [courierTables],
@@ -97,6 +130,9 @@ export const couriersService = service(
       read: async ({ params }, { use }) => ({ status: 200, body: (await use(position)(params)) ?? {} }),
     }),
     get('/notes', notes),
+    aggregate(fleet, 'courier', { id: 'courierId', initial: {}, decide: { Begin: fleet.Begun }, evolve: {} }),
+    post('/shifts', fleet.Begin),
+    get('/shifts/{courierId}', shiftsOf),
   ],
   { tenants: true },
 );

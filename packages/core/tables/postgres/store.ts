@@ -17,7 +17,6 @@ import { postgresContents } from './contents.ts';
 import { HeldConnection } from './held-connection.ts';
 import { prepareTables, type Destination } from './migrating/prepare.ts';
 import { TABLE_SETTINGS } from './migrating/session.ts';
-import { PreparingFunctions } from './preparing-functions.ts';
 import { postgresProgress } from './progress.ts';
 import { protectWritten } from './tenants/review.ts';
 import { ALL_TENANTS, TENANT } from './tenants/row-security.ts';
@@ -65,7 +64,6 @@ export async function openTables<Db>(
     schema,
     own,
     role,
-    preparing: new PreparingFunctions(reads),
     orms: new Orms(definition, schema),
     protect: place.tenants && ((connection) => protectWritten(connection, keeping)),
   };
@@ -74,7 +72,6 @@ export async function openTables<Db>(
     kind: 'database',
     inTurn: (work, deadline) => requests.run(work, { deadline }),
     async begin(purpose) {
-      site.preparing.count();
       const held = await HeldConnection.begin(
         transactions,
         reads,

@@ -7,7 +7,6 @@ import { StatementRollback } from './call/statement-rollback.ts';
 import { UserCall } from './call/user-call.ts';
 import { toMarking } from './change-marks.ts';
 import { CATALOG_WRITES, lastRowOf, toTablesError, type HeldConnection } from './held-connection.ts';
-import type { PreparingFunctions } from './preparing-functions.ts';
 import { RowWriteCounter } from './row-writes.ts';
 import {
   CLEAR_TRANSACTIONAL,
@@ -29,7 +28,6 @@ export interface Site<Db> {
   /** The role to change to, if the connection's own would pass row-level security. */
   role: string | undefined;
   orms: Orms<Db>;
-  preparing: PreparingFunctions;
   /** With tenants, protects the objects that a call has made, such as a partition. */
   protect: ((connection: Connection) => Promise<void>) | undefined;
 }
@@ -60,8 +58,6 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   #owesDeallocation = false;
   /** The statement that marks a change. It is sent with the commit, so no process can stand still while it holds the mark's lock. */
   #marking = '';
-  /** Whether a statement of any call has had the word `prepare`. */
-  #hasNamedPrepare = false;
   #counter: RowWriteCounter | undefined;
   #lastWrites: RowWrites = { inserted: 0, changed: 0 };
 
@@ -92,9 +88,7 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
       decidesConflicts: this.#purpose === 'step',
       afterSetting: () => this.#keepRole(),
     });
-    const result = await call.finish(this.#site.orms.lend(call, work)).finally(() => {
-      this.#hasNamedPrepare ||= call.hasNamedPrepare;
-    });
+    const result = await call.finish(this.#site.orms.lend(call, work));
     // A transaction that reads serves one request, and its rollback clears the session.
     if (this.#purpose !== 'read') await this.#leave(call).catch(rethrow);
     return result;
@@ -124,12 +118,7 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
 
   /** A pooler keeps the statements of one message on one connection of the server, also those after the rollback. */
   #rollBack(): Promise<unknown> {
-    const deallocation = this.#mayHavePrepared() ? DEALLOCATE : '';
-    return this.#held.end(this.#calls > 0 ? `rollback; ${deallocation}; ${clearLasting()}` : 'rollback');
-  }
-
-  #mayHavePrepared(): boolean {
-    return this.#hasNamedPrepare || this.#site.preparing.mayExist();
+    return this.#held.end(this.#calls > 0 ? `rollback; ${DEALLOCATE}; ${clearLasting()}` : 'rollback');
   }
 
   async #enter(tenant: string, rollback: StatementRollback | undefined): Promise<void> {
@@ -149,7 +138,7 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
       this.#rollback.toRelease(),
       RUN_DEFERRED,
       CLEAR_TRANSACTIONAL,
-      this.#owesDeallocation || !this.#mayHavePrepared() ? '' : DEALLOCATE,
+      this.#owesDeallocation ? '' : DEALLOCATE,
       clearLasting(),
       this.#held.settings,
       this.#deferral,
