@@ -1,8 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { aggregate, contract, get, id, personal, post, saga, service, z } from 'tradewind';
+import { DurableState } from '@tradewind/event-store/memory/durable.ts';
+import { recoverSystem } from '@tradewind/upkeep/recovery/system/recover.ts';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+import { aggregate, contract, get, id, personal, post, saga, service, system, z } from 'tradewind';
 import { given } from 'tradewind/testing';
 import { ending, expectLedgerToHold } from '../../../test/harness/endings.ts';
 import { SystemTestBed, type Replica } from '../../../test/harness/system-test-bed.ts';
+import { assembleSystem } from '../systems/system.ts';
 import { dinner, dinners, dinnersService } from './conformance/dinners.ts';
 
 const ORDER = { orderId: 'o1', customerId: 'ada', restaurantId: 'luigi', couriers: ['cy', 'di', 'ed'] };
@@ -99,6 +104,25 @@ describe('an order that a restaurant accepts and a courier takes', () => {
     const first = await accept('luigi', 'k1');
     bed.loseResponses('dinners');
     expect(await accept('luigi', 'k1')).toEqual(first);
+  });
+
+  test('keeps whom it asks, and until when, through the loss of its database', async () => {
+    await accept();
+    await bed.clock.sleep(20_000);
+    await replica.stop();
+    bed.memory.of('dinners').store = new DurableState();
+    const { clock, random } = bed;
+    const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
+    const ports = bed.memory.portsOf(dinnersService, runtime);
+    const whole = assembleSystem(system('town', { services: [dinnersService] }), [dinnersService]);
+    expect((await recoverSystem({ system: whole, runtime, portsOf: () => ports })).losses).toEqual([]);
+    await ports.tasks?.close();
+    replica = await bed.start(dinnersService);
+    expect(bed.happened('dinners').toSorted()).toEqual(['accepted', 'charged', 'offered']);
+    await bed.clock.sleep(12_000);
+    expect(await take('cy')).toMatchObject(NOT_ASKING);
+    expect((await take('di')).status).toBe(202);
+    await expectLedgerToHold(bed, dinnersService);
   });
 
   test('can be cancelled by its customer until it is accepted', async () => {
