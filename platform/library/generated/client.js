@@ -28,15 +28,15 @@ var RequestFailed = class extends Error {
   }
 };
 
+// packages/core/http/prefer-wait.ts
+var MAX_WAIT_SECONDS = 30;
+
 // packages/core/http/write-token.ts
 var MAX_AWAITED_WRITES = 20;
 var TOKEN = "([a-z0-9-]{1,30})\\.([0-9]{1,9})\\.([A-Za-z0-9_-]{1,1400})";
 var ONE_TOKEN = new RegExp(`^${TOKEN}$`);
 var AFTER_PATTERN = `^${TOKEN}(,${TOKEN}){0,${MAX_AWAITED_WRITES - 1}}$`;
 var AFTER_HEADER = "tradewind-after";
-
-// packages/core/http/prefer-wait.ts
-var MAX_WAIT_SECONDS = 30;
 
 // packages/chassis/backoff.ts
 function backoffMs(doublings, firstMs, maxMs = Infinity) {
@@ -434,6 +434,14 @@ function createClient(options) {
     };
     return { request: { method: "GET", path, query, headers: {}, signal }, markShown: () => awaited?.markShown() };
   };
+  const watchDeclared = (route, fields = {}, { signal } = {}) => watch(connection, () => prepare(route, fields, signal), signal);
+  const watchOwn = (route, { params = {}, query = {}, headers = {} } = {}, { signal } = {}) => {
+    const prepareOwn = () => {
+      const read = prepare(route, params, signal, query);
+      return { ...read, request: { ...read.request, headers } };
+    };
+    return watch(connection, prepareOwn, signal);
+  };
   return {
     async get(route, fields = {}, { signal } = {}) {
       const { request, markShown } = prepare(route, fields, signal);
@@ -441,7 +449,7 @@ function createClient(options) {
       markShown();
       return answer;
     },
-    watch: (route, fields = {}, { signal } = {}) => watch(connection, () => prepare(route, fields, signal), signal),
+    watch: (...given) => given[0] === "GET" ? watchOwn(...given.slice(1)) : watchDeclared(...given),
     async post(route, fields = {}, { key = newKey(), signal, waitSeconds } = {}) {
       const { path, rest } = fillPath(route, fields);
       const headers = { "content-type": "application/json", "idempotency-key": key };
@@ -451,7 +459,7 @@ function createClient(options) {
       writes.add(written.after, tenant(), Date.now());
       return written;
     },
-    async request(method, route, fields = {}, { key = newKey(), signal } = {}) {
+    async request(method, route, fields = {}, { key = newKey(), signal, waitSeconds = 0 } = {}) {
       const { params = {}, query: inQuery = {}, body, headers: own } = fields;
       const { request: read, markShown } = prepare(route, params, signal, inQuery);
       const { query, tenant } = inOneSession(key, inQuery);
@@ -461,7 +469,12 @@ function createClient(options) {
         ...body !== void 0 && { "content-type": "application/json" }
       };
       const request = method === "GET" ? { ...read, headers: { ...own } } : { ...read, method, query, headers, body: JSON.stringify(body) };
-      const answer = await call(connection, request, 0, readWhole);
+      const answer = await call(
+        connection,
+        request,
+        Math.min(Math.ceil(waitSeconds), MAX_WAIT_SECONDS),
+        readWhole
+      );
       const after = answer.headers.get(AFTER_HEADER);
       if (after) writes.add(after, tenant(), Date.now());
       markShown();

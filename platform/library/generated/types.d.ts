@@ -2032,6 +2032,16 @@ declare module 'tradewind/internal/core/http/runtime/live/change-source.ts' {
     /** Returns the names, as `dependOn` gets them, of what these records have changed; undefined if that is not known. */
     namesIn(records: LogRecord[], head: Head): Promise<string[] | undefined>;
   }
+  /** Data whose changes are not in the log, and that keeps track of them itself. */
+  export interface TrackedSource {
+    name: string;
+    /** Returns the names of what has changed since a cursor, which is safe in a URL. `names` is undefined if that is not known. */
+    namesSince(cursor: string | undefined): Promise<{
+      cursor: string;
+      names: string[] | undefined;
+      channels: string[];
+    }>;
+  }
 }
 
 declare module 'tradewind/internal/core/http/served.ts' {
@@ -2380,7 +2390,7 @@ declare module 'tradewind/internal/core/parts/part.ts' {
   import type { Handling } from 'tradewind/internal/core/commands/handling.ts';
   import type { ServiceBacklogs } from 'tradewind/internal/core/commands/runtime/backlog/backlogs.ts';
   import type { SharedCommits } from 'tradewind/internal/core/commands/runtime/shared-commits/shared-commits.ts';
-  import type { ChangeSource } from 'tradewind/internal/core/http/runtime/live/change-source.ts';
+  import type { ChangeSource, TrackedSource } from 'tradewind/internal/core/http/runtime/live/change-source.ts';
   import type { Served } from 'tradewind/internal/core/http/served.ts';
   import type { Personal } from 'tradewind/internal/core/privacy/personal-data.ts';
   import type { Folds } from 'tradewind/internal/core/retention/expires-with.ts';
@@ -2520,7 +2530,7 @@ declare module 'tradewind/internal/core/parts/part.ts' {
     /** For a consumer that stores its log offsets with its own data: lets `tradewind recover` read and reset them. */
     positions?: StoredPositions;
     /** Tells what has changed in the part's data, for routes that are served as event streams. */
-    changes?: ChangeSource;
+    changes?: ChangeSource | TrackedSource;
     /** For a saga: names the saga that has this stream, if it has not ended. An erasure asks that. */
     findOpenSaga?: (stream: string) => Promise<string | undefined>;
     /** What the part does when databases are brought up to date from the log. */
@@ -3312,6 +3322,7 @@ declare module 'tradewind/internal/core/routes/own-route-types.ts' {
   import type { z } from 'zod';
   import type { RouteOptions, RouteSpec, RuleCaller } from 'tradewind/internal/core/http/spec.ts';
   import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { TablesWrite } from 'tradewind/internal/core/tables/write.ts';
   export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** What a route can name in `uses`: any part, or a query. */
   export type Usable = Part | {
@@ -3483,12 +3494,18 @@ declare module 'tradewind/internal/core/routes/own-route-types.ts' {
     /** The token that a view takes as `after`. */
     after: string;
   }
+  /** Names a write to a saga. It has the outcome only if the request has waited for that. */
+  export interface SagaWritten extends Written {
+    outcome?: 'confirmed' | 'cancelled';
+    reason?: string;
+    detail?: string;
+  }
   /** What `answer` gets for a write. */
-  export type ResultOf<Used, Write> = Write extends PartWrite<infer Result> ? Result : Write extends {
+  export type ResultOf<Used, Write> = Write extends PartWrite<infer Result> | TablesWrite<infer Result> ? Result : Write extends {
     type: infer Command;
   } ? Used extends Deciding<infer C, infer State, infer Decides> ? Command extends Decides ? Written & Found<State> & {
     events: EventIn<C>[];
-  } : never : never : Write extends object ? Written : undefined;
+  } : never : never : Write extends object ? SagaWritten : undefined;
   export interface OwnRouteOptions extends Omit<RouteOptions, 'shared'> {
     /** With `owner`: the parts of `uses` that have no owner. Without it, `true` says that its callers share all that the route reaches. */
     shared?: boolean | readonly Usable[];
@@ -3514,7 +3531,7 @@ declare module 'tradewind/internal/core/routes/own-route-types.ts' {
     answers: Given;
     /** Looks up what it needs, and returns the one write of the request, or nothing. It must have no effect itself. */
     write?(request: Request, context: Lookups<Used>): Write | Promise<Write>;
-    /** Makes the answer to a write. It must be pure: it runs before the commit, and may run again for a repeated request. */
+    /** Makes the answer to a write. It must be pure: it runs before the commit, and may run again for a repeated request, or with a saga's outcome. */
     answer?(written: ResultOf<Used, Write>, request: Request, context: Pick<Lookups<Extract<Used, {
       kind: 'settings';
     }>>, 'use' | 'logger'>): Answered;
@@ -3544,6 +3561,7 @@ declare module 'tradewind/internal/core/routes/own-route.ts' {
   import { z } from 'zod';
   import type { OwnOffering } from 'tradewind/internal/core/http/endpoint.ts';
   import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { TablesWrite } from 'tradewind/internal/core/tables/write.ts';
   import type { Answers, Method, OwnRequest, OwnRoute, OwnRouteDefinition, ParamsIn, PartWrite, Reply, Usable, WriteTo } from 'tradewind/internal/core/routes/own-route-types.ts';
   type Empty = z.ZodObject<Record<never, never>>;
   type PathParams<Path, Given> = Record<Exclude<ParamsIn<Path>, keyof Given>, string> & Given;
@@ -3556,7 +3574,7 @@ declare module 'tradewind/internal/core/routes/own-route.ts' {
    * Declares a route of any method and shape, on the parts in `uses`.
    * @throws CodedError `declaration-invalid`
    */
-  export function route<Verb extends Method, Path extends string, Given extends Answers, const Uses extends readonly Usable[] = [], Params extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Query extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Body extends import('tradewind/internal/schema.ts').Schema = z.ZodUndefined, Write extends WriteTo<Uses[number]> | PartWrite | undefined = WriteTo<Uses[number]> | undefined, const Answered extends Reply<Given> = Reply<Given>, const Read extends Reply<Given> | (Verb extends 'GET' ? never : void) = Reply<Given>>(method: Verb, path: Path, definition: {
+  export function route<Verb extends Method, Path extends string, Given extends Answers, const Uses extends readonly Usable[] = [], Params extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Query extends import('tradewind/internal/schema.ts').ObjectSchema = Empty, Body extends import('tradewind/internal/schema.ts').Schema = z.ZodUndefined, Write extends WriteTo<Uses[number]> | PartWrite | TablesWrite | undefined = WriteTo<Uses[number]> | undefined, const Answered extends Reply<Given> = Reply<Given>, const Read extends Reply<Given> | (Verb extends 'GET' ? never : void) = Reply<Given>>(method: Verb, path: Path, definition: {
     /** The aggregates, sagas, views, queries, questions and other parts that the route reads or writes. */
     uses?: Uses;
     /** The schemas of those parameters of the path that are not just any text. */
@@ -5963,8 +5981,10 @@ declare module 'tradewind/internal/core/systems/workload.ts' {
 
 declare module 'tradewind/internal/core/tables/definition.ts' {
   import type pg from 'pg';
+  import type { z } from 'zod';
   import type { Port } from 'tradewind/internal/core/parts/part.ts';
   import type { Transactional } from 'tradewind/internal/core/workers/transactional.ts';
+  import type { TablesWrite, TablesWriteOptions, TablesWritten } from 'tradewind/internal/core/tables/write.ts';
   export interface TablesDefinition<Db = unknown, StandIn = unknown> {
     /** A folder of `.sql` files, or their texts by name. Each runs once, in the order of the names. */
     migrations?: URL | Readonly<Record<string, string>>;
@@ -5983,14 +6003,28 @@ declare module 'tradewind/internal/core/tables/definition.ts' {
      * Default: true.
      */
     strict?: boolean;
+    /**
+     * How the rows that routes write take part in `tradewind personal-data export` and `erase`; `none` if they are about
+     * nobody. Tables that a route writes must say it.
+     */
+    people?: 'none' | TablesPeople<NoInfer<Db>>;
     /** Makes the plain data that stands in for one tenant's tables in a simulation. Default: `{}`. */
     simulate?(): StandIn;
+  }
+  /** Each function runs in a transaction of the person's tenant. */
+  export interface TablesPeople<Db> {
+    /** Returns the person's rows. */
+    export(db: Db, id: string): unknown;
+    /** Deletes or blanks the person's rows. It may be called again, and for a person without rows. */
+    erase(db: Db, id: string): unknown;
   }
   /** A service's own tables. In the checks of a workload, `use(it).standIn(tenant)` gives what the steps have committed. */
   export interface Tables<Db = unknown, StandIn = unknown> extends Port<{
     standIn(tenant?: string): StandIn;
   }>, Pick<Transactional<Db, StandIn>, 'begin'> {
     readonly definition: TablesDefinition<Db, StandIn>;
+    /** Makes the value that the `write` of a route returns to change these tables. */
+    write<Row extends import('tradewind/internal/schema.ts').ObjectSchema = never, About extends string | undefined = undefined>(options: TablesWriteOptions<Db, StandIn, Row, About>): TablesWrite<TablesWritten<z.output<Row>, About>>;
   }
 }
 
@@ -6124,6 +6158,11 @@ declare module 'tradewind/internal/core/tables/query/definition.ts' {
     row: Row;
     /** With `true`, the answer is one row, or 404. Default: it is a page of rows. */
     single?: Single;
+    /**
+     * The field of `input` with the id that the rows are about. A stream of the query is then not read again after a route's
+     * write that is about another id. Default: it is read again after each write.
+     */
+    about?: NoInfer<keyof z.output<Input> & string>;
     /** Reads the rows, in a read-only transaction of the request's tenant. A list needs an order in which no rows tie. */
     run(db: NoInfer<Db>, input: NoInfer<z.output<Input>>, context: QueryContext): NoInfer<PromiseLike<Single extends true ? Rows<Row> | Found<Row> | null | undefined : Rows<Row>>>;
   }
@@ -6136,6 +6175,7 @@ declare module 'tradewind/internal/core/tables/query/definition.ts' {
     readonly input: z.ZodObject;
     readonly row: z.ZodObject;
     readonly single: Single;
+    readonly about: string | undefined;
     run(db: unknown, input: unknown, context: QueryContext): PromiseLike<unknown>;
     /** A phantom field that is never set. The typed client reads the types from it. */
     readonly types?: {
@@ -6169,10 +6209,38 @@ declare module 'tradewind/internal/core/tables/tables.ts' {
   import type pg from 'pg';
   import { type Tables, type TablesDefinition } from 'tradewind/internal/core/tables/definition.ts';
   /**
-   * Declares a service's own tables, which projections and workers write, and which queries read.
+   * Declares a service's own tables, which projections, workers and routes write, and which queries read.
    * @throws CodedError `declaration-invalid`
    */
   export function tables<Db = Pick<pg.Pool, 'query'>, StandIn = Record<string, unknown>>(definition: TablesDefinition<Db, StandIn>): Tables<Db, StandIn>;
+}
+
+declare module 'tradewind/internal/core/tables/write.ts' {
+  import type { z } from 'zod';
+  import type { Tables } from 'tradewind/internal/core/tables/definition.ts';
+  export interface TablesWriteOptions<Db = unknown, StandIn = unknown, Row = z.ZodObject, About = string | undefined> {
+    /** The id of what is changed. Of the queries with `about`, only those for this id are then read again for their streams. */
+    about?: About;
+    /** The schema of the rows that `run` returns, if `answer` needs them. They are stored unencrypted with a request's key. */
+    row?: Row;
+    /** Sends the statements, in a transaction of the request's tenant. Under `owner`, it must return the rows that it has written. */
+    run(db: Db): unknown;
+    /** Changes the data that stands in for the tables in a simulation, and returns the rows. Default: no row is written. */
+    simulate?(db: StandIn): readonly object[] | undefined;
+  }
+  /** What the `answer` of a route gets for a write to tables. */
+  export interface TablesWritten<Row = unknown, About = string | undefined> {
+    about: About;
+    /** Empty without the option `row`. */
+    rows: Row[];
+  }
+  /** What the `write` of a route returns to change its service's tables. */
+  export interface TablesWrite<Result = unknown> extends TablesWriteOptions {
+    readonly kind: 'tables-write';
+    readonly tables: Tables;
+    /** A phantom field that is never set. */
+    readonly result?: Result;
+  }
 }
 
 declare module 'tradewind/internal/core/tenants/closures.ts' {
@@ -6793,11 +6861,13 @@ declare module 'tradewind/internal/core/workers/retries.ts' {
 declare module 'tradewind/internal/core/workers/transactional.ts' {
   import type { CallerTransaction } from 'tradewind/event-store/port.ts';
   import type { Part, PartContext } from 'tradewind/internal/core/parts/part.ts';
-  /** A worker's code for one command, in its real and in its simulated form. */
+  /** The code of a worker for one command, or of a route for one request, in its real and in its simulated form. */
   export interface StepWork<Db, StandIn, Result> {
     tenant: string | undefined;
     /** Rolls the transaction back when it aborts. */
-    signal: AbortSignal;
+    signal?: AbortSignal;
+    /** The id of what is changed, for the streams of queries. Default: anything may have changed. */
+    about?: string | undefined;
     run(db: Db): Result | Promise<Result>;
     simulate(standIn: StandIn): Result;
   }
@@ -8395,7 +8465,7 @@ declare module 'tradewind/internal/platform/client/progress.ts' {
 
 declare module 'tradewind/internal/platform/client/typed/client.ts' {
   import type { Method } from 'tradewind/internal/core/routes/own-route-types.ts';
-  import type { GetOf, OwnOf, OwnPathOf, PathOf, PostOf } from 'tradewind/internal/platform/client/typed/routes.ts';
+  import type { GetOf, OwnOf, OwnPathOf, PathOf, PostOf, Waiting } from 'tradewind/internal/platform/client/typed/routes.ts';
   import { type Fields } from 'tradewind/internal/platform/client/typed/target.ts';
   import { type ClientOptions } from 'tradewind/internal/platform/client/typed/transport.ts';
   export interface CallOptions {
@@ -8410,7 +8480,7 @@ declare module 'tradewind/internal/platform/client/typed/client.ts' {
   type Arguments<Given, Options> = object extends Given ? [fields?: Given, options?: Options] : [fields: Given, options?: Options];
   type GetArguments<Services, Path> = Path extends string ? Arguments<GetOf<Services, Path>['fields'], CallOptions> : never;
   type PostArguments<Services, Path> = Path extends string ? Arguments<PostOf<Services, Path>['fields'], WriteOptions & PostOf<Services, Path>['options']> : never;
-  type OwnArguments<Services, Verb extends Method, Path> = Path extends string ? Arguments<OwnOf<Services, Verb, Path>['fields'] & Pick<OwnFields, 'headers'>, WriteOptions> : never;
+  type OwnArguments<Services, Verb extends Method, Path> = Path extends string ? Arguments<OwnOf<Services, Verb, Path>['fields'] & Pick<OwnFields, 'headers'>, WriteOptions & Waiting> : never;
   interface OwnFields {
     params?: Fields;
     query?: Fields;
@@ -8427,6 +8497,10 @@ declare module 'tradewind/internal/platform/client/typed/client.ts' {
     get<Path extends PathOf<Services, 'GET'>>(path: Path, ...rest: GetArguments<Services, Path>): Promise<GetOf<Services, Path>['answer']>;
     /** Gives the answer of a route at once, and again whenever it has changed. States may be skipped. */
     watch<Path extends PathOf<Services, 'GET'>>(path: Path, ...rest: GetArguments<Services, Path>): AsyncGenerator<GetOf<Services, Path>['answer'], void>;
+    /** Works the same for a `GET` of `route(…)`, and gives the body of each answer. */
+    watch<Path extends OwnPathOf<Services, 'GET'>>(method: 'GET', path: Path, ...rest: OwnArguments<Services, 'GET', Path>): AsyncGenerator<Extract<OwnOf<Services, 'GET', Path>['answer'], {
+      status: 200;
+    }>['body'], void>;
     /** Sends a write, with one effect however often it has to be tried. */
     post<Path extends PathOf<Services, 'POST'>>(path: Path, ...rest: PostArguments<Services, Path>): Promise<PostOf<Services, Path>['answer']>;
     /** Calls a route that `route(…)` declares. A write has one effect, and a read shows what this client has written. */
