@@ -1,7 +1,7 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { personalFieldsOf } from '@tradewind/messages/personal.ts';
 import type { z } from 'zod';
-import type { Tables } from './definition.ts';
+import type { Part } from '../parts/part.ts';
 
 export interface TablesWriteOptions<Db = unknown, StandIn = unknown, Row = z.ZodObject, About = string | undefined> {
   /** The id of what is changed. Of the queries with `about`, only those for this id are then read again for their streams. */
@@ -24,13 +24,13 @@ export interface TablesWritten<Row = unknown, About = string | undefined> {
 /** What the `write` of a route returns to change its service's tables. */
 export interface TablesWrite<Result = unknown> extends TablesWriteOptions {
   readonly kind: 'tables-write';
-  readonly tables: Tables;
+  readonly tables: Part;
   /** A phantom field that is never set. */
   readonly result?: Result;
 }
 
 /** @throws TypeError for options that would not do what they seem to */
-export function toTablesWrite(tables: Tables, options: TablesWriteOptions): TablesWrite {
+export function toTablesWrite(tables: Part, options: TablesWriteOptions): TablesWrite {
   const unknown = Object.keys(options).find((name) => !['about', 'row', 'run', 'simulate'].includes(name));
   if (unknown) throw new TypeError(`a write to tables has the option ${unknown}: there are about, row, run, simulate`);
   if (typeof options.run !== 'function') throw new TypeError('a write to tables needs the function run');

@@ -5,7 +5,7 @@ import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import type { Owner } from '../../commands/engine-events.ts';
 import { ownerBy } from '../../http/write-request.ts';
 import type { PartContext } from '../../parts/part.ts';
-import { storeOf } from '../../tables/definition.ts';
+import { isTables, storeOf } from '../../tables/definition.ts';
 import { rowsIn } from '../../tables/orm-statements.ts';
 import { parseRow } from '../../tables/query/rows.ts';
 import type { TablesWrite, TablesWritten } from '../../tables/write.ts';
@@ -24,10 +24,11 @@ export async function commitToTables(
   { write, request }: { write: TablesWrite; request: RouteRequest },
   respond: (result: TablesWritten) => StoredResponse | undefined,
 ): Promise<void> {
-  const { tables, about } = write;
+  const { about } = write;
+  const tables = own.uses.filter(isTables).find((each) => each === write.tables);
   const { caller } = request;
   const subject = `the write of ${own.method} ${own.path}`;
-  if (!own.uses.includes(tables)) throw new TypeError(`${subject} needs its tables in "uses"`);
+  if (!tables) throw new TypeError(`${subject} needs its tables in "uses"`);
   if (request.checkVersion) refuseCondition(request.headers);
   if (context.personal && tables.definition.people !== 'none') await checkNotErased(context.personal, request, about);
   const owner = ownerBy(caller, { owner: ownerOf(own, tables) });
