@@ -96,6 +96,8 @@ export class TimeoutWatch {
   }
 
   #hasAnswerInTime({ service, definition, id }: Timeout, { step, commandId, dueAt = -Infinity }: AwaitedStep): boolean {
+    // Only the saga's state of that time could tell whether an event has matched.
+    if (definition.steps.get(step)?.traits?.includes('match')) return false;
     const { durable } = this.#simulation;
     const own = durable.of(service).store.events;
     const published = listPublished(durable, definition);
