@@ -1,4 +1,4 @@
-import { createPrivateKey, randomUUID } from 'node:crypto';
+import { createHmac, createPrivateKey, randomUUID } from 'node:crypto';
 import { chmod, link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { tenantField } from '@tradewind/messages/tenant.ts';
@@ -25,6 +25,11 @@ export interface IssuerIdentity {
 export interface LocalIssuerOptions extends IssuerIdentity {
   /** The folder that holds the key pair. Only its owner can read it. */
   folder: string;
+  /**
+   * Lets the issuer sign with a key that derives from the folder's key and this secret, so that its tokens end when the secret
+   * changes. The folder's own keys are published too.
+   */
+  boundTo?: string | undefined;
 }
 
 /** Whom a token is for. `actor` names the person when several people share one operator account. */
@@ -47,6 +52,9 @@ export interface LocalIssuer {
 
 const ALGORITHM = 'EdDSA';
 
+/** The bytes that come before the seed of an Ed25519 key in PKCS #8 (RFC 8410). */
+const PKCS8_OF_ED25519 = Buffer.from('302e020100300506032b657004220420', 'hex');
+
 const PEM_BLOCK = /-----BEGIN [^]*?-----END [^-]*-----/g;
 
 /**
@@ -54,10 +62,19 @@ const PEM_BLOCK = /-----BEGIN [^]*?-----END [^-]*-----/g;
  * start at once. Tokens of the key in `issuer-key.previous.json` stay valid.
  * @throws CodedError `issuer-key-unreadable`
  */
-export async function openLocalIssuer({ folder, ...identity }: LocalIssuerOptions): Promise<LocalIssuer> {
+export async function openLocalIssuer({ folder, boundTo, ...identity }: LocalIssuerOptions): Promise<LocalIssuer> {
   const file = join(folder, 'issuer-key.json');
   const previous = await readKey(join(folder, 'issuer-key.previous.json'));
-  return createIssuer((await readKey(file)) ?? (await createKey(folder, file)), previous ? [previous] : [], identity);
+  const own = (await readKey(file)) ?? (await createKey(folder, file));
+  const others = previous ? [previous] : [];
+  if (boundTo === undefined) return createIssuer(own, others, identity);
+  return createIssuer(deriveKey(own, boundTo), [own, ...others], identity);
+}
+
+function deriveKey({ d = '' }: JWK, secret: string): JWK {
+  const seed = createHmac('sha256', Buffer.from(d, 'base64url')).update(`bound to ${secret}`).digest();
+  const key = createPrivateKey({ key: Buffer.concat([PKCS8_OF_ED25519, seed]), format: 'der', type: 'pkcs8' });
+  return key.export({ format: 'jwk' }) as JWK;
 }
 
 /**

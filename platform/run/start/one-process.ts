@@ -61,6 +61,8 @@ export interface OneProcessOptions {
   replaceProcess?: ReplaceProcess | undefined;
   /** The console without pages of the user's, if it is bundled already. */
   plainConsole?: Bundle | undefined;
+  /** The store of the console's traces, if it outlasts these services. */
+  traces?: TraceStore;
   /** Called with a line for each error of the user's code, parked record and failed compensation. */
   sayFault?: ((line: string) => void) | undefined;
 }
@@ -69,7 +71,7 @@ export interface OneProcessOptions {
 export function startInOneProcess(options: OneProcessOptions): Promise<RunningServices> {
   return openStoppable(async (cleanup) => {
     let { sayFault } = options;
-    const traces = new TraceStore();
+    const { traces = new TraceStore() } = options;
     const observers = [traceLogLines({ collect: (span) => traces.add(span), clock, locate })];
     if (sayFault) observers.push(createFaultLines((line) => sayFault?.(line), clock));
     const observe = (entry: LogEntry) => observers.forEach((each) => each(entry));
@@ -93,7 +95,9 @@ async function start(
   const personalKeys = localKeysUrl(folder, given);
   const env = { ...given, PERSONAL_KEYS_URL: personalKeys };
   const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
-  const own = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, declared: system, clock });
+  const consoleSecret = openConsoleSecret(folder, given);
+  const ofConsole = await openLocalIssuer({ folder, boundTo: consoleSecret, ...tokenIdentity, clock });
+  const own = createJoseTokenVerifier({ keys: { jwks: ofConsole.jwks }, ...tokenIdentity, declared: system, clock });
   const provider =
     given['TOKENS_ISSUER'] &&
     createTokenVerifier(readConfig(z.object(identityConfig), given), { clock, logger }, system);
@@ -115,10 +119,9 @@ async function start(
   const reach = { topology: 'embedded', databases, personalKeys, acknowledgementsFile } as const;
   const servers = serversOfAssembly(system, reach, () => assembly);
   const checkLedger = recordVerdicts(servers.checkLedger, metrics);
-  const token = (actor?: string) => issuer.issue({ operator: 'console', actor });
+  const token = (actor?: string) => ofConsole.issue({ operator: 'console', actor });
   const asConsole = async () => ({ origin, token: await token() });
   const status = () => servers.status(asConsole);
-  const consoleSecret = openConsoleSecret(folder, given);
   const sources = {
     ...consoleSourcesOf({ ...servers, checkLedger }, asConsole),
     token,

@@ -39,6 +39,8 @@ const ANSWER_MS = 50;
 const MANIFEST = 'manifest.json';
 
 export interface FleetOptions {
+  /** The store of the console's traces, if it outlasts these services. */
+  traces?: TraceStore;
   system: LoadedSystem;
   servers: ServerConnections;
   /** How this process, the console and the ledger connect to the servers. */
@@ -83,6 +85,8 @@ async function startProcesses(options: FleetOptions): Promise<Fleet> {
   const personalKeys = localKeysUrl(folder, options.env);
   return openStoppable(async (cleanup): Promise<Omit<Fleet, 'stop'>> => {
     const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
+    const consoleSecret = openConsoleSecret(folder, options.env);
+    const ofConsole = await openLocalIssuer({ folder, boundTo: consoleSecret, ...tokenIdentity, clock });
     const acknowledgementsFile = path.join(folder, ACKNOWLEDGEMENTS_FILE);
     const servers = cleanup.use(connectServers(system, { ...reach, personalKeys, acknowledgementsFile }));
     await servers.connect();
@@ -90,14 +94,14 @@ async function startProcesses(options: FleetOptions): Promise<Fleet> {
     const checkLedger = recordVerdicts(servers.checkLedger, metrics);
     const own = await serveAdmin({ unreadyReasons: () => Promise.resolve([]) }, metrics, { port: 0, clock });
     cleanup.defer(() => own.stop());
-    const operator = (actor?: string) => issuer.issue({ operator: 'console', actor });
+    const operator = (actor?: string) => ofConsole.issue({ operator: 'console', actor });
     let origin = '';
     const asConsole = async () => ({ origin, token: await operator() });
     let services: ServiceProcess[] = [];
     const status = () => servers.status(asConsole);
     const replicas = () => readReplicas(system, services);
     const files = await bundle(system.console);
-    const traces = new TraceStore();
+    const { traces = new TraceStore() } = options;
     const sources: ConsoleSources = {
       ...consoleSourcesOf({ ...servers, checkLedger }, asConsole),
       replicas,
@@ -106,7 +110,6 @@ async function startProcesses(options: FleetOptions): Promise<Fleet> {
       operator: operatorName(process.env),
       traces,
     };
-    const consoleSecret = openConsoleSecret(folder, options.env);
     const console = await listen(notFoundHandler, {
       port: 0,
       clock,
@@ -114,7 +117,7 @@ async function startProcesses(options: FleetOptions): Promise<Fleet> {
     });
     cleanup.defer(() => console.stop());
     const jwksFile = path.join(folder, 'jwks.json');
-    writeFileSync(jwksFile, JSON.stringify(issuer.jwks));
+    writeFileSync(jwksFile, JSON.stringify(ofConsole.jwks));
     writeFileSync(path.join(folder, MANIFEST), JSON.stringify(manifest));
     services = await createProcesses(options, { jwksFile, console: console.url }, traces);
     cleanup.defer(() => stopAll(services));
