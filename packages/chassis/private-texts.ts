@@ -54,17 +54,36 @@ export function hideTexts(text: string, given: unknown): string {
  */
 export function withoutTexts(error: unknown, given: unknown, causes = MAX_CAUSES): unknown {
   if (!isErrorLike(error)) return hideTexts(errorMessage(error), given);
-  const { message, stack, cause } = error;
+  const { name, message, stack, cause } = error;
   const hidden = hideTexts(message, given);
   const hide = (each: unknown) => (causes > 0 ? withoutTexts(each, given, causes - 1) : HIDDEN);
   return Object.create(Object.getPrototypeOf(error) as object, {
     ...Object.getOwnPropertyDescriptors(error),
+    // The getters of a `DOMException` refuse a copy.
+    ...(isDomException(error) && {
+      name: { value: name, configurable: true },
+      code: { value: error.code, configurable: true },
+    }),
     message: { value: hidden, configurable: true, writable: true },
     stack: { value: stack?.replace(message, () => hidden), configurable: true, writable: true },
     ...(cause !== undefined && { cause: { value: hide(cause), configurable: true } }),
     ...('errors' in error &&
       Array.isArray(error.errors) && { errors: { value: error.errors.map(hide), configurable: true } }),
   }) as Error;
+}
+
+function isDomException(error: Error): error is DOMException {
+  return Object.prototype.toString.call(error) === '[object DOMException]';
+}
+
+/** Redacts the causes of an error in place, since a library's error may quote what the user's own message leaves out. */
+export function hideInCauses(error: unknown, given: unknown): void {
+  if (isErrorLike(error) && error.cause !== undefined)
+    Reflect.defineProperty(error, 'cause', {
+      value: withoutTexts(error.cause, given),
+      configurable: true,
+      writable: true,
+    });
 }
 
 /** Collects all strings in a value, also as JSON and as a URL write them, since a message may quote those. */

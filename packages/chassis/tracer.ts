@@ -38,6 +38,8 @@ export interface Tracer {
   mayRecord(parent: string | undefined): boolean;
   /** Keeps a span that was not sampled, and that has turned out to be of a failure. Only the console gets it. */
   keepFailed?(name: string, span: SpanStart & SpanEnd & { startedAt: number }): void;
+  /** Whether this tracer has lately recorded a span of a trace. A line of the log has only the trace's id, and not its flags. */
+  hasRecorded?(traceId: string): boolean;
   /** Runs the user's code, so that the spans which that code makes are children of `parent`. */
   within?<Result>(parent: string | undefined, work: () => Result): Result;
 }

@@ -16,10 +16,11 @@ import { readServiceReport } from '@tradewind/chassis/service-report.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { timeForCalls } from '@tradewind/chassis/stop-budget.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { systemLogger, type LogEntry } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { runUntilSignal } from '@tradewind/chassis/system/run.ts';
 import type { ReplaceProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
+import { noTracer } from '@tradewind/chassis/tracer.ts';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
 import { SharedPort } from './active-passive/shared-port.ts';
@@ -32,6 +33,7 @@ import { limitLoad, type LimitedHandler } from './load-limit.ts';
 import { ServiceResources } from './resources.ts';
 import { createRetryWindow, type StartupRetryWindow } from './startup-retry.ts';
 import { traceLogLines } from './tracing/failures.ts';
+import { exportLogLine } from './tracing/log-spans.ts';
 import { openTracer, type TracerOptions } from './tracing/open-tracer.ts';
 
 const READY_FOR_MS = 1_000;
@@ -72,7 +74,10 @@ export async function runService<Config extends Schema, M extends RunnableServic
     const config = readConfig(definition.config, env);
     const settings = readConfig(z.object(processConfig), env);
     process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
-    const observe = options.collect && traceLogLines({ collect: options.collect, clock, locate });
+    let exporting = noTracer;
+    const observe = options.collect
+      ? traceLogLines({ collect: options.collect, clock, locate })
+      : (entry: LogEntry) => exportLogLine(exporting, entry);
     const logger = systemLogger({ service: definition.name, level: settings.LOG_LEVEL, observe });
     const metrics = new Registry();
     collectDefaultMetrics({ register: metrics, eventLoopMonitoringPrecision: settings.EVENT_LOOP_SAMPLE_MS });
@@ -85,6 +90,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
       locate,
       ...options,
     });
+    exporting = tracer;
     const runtime = { clock, random, logger, metrics, tracer };
     const { promise: stopRequested, resolve: requestStop } = Promise.withResolvers<void>();
     let whyReplaced: string | undefined;

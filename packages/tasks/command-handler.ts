@@ -2,7 +2,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError, messageErrors } from '@tradewind/messages/errors.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
-import { withoutTexts } from '@tradewind/chassis/private-texts.ts';
+import { hideInCauses, withoutTexts } from '@tradewind/chassis/private-texts.ts';
 import { continueUnder, startMessageSpan } from '@tradewind/chassis/message-spans.ts';
 import { noTracer, type Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Delivery, DeliveryOutcome } from './port.ts';
@@ -42,6 +42,7 @@ export function commandHandler<Command>(
       span.end();
       return { type: 'done' };
     } catch (thrown) {
+      if (!(thrown instanceof OutcomeError)) hideInCauses(thrown, envelope.data);
       const outcome = outcomeOfError(thrown);
       if (thrown instanceof OutcomeError && !('cause' in thrown)) return (span.end(), outcome);
       const error = thrown instanceof OutcomeError ? thrown.cause : thrown;

@@ -1,5 +1,5 @@
 import type { Random } from '@tradewind/chassis/random.ts';
-import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { errorWithCauses } from '@tradewind/chassis/error-causes.ts';
 import type { Delivery, DeliveryOutcome, RetryPolicy } from './port.ts';
 import { retryDelay } from './routing.ts';
 
@@ -60,7 +60,7 @@ export function decideSettlement(
 
 /** Returns the outcome of a handler that rejected. */
 export function retryAfterError(error: unknown): DeliveryOutcome {
-  return { type: 'retry', reason: errorMessage(error) };
+  return { type: 'retry', reason: errorWithCauses(error) };
 }
 
 /**

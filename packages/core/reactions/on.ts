@@ -130,9 +130,11 @@ function commandFor({ definition }: EventType, service: string, name: string): C
 
 /** Makes a part from a function of its service's name, which is known only once a service lists the part. */
 function inAnyService(partIn: (service: string) => WorkerPart): WorkerPart {
+  const first = partIn('engine');
+  const { declaredAt } = first.declaredIn('engine');
   return {
-    ...partIn('engine'),
+    ...first,
     needs: (contract) => partIn(contract.service).needs?.(contract) ?? {},
-    declaredIn: (service) => partIn(service).declaredIn(service),
+    declaredIn: (service) => ({ ...partIn(service).declaredIn(service), declaredAt }),
   };
 }

@@ -87,6 +87,8 @@ export interface DeclaredWorker<Command extends CommandType, Db, StandIn> {
   deadlineMs: number | undefined;
   keyIn: ((data: DataOf<Command>) => string) | undefined;
   retry: RetryPolicy | undefined;
+  /** Its stack has the line that declares the worker. */
+  declaredAt: Error;
 }
 
 export interface WorkerPart<Command extends CommandType = CommandType, Db = unknown, StandIn = unknown> extends Part<
@@ -149,6 +151,7 @@ export function declareWorker<Command extends CommandType, Db, StandIn>(
     deadline === undefined ? undefined : toMilliseconds(deadline, `the deadline of the worker ${name}`);
   const keyIn = limits && checkLimits(limits, name, command);
   const retry = retries && toRetryPolicy(retries, name);
+  const declaredAt = new Error(`the worker ${name} is declared here`);
   const { queued, needs } = bindQueue(name, command, definition.queue);
   return {
     kind: 'worker',
@@ -159,7 +162,7 @@ export function declareWorker<Command extends CommandType, Db, StandIn>(
     ...withTables(name, definition, [dispatcher, commandSettings, ...uses]),
     needs: () => ({ ...needs, publishes: [CommandKept] }),
     warnings: () => doubts,
-    declaredIn: () => ({ name, storedAs, command: queued, definition, deadlineMs, keyIn, retry }),
+    declaredIn: () => ({ name, storedAs, command: queued, definition, deadlineMs, keyIn, retry, declaredAt }),
   };
 }
 

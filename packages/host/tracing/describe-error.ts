@@ -1,3 +1,4 @@
+import { errorWithCauses } from '@tradewind/chassis/error-causes.ts';
 import { isErrorLike } from '@tradewind/chassis/error-message.ts';
 import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
@@ -14,7 +15,7 @@ export function describeError(
 ): { message?: string; attributes: Record<string, string | number> } {
   if (!isErrorLike(error)) return { attributes: { 'error.type': hideCredentials(String(error)) } };
   const [, file, line] = /^(.+):(\d+)$/.exec(locate?.(error) ?? '') ?? [];
-  const message = hideCredentials(error.message).slice(0, MAX_MESSAGE_LENGTH);
+  const message = hideCredentials(errorWithCauses(error)).slice(0, MAX_MESSAGE_LENGTH);
   return {
     ...(message && { message }),
     attributes: {

@@ -1,3 +1,6 @@
+/** The attribute that marks an exported span as a line of the log. */
+export const LOG_LEVEL = 'tradewind.log.level';
+
 /** A span as the console shows it. */
 export interface FinishedSpan {
   traceId: string;

@@ -37,6 +37,9 @@ export function borrowTracer(service: string): { tracer: SdkTracer; close(): Pro
   return { tracer: trace.getTracer(`tradewind/${service}`), close: () => Promise.resolve() };
 }
 
+/** The most traces of which a tracer remembers that it has recorded them. */
+const MAX_REMEMBERED = 1_000;
+
 const KINDS = {
   internal: SpanKind.INTERNAL,
   server: SpanKind.SERVER,
@@ -48,6 +51,7 @@ const KINDS = {
 /** A tracer that records by OpenTelemetry's SDK. */
 export class OpenTelemetryTracer implements Tracer {
   readonly #options: OpenTelemetryTracerOptions;
+  readonly #recorded = new Set<string>();
 
   constructor(options: OpenTelemetryTracerOptions) {
     this.#options = options;
@@ -73,9 +77,20 @@ export class OpenTelemetryTracer implements Tracer {
       above ? trace.setSpanContext(ROOT_CONTEXT, above) : ROOT_CONTEXT,
     );
     const traceparent = toTraceparent(span.spanContext(), above);
+    if (span.isRecording()) this.#noteRecorded(span.spanContext().traceId);
     return span.isRecording()
       ? { traceparent, end: (end = {}) => this.#end(span, kind, end) }
       : new UnrecordedSpan(traceparent);
+  }
+
+  hasRecorded(traceId: string): boolean {
+    return this.#recorded.has(traceId);
+  }
+
+  #noteRecorded(traceId: string): void {
+    this.#recorded.delete(traceId);
+    this.#recorded.add(traceId);
+    if (this.#recorded.size > MAX_REMEMBERED) this.#recorded.delete(this.#recorded.values().next().value ?? '');
   }
 
   within<Result>(parent: string | undefined, work: () => Result): Result {

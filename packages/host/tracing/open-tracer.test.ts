@@ -1,8 +1,10 @@
 import { expect, test } from '@jest/globals';
+import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { noTracer } from '@tradewind/chassis/tracer.ts';
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
 import type { FinishedSpan } from './finished-span.ts';
+import { exportLogLine } from './log-spans.ts';
 import { openTracer } from './open-tracer.ts';
 
 const TRACE = '0af7651916cd43dd8448eb211c80319c';
@@ -88,6 +90,20 @@ test('an error is told by its code, or its name, with its message', async () => 
     ['TypeError', 'x is undefined'],
     ['503', '503'],
   ]);
+});
+
+test('a warning of a recorded trace is exported as its span, without its fields; other lines are not', async () => {
+  const { tracer, spans } = await open('orders');
+  const fields = traceFields(tracer.start('work', { parent }).traceparent);
+  const err = new Error('no charge', { cause: new Error('read ECONNRESET') });
+  const entry = { service: 'orders', level: 'warn', message: 'task not done', fields: { ...fields, err, name: 'Ada' } };
+  exportLogLine(tracer, entry);
+  exportLogLine(tracer, { ...entry, level: 'info' });
+  exportLogLine(tracer, { ...entry, fields: { ...fields, trace_id: 'f'.repeat(32) } });
+  expect(spans).toMatchObject([
+    { name: 'task not done', parentId: fields.span_id, error: 'no charge: read ECONNRESET' },
+  ]);
+  expect(spans[0]?.attributes).toEqual({ 'tradewind.log.level': 'warn', 'error.type': 'Error' });
 });
 
 test('reads are not worth a trace, unless their caller asks for one', async () => {

@@ -219,6 +219,10 @@ test('--watch goes on serving through a broken save, and restarts on the same po
   expect((await fetch(`${address}/bell`)).status).toBe(500);
   await watching.says(/^desk: a request failed with 500: desk\.ts:11: no bell\n$/);
 
+  save('word.ts', "export const word = 'third';\n");
+  await watching.says(/Restarted/);
+  expect(await (await fetch(`${address}/console/api/traces`, { headers })).text()).toContain('no bell');
+
   watching.child.kill('SIGKILL');
   await watching.ended; // The services' child process shares the standard error, so the test waits for it to close.
   await expect(greeting(address)).rejects.toThrow();

@@ -1,4 +1,4 @@
-import type { FinishedSpan } from '@tradewind/host/tracing/finished-span.ts';
+import { LOG_LEVEL, type FinishedSpan } from '@tradewind/host/tracing/finished-span.ts';
 import { z } from 'zod';
 
 /**
@@ -81,6 +81,7 @@ function toFinishedSpan(span: OtlpSpan, service: string): FinishedSpan {
     startedAt: milliseconds(start),
     duration: Math.max(0, milliseconds(end - start)),
     ...(status?.code === FAILED && { error: status.message || String(values['error.type'] ?? 'error') }),
+    ...(LOG_LEVEL in values && { logLevel: String(values[LOG_LEVEL]) }),
     attributes: values,
   };
 }

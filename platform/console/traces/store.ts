@@ -95,6 +95,11 @@ export class TraceStore {
       .map(summarize);
   }
 
+  /** Returns all stored spans. Adding them in this order to an empty store gives the same traces. */
+  spans(): FinishedSpan[] {
+    return Object.values(this.#traces).flatMap((traces) => [...traces.values()].flatMap(({ spans }) => spans));
+  }
+
   #get(id: string): Trace | undefined {
     const { correlated, failed, others } = this.#traces;
     return correlated.get(id) ?? failed.get(id) ?? others.get(id);

@@ -1,3 +1,4 @@
+import { withDeclaration } from '@tradewind/chassis/error-causes.ts';
 import { readCookies } from '@tradewind/chassis/http/cookies.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
@@ -87,7 +88,7 @@ export function createOwnRoute(own: OwnRoute, context: PartContext): CreatedPart
 
   const handle = (request: RouteRequest) =>
     within(context.runtime.tracer, request.traceparent, () => answer(request)).catch((error: unknown) => {
-      throw toProblem(error, described.ownProblems, request);
+      throw withDeclaration(toProblem(error, described.ownProblems, request), own.declaredAt);
     });
   return { routes: [withChanges(own, { ...described, handle })] };
 }

@@ -1,10 +1,13 @@
+import { withDeclaration } from '@tradewind/chassis/error-causes.ts';
 import { messageFields, withLogger } from '@tradewind/chassis/log-fields.ts';
+import { hideInCauses } from '@tradewind/chassis/private-texts.ts';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
 import { within } from '@tradewind/chassis/tracer.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { CommandType, DataOf } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { dispatcher } from '../../commands/dispatcher.ts';
 import type { Execution } from '../../commands/execution.ts';
 import type { CommandDispatcher } from '../../commands/runtime/dispatcher.ts';
@@ -26,7 +29,7 @@ import { decideReport, readReport } from './reports.ts';
 
 /** Creates what calls a worker's code, and turns its result into the write of its answer. */
 export function createWorker<Command extends CommandType, Db, StandIn>(
-  { name, storedAs, command, definition, deadlineMs, keyIn, retry }: DeclaredWorker<Command, Db, StandIn>,
+  { name, storedAs, command, definition, deadlineMs, keyIn, retry, declaredAt }: DeclaredWorker<Command, Db, StandIn>,
   context: PartContext,
 ): CreatedPart<undefined> {
   const { contract, runtime, http, use } = context;
@@ -86,7 +89,8 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
       } catch (refusal) {
         void worked?.transaction?.end();
         if (refusal instanceof Refusal) return { refusal };
-        throw (worked && toUnusableAnswer(refusal)) ?? refusal;
+        if (!(refusal instanceof CodedError)) hideInCauses(refusal, data);
+        throw withDeclaration((worked && toUnusableAnswer(refusal)) ?? refusal, declaredAt);
       }
     },
   };

@@ -1,4 +1,4 @@
-import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { errorWithCauses } from '@tradewind/chassis/error-causes.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { readDuration } from '@tradewind/messages/duration.ts';
 import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
@@ -122,7 +122,7 @@ export function obeyProvider(
   now: number,
   past: { waitedMs: number; policy?: RetryPolicy | undefined },
 ): { error?: OutcomeError; waitMs: number; isPermanent?: true } {
-  const reason = () => errorMessage(cause);
+  const reason = () => errorWithCauses(cause);
   if (cause instanceof CallFailure && cause.permanent) {
     const error = new OutcomeError({ type: 'dead', reason: `it can never succeed: ${reason()}` }, { cause });
     return { error, waitMs: 0, isPermanent: true };
@@ -149,7 +149,7 @@ export function obeyProvider(
 /** A `RetryAfter` without a readable wait is an ordinary failure. What it holds back waits for as long as its command does. */
 export function withHold(cause: unknown): unknown {
   if (!(cause instanceof RetryAfter) || !cause.holds) return cause;
-  const outcome: Retry = { type: 'retry', reason: errorMessage(cause), holds: cause.holds };
+  const outcome: Retry = { type: 'retry', reason: errorWithCauses(cause), holds: cause.holds };
   return new OutcomeError(outcome, { cause });
 }
 

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { declarationOf } from '@tradewind/chassis/error-causes.ts';
 import { errorMessage, isErrorLike } from '@tradewind/chassis/error-message.ts';
 import { failedImportOf, importedFiles, isUsersFile } from '../user-modules.ts';
 import { findThrow, type Source } from './find-throw.ts';
@@ -12,7 +13,7 @@ const PLACE = /^(?:\s+at (?:.*\()?(?:async )?)?((?:file:\/\/)?\/.+?):(\d+)(?::\d
 /** Limit on following an error's causes, since an error may be its own cause. */
 const MAX_CAUSES = 8;
 
-/** Returns the innermost line of the user's files that a thrown value came from, as `file:line`. */
+/** Returns the innermost line of the user's files that a thrown value came from, or else the one that declares its part, as `file:line`. */
 export function findLocation(error: unknown): string | undefined {
   return findOrigin(error)?.place;
 }
@@ -27,7 +28,9 @@ export function findOrigin(error: unknown): { place: string; caller: string | un
     const [place, ...outer] = imported ? [imported] : hasStack(each) ? placesIn(each.stack) : [searchFor(each).certain];
     if (place) return { place, caller: each === error ? outer.find((other) => other !== place) : undefined };
   }
-  return undefined;
+  const declaredAt = causesFirst(error).map(declarationOf).find(hasStack);
+  const [place] = placesIn(declaredAt?.stack ?? '');
+  return place === undefined ? undefined : { place, caller: undefined };
 }
 
 /** Returns the lines that may have thrown a value without a stack; undefined if the value has a stack. */

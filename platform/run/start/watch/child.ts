@@ -1,4 +1,5 @@
 import { on } from 'node:events';
+import { TraceStore } from '@tradewind/console/traces/store.ts';
 import { manifestOf } from '@tradewind/core/systems/runtime/manifest.ts';
 import { isTables } from '@tradewind/core/tables/definition.ts';
 import { pathsOfMigrations } from '@tradewind/core/tables/postgres/migrating/files.ts';
@@ -62,12 +63,15 @@ try {
     inOneProcess: !replicas,
     files: files(),
   });
-  const { saysFaults, inspect, ...place } = await nextMessage<StartMessage>();
+  const { saysFaults, inspect, spans, ...place } = await nextMessage<StartMessage>();
   // The version before has the debugger's port until now.
   if (inspect) await admitDebugger(inspect, !replicas);
   const [sayFault, isDebugged] = [saysFaults ? say : undefined, inspect !== undefined];
   const replaceProcess = (line: string) => tell({ type: 'hung', line, files: files() });
-  const ofProcess = { say, sayFault, isDebugged, replaceProcess, plainConsole };
+  const traces = new TraceStore();
+  for (const span of spans) traces.add(span);
+  void nextMessage().then(() => tell({ type: 'spans', spans: traces.spans(), files: [] }));
+  const ofProcess = { say, sayFault, isDebugged, replaceProcess, plainConsole, traces };
   running = await startServices({ ...config, ...place, system, ...ofProcess });
   tell({ type: 'up', announcement: toAnnouncement(system, running, place.databases), toolkit, files: files() });
 } catch (error) {

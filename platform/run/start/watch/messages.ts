@@ -1,4 +1,5 @@
 import type { Manifest } from '@tradewind/core/systems/runtime/manifest.ts';
+import type { FinishedSpan } from '@tradewind/host/tracing/finished-span.ts';
 import type { Announcement } from '../../running-system/connection-info.ts';
 import type { Environment } from '../../running-system/local-config.ts';
 import type { DebugAddress } from '../debugger.ts';
@@ -27,7 +28,9 @@ export interface Up {
  * A message from a child to its supervisor. Each comes with the files that the child has imported, each with its
  * `stampOf`.
  */
-export type ChildMessage = (Loaded | Up | { type: 'failed' | 'hung'; line: string }) & {
+export type ChildMessage = (
+  Loaded | Up | { type: 'failed' | 'hung'; line: string } | { type: 'spans'; spans: FinishedSpan[] }
+) & {
   files: [file: string, stamp: string][];
 };
 
@@ -43,10 +46,15 @@ export interface LoadMessage {
   env: Environment;
 }
 
-/** The last message to a child, which tells it to start the services. To stop them, the supervisor closes the channel. */
+/**
+ * The third message to a child, which tells it to start the services. To stop them, the supervisor asks for their spans by any
+ * further message, and closes the channel.
+ */
 export interface StartMessage {
   inspect: DebugAddress | undefined;
   saysFaults: boolean;
+  /** The traces of the versions before. */
+  spans: FinishedSpan[];
   port: number;
   folder: string;
   databases: Record<string, string>;

@@ -1,5 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { FinishedSpan } from '@tradewind/host/tracing/finished-span.ts';
 import type { ChildMessage, Loaded, LoadMessage, PrepareMessage, StartMessage, Up } from './messages.ts';
 import type { WatchedFiles } from './watched-files.ts';
 
@@ -10,6 +12,8 @@ import type { WatchedFiles } from './watched-files.ts';
 const KILL_AFTER_MS = 7_000;
 /** A child with a debugger most likely stands at a breakpoint then, so the save does not wait that long. */
 const KILL_DEBUGGED_AFTER_MS = 1_500;
+/** A save does not wait longer than this for the traces of a child, which may stand at a breakpoint. */
+const SPANS_WITHIN_MS = 500;
 
 /** One version of the user's files, in a process of its own. */
 export class Version {
@@ -17,6 +21,7 @@ export class Version {
   readonly #loaded = Promise.withResolvers<Loaded>();
   readonly #up = Promise.withResolvers<Up>();
   readonly #hung = Promise.withResolvers<string>();
+  readonly #spans = Promise.withResolvers<FinishedSpan[]>();
   #killAfterMs = KILL_AFTER_MS;
   /** Resolves when the process has ended, with one line that says why. */
   readonly ended: Promise<string>;
@@ -32,6 +37,7 @@ export class Version {
       if (message.type === 'loaded') this.#loaded.resolve(message);
       else if (message.type === 'up') this.#up.resolve(message);
       else if (message.type === 'hung') this.#hung.resolve(message.line);
+      else if (message.type === 'spans') this.#spans.resolve(message.spans);
       else fault ??= message.line;
     });
     this.ended = new Promise((resolve) => {
@@ -67,6 +73,13 @@ export class Version {
 
   get isAlive(): boolean {
     return this.#child.connected;
+  }
+
+  /** Asks a child that serves for its traces. @returns undefined if it does not answer at once */
+  async readSpans(): Promise<FinishedSpan[] | undefined> {
+    if (!this.isAlive) return undefined;
+    this.#child.send({}, () => undefined);
+    return Promise.race([this.#spans.promise, sleep(SPANS_WITHIN_MS, undefined, { ref: false })]);
   }
 
   async stop(): Promise<void> {

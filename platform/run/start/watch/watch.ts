@@ -9,7 +9,7 @@ import type { ServeOptions } from '../command.ts';
 import { envFilePath } from '../env-file.ts';
 import { openHost, type Host } from '../host.ts';
 import { formatUp } from '../welcome.ts';
-import type { Loaded } from './messages.ts';
+import type { Loaded, StartMessage } from './messages.ts';
 import { Version } from './version.ts';
 import { WatchedFiles } from './watched-files.ts';
 
@@ -42,6 +42,8 @@ class Watcher {
   /** The process for the next save. */
   #spare: Version | undefined;
   #toolkit: string[] = [];
+  /** The traces that the last version has handed over. */
+  #spans: StartMessage['spans'] = [];
   /** Why the next restart comes, if no file was saved. */
   #whyReplaced: string | undefined;
 
@@ -134,7 +136,7 @@ class Watcher {
       throw new DescribedFault(cause);
     });
     const { saysFaults = false, inspect } = this.#options;
-    const message = { port: this.#port, folder: host.folder, databases, saysFaults, inspect };
+    const message = { port: this.#port, folder: host.folder, databases, saysFaults, inspect, spans: this.#spans };
     const up = await unless(interrupted, version.start(message));
     if (!up) return undefined;
     const { announcement } = up;
@@ -162,6 +164,7 @@ class Watcher {
   async #stopServing(): Promise<void> {
     const serving = this.#serving;
     this.#serving = undefined;
+    this.#spans = (await serving?.readSpans()) ?? this.#spans;
     await serving?.stop();
   }
 
